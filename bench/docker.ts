@@ -7,7 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
-import { bodies, callDriver } from '../packages/node-agent/src/integrations/docker/testing.ts';
+import {
+  callDriver,
+  requestBodies,
+} from '../packages/node-agent/src/integrations/docker/testing.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createNode, hedgerow } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
@@ -52,18 +55,18 @@ try {
   const driver = spawn(hedgerow, [...args, ...directoryFlags], { stdio: 'ignore' });
   cleanup.add('driver', () => void driver.kill());
   await until('the driver listens', () => existsSync(socket));
-  const { PoolID = '' } = await callDriver(socket, 'RequestPool', bodies.pool(subnet));
+  const { PoolID = '' } = await callDriver(socket, 'RequestPool', requestBodies.pool(subnet));
   const [allocateTimesMs, releaseTimesMs]: [number[], number[]] = [[], []];
   for (let run = 1; run <= Number(values.runs); run += 1) {
     const mac = `02:42:0a:00:${(run >> 8).toString(16).padStart(2, '0')}:${(run & 255).toString(16).padStart(2, '0')}`;
     const { ms, Address = '' } = await timeDriverCall(
       'RequestAddress',
-      bodies.container(PoolID, mac),
+      requestBodies.container(PoolID, mac),
     );
     allocateTimesMs.push(ms);
     const address = Address.replace(/\/.*/, '');
     releaseTimesMs.push(
-      (await timeDriverCall('ReleaseAddress', bodies.release(PoolID, address))).ms,
+      (await timeDriverCall('ReleaseAddress', requestBodies.release(PoolID, address))).ms,
     );
   }
   section.print(`Latency of the driver as its caller sees it, in milliseconds, over ${values.runs} sequential calls of each kind.

@@ -9,7 +9,7 @@ import { genesisRecords } from '../packages/core/src/membership/index.ts';
 import { createLedger, createYjsReplica } from '../packages/core/src/replica/index.ts';
 import { storedGenesis } from '../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { keyFromSeed, signerOf, verify } from '../packages/node-agent/src/identity/keys/index.ts';
-import { openState, type State } from '../packages/node-agent/src/store/index.ts';
+import { type OpenedState, openState } from '../packages/node-agent/src/store/index.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
@@ -40,7 +40,7 @@ const { values } = parseArgs({
 });
 
 /** Creates the logs of `count` synthetic members. */
-function createMemberLogs(founder: State, count: number): readonly Uint8Array[] {
+function createMemberLogs(founder: OpenedState, count: number): readonly Uint8Array[] {
   const { identity, storeId } = founder.store;
   const { network } = identity;
   const trust = storedGenesis(identity.genesis, network);
@@ -62,7 +62,7 @@ function createMemberLogs(founder: State, count: number): readonly Uint8Array[] 
 
 /** Milliseconds of CPU that each agent takes for one of these. The founder tells them. */
 async function measureUpdateCpu(
-  founder: State,
+  founder: OpenedState,
   all: readonly StartedAgent[],
   updates: readonly Uint8Array[],
 ): Promise<readonly number[]> {
@@ -91,7 +91,7 @@ async function measure(count: number): Promise<string> {
     await stop(initialAgents);
     logProgress(`${count} members are made up`);
     const states = initialAgents.map(({ node }) => must(openState(node.place.stateDir)));
-    const founder = states[0] as State;
+    const founder = states[0] as OpenedState;
     const logs = createMemberLogs(founder, count - initialAgents.length + lateJoinerCount);
     const updates = logs.slice(0, -lateJoinerCount);
     for (const { store } of states) {

@@ -6,7 +6,7 @@ import type { Ownership } from '@hedgerow/core/ownership';
 import {
   applyState,
   clearKernel,
-  createNextHops,
+  createNextHopTracker,
   desiredState,
 } from '../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../packages/node-agent/src/host/network/testKernel.ts';
@@ -45,7 +45,7 @@ async function measureRound(size: number): Promise<string> {
     networks: [],
     connected: new Map(hosts.map((host) => [host, [host]])),
   };
-  const hops = createNextHops();
+  const hops = createNextHopTracker();
   const inputs = testInputs({
     options: { routes: 'vxlan' },
     network,

@@ -14,14 +14,14 @@ import { must } from '../packages/core/src/index.ts';
 import { certificateOf } from '../packages/core/src/register/fixtures.ts';
 import { encodeCertificate } from '../packages/core/src/register/index.ts';
 import { signerOf } from '../packages/node-agent/src/identity/keys/index.ts';
-import type { State } from '../packages/node-agent/src/store/index.ts';
+import type { OpenedState } from '../packages/node-agent/src/store/index.ts';
 import { createTransport, type Transport } from '../packages/node-agent/src/transport/index.ts';
 
 export type SyntheticMember = Guardian & { readonly signer: Signer };
 
 /** What a synthetic member publishes when it joins: admission, announcement, who its guardians are, and a grant. */
 export function joinEntries(
-  founder: State,
+  founder: OpenedState,
   estate: Estate,
   all: readonly SyntheticMember[],
   at: number,
@@ -61,7 +61,7 @@ export function joinEntries(
 
 /** Starts a transport with the key of the founder, whose agent must be stopped. It reports gossip as `syncUpdate`. */
 export async function founderTransport(
-  { key, store: { identity } }: State,
+  { key, store: { identity } }: OpenedState,
   onMessage?: (from: string, message: Message) => void,
 ): Promise<Transport> {
   const noop = (): void => {};

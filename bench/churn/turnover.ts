@@ -1,4 +1,4 @@
-// A simulated cluster whose nodes are replaced at a steady rate, alternately by `leaveEvent` and by death and `forget`.
+// A simulated cluster whose nodes are replaced at a steady rate, alternately by `leave` and by death and `forget`.
 import { mergePrefixes, prefixOf } from '../../packages/core/src/address/index.ts';
 import type { Prefix } from '../../packages/core/src/address/types.ts';
 import type { Tuning } from '../../packages/core/src/cluster/index.ts';

@@ -5,7 +5,7 @@ import type { NetworkId } from '../../packages/core/src/crypto/index.ts';
 import { encodeEntry } from '../../packages/core/src/entries/index.ts';
 import { wrapInEnvelope } from '../../packages/core/src/replica/envelope.ts';
 import type { Place, Update, Vector } from '../../packages/core/src/replica/index.ts';
-import { encodeUpdate, encodeVector, type Struct } from '../../packages/core/src/replica/wire.ts';
+import { encodeUpdate, encodeVector, type YjsItem } from '../../packages/core/src/replica/wire.ts';
 import type { Parcel } from '../../packages/core/src/testing/index.ts';
 import { Compressor } from '../../packages/node-agent/src/transport/compression.ts';
 import { gossipTopic } from '../../packages/node-agent/src/transport/protocols.ts';
@@ -37,7 +37,7 @@ export class TrafficCounter {
   readonly kinds = new Map<string, Traffic>();
   private readonly network: NetworkId;
   private readonly squeezer: Compressor;
-  private readonly structs = new WeakMap<Place, Struct>();
+  private readonly structs = new WeakMap<Place, YjsItem>();
   private readonly updates = new WeakMap<Update, number>();
 
   constructor(network: NetworkId) {
@@ -104,7 +104,7 @@ export class TrafficCounter {
     return encodeUpdate(update.places.map((place) => this.structOf(place)));
   }
 
-  private structOf(place: Place): Struct {
+  private structOf(place: Place): YjsItem {
     const known = this.structs.get(place);
     if (known !== undefined) return known;
     const { client, clock, publisher } = place;

@@ -2,7 +2,7 @@
 // up. It has no table, no election, no retry and no API, so it shows what Hedgerow's own logic cannot save.
 
 import { must, ok } from '@hedgerow/core';
-import type { Batch, Body, Message } from '../../packages/core/src/nameLog/messages.ts';
+import type { Body, CommandBatch, Message } from '../../packages/core/src/nameLog/messages.ts';
 import { type Entry, keyOf, type Row } from '../../packages/core/src/nameLog/rows.ts';
 import type { NameCommand } from '../../packages/core/src/nameLog/types.ts';
 import { createStore, openStore, type Store } from '../../packages/node-agent/src/store/index.ts';
@@ -18,7 +18,7 @@ const id = '0123456789abcdef';
 const header = { store: id, term: 1, isLeaving: false, hasLeader: true };
 const callers = new Map<string, (value?: unknown) => void>();
 const unsent: NameCommand[] = [];
-const queued: Batch[] = [];
+const queued: CommandBatch[] = [];
 let store: Store;
 let link: Link;
 let member: string;
@@ -57,7 +57,7 @@ function broadcast(body: Body): void {
 }
 
 /** One row for each name, and one with the results of the batch. */
-function rowsOf(batch: Batch): readonly Row[] {
+function rowsOf(batch: CommandBatch): readonly Row[] {
   const requests = batch.commands.flatMap((each) => ('requests' in each ? each.requests : []));
   const rows = requests.map(({ name, value }) => {
     const address = `10.8.${++revision >> 8}.${revision & 255}`;

@@ -1,10 +1,10 @@
 // The three parts that an agent can have in a checkpoint.
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  type Base,
   baseId,
   buildCheckpoint,
   type Checkpoint,
+  type CheckpointBase,
   checkpointQuorum,
   signCut,
   signSupport,
@@ -12,7 +12,7 @@ import {
   voteBytes,
 } from '../../packages/core/src/checkpoint/index.ts';
 import { must } from '../../packages/core/src/index.ts';
-import { baseAt, currentCut } from '../../packages/core/src/replica/checkpoints.ts';
+import { computeBaseAt, currentCut } from '../../packages/core/src/replica/checkpoints.ts';
 import type { Replica } from '../../packages/core/src/replica/index.ts';
 import { decodeUpdate, encodeUpdate, encodeVector } from '../../packages/core/src/replica/wire.ts';
 import { usageOf } from '../../tests/support/processUsage.ts';
@@ -98,7 +98,7 @@ export async function measureVoter(
   // With so high a threshold, the agent proposes nothing itself.
   const flags = ['--checkpoint-interval', '1s', '--checkpoint-entries', '1000000'];
   const { subject, replica } = await startMember(node, voters, flags);
-  const base = baseAt(replica, currentCut(replica)) as Base;
+  const base = computeBaseAt(replica, currentCut(replica)) as CheckpointBase;
   const choice = { generation: 1, round: 1, id: baseId(base) };
   const [proposer, ...others] = members as [SyntheticMember, ...SyntheticMember[]];
   const cut = signCut(proposer.signer, network, choice, encodeVector(currentCut(replica)));

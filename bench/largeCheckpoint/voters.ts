@@ -17,14 +17,14 @@ import {
 import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
 import { storedGenesis } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { keyFromSeed, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
-import type { State } from '../../packages/node-agent/src/store/index.ts';
+import type { OpenedState } from '../../packages/node-agent/src/store/index.ts';
 import { joinEntries, type SyntheticMember } from '../synthetic.ts';
 
 /** The length of a synthetic member's log once it has joined. */
 export const logLengthAfterJoin = 5;
 
 export interface Voters {
-  readonly founder: State;
+  readonly founder: OpenedState;
   readonly network: string;
   readonly members: readonly SyntheticMember[];
   /** The logs of the founder and of the synthetic members. */
@@ -32,7 +32,7 @@ export interface Voters {
 }
 
 /** Creates `count` members. Their ids sort after `idLowerBound`, so that their turns to propose come later. */
-export function createVoters(founder: State, count: number, idLowerBound: string): Voters {
+export function createVoters(founder: OpenedState, count: number, idLowerBound: string): Voters {
   const { network } = founder.store.identity;
   const { estate } = must(founder.store.loadRegister());
   const members: SyntheticMember[] = [];

@@ -1,7 +1,7 @@
 // Shows who owns which part of the pool, as each node has learned it from gossip.
 
 import { formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
-import { mapLine } from '../../packages/node-agent/src/cli/text/mapText.ts';
+import { singleLineMap } from '../../packages/node-agent/src/cli/text/mapText.ts';
 import type { MapReport } from '../../packages/node-agent/src/contract/status.ts';
 import { until } from '../../tests/support/until.ts';
 import type { Node } from './cluster.ts';
@@ -10,7 +10,7 @@ import { colour, printLine } from './say.ts';
 /** A node's view of the pool: for each block, the letter of its owner. */
 export async function viewOf({ agent }: Node): Promise<string> {
   const report = await agent.ask<MapReport>('/v1/map');
-  return report.pools.map((pool) => mapLine(report, pool, { colour })).join('');
+  return report.pools.map((pool) => singleLineMap(report, pool, { colour })).join('');
 }
 
 /** Waits until these nodes have one view, in which each of them owns a range, and returns it. */

@@ -8,7 +8,9 @@ import { createHome, createNode } from '../support/testNode.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-it('after a lost quorum, status, doctor and the plugin advise the same command, and it makes the node ready', { timeout: 300_000 }, async () => {
+it('after a lost quorum, status, doctor and the plugin advise the same command, and it makes the node ready', {
+  timeout: 300_000,
+}, async () => {
   const home = createHome(cleanup);
   const alder = await createNode(cleanup, home, 'alder');
   const birch = await createNode(cleanup, home, 'birch');

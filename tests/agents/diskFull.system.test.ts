@@ -8,8 +8,8 @@ import { must } from '@hedgerow/core';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
-  readRecord,
-  writeRecord,
+  readInterruptedRuns,
+  writeInterruptedRuns,
 } from '../../packages/node-agent/src/integrations/restart/shutdownRecord.ts';
 import { openState } from '../../packages/node-agent/src/store/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
@@ -64,11 +64,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
       await node.init('default=10.82.0.0/24');
       let { store } = must(openState(stateDir));
       must(store.preallocate());
-      must(writeRecord(stateDir, []));
+      must(writeInterruptedRuns(stateDir, []));
       for (const count of [300, 2, 1]) {
         takeAll(stateDir);
         const runs = Array.from({ length: count }, () => `${randomUUID()} 1`);
-        must(writeRecord(stateDir, runs));
+        must(writeInterruptedRuns(stateDir, runs));
         for (let write = 0; write < 1_000; write++)
           must(store.putNotes({ test: runs[0] + String(write) }, 'boot'));
         store.close();
@@ -77,7 +77,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
         takeAll(stateDir);
         ({ store } = must(openState(stateDir)));
         expect(must(store.note('test'))).toBe(`${runs[0]}999`);
-        expect(must(readRecord(stateDir))).toEqual(runs);
+        expect(must(readInterruptedRuns(stateDir))).toEqual(runs);
       }
       store.close();
       expect(readdirSync(stateDir).filter((name) => name.startsWith('.'))).toEqual([]);

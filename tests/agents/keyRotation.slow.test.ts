@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/core';
 import { joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { renewMember } from '../../packages/node-agent/src/agent/operations/members.ts';
+import { applyTokenToMember } from '../../packages/node-agent/src/agent/operations/members.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import {
   fastTuning,
@@ -62,7 +62,7 @@ it('rotating the pre-shared key invalidates the old one, and a member that was o
   });
   expect(plan.map(({ action }) => action)).not.toContain('force-forget');
   await stale.stop();
-  must(renewMember(at('c').stateDir, fresh));
+  must(applyTokenToMember(at('c').stateDir, fresh));
   const back = await start(cleanup, at('c'));
   await until('c is back', () => back.status().peers.some(({ connected }) => connected));
   await d.stop();

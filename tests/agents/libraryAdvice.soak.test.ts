@@ -1,7 +1,7 @@
 // Tests what the errors and the status of a replica tell a program.
 import { join } from 'node:path';
 import { refuse } from '@hedgerow/core';
-import { effectText } from '@hedgerow/core/internal/diagnostics';
+import { hiddenEntrySummary } from '@hedgerow/core/internal/diagnostics';
 import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { withPublicCode } from '../../packages/node-agent/src/library/errors.ts';
@@ -55,7 +55,7 @@ it('a replica without a quorum names the missing replicas, and mentions no conta
   );
   await until('it has no quorum', () => entries('quorum').length > 0);
   for (const entry of entries('quorum'))
-    expect(entry.message + effectText(entry)).not.toContain('containers');
+    expect(entry.message + hiddenEntrySummary(entry)).not.toContain('containers');
   expect(await a.allocate('laptop', { waitMs: 1 })).toMatchObject(advises('agent.status()'));
   const { waiting, recovery } = a.agent.status();
   expect(JSON.stringify([waiting, recovery])).not.toContain('hedgerow ');

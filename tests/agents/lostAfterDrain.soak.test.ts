@@ -14,7 +14,9 @@ afterEach(() => cleanup.run());
 /** Longer than the test, so the drained node stays a member, and a wait for heartbeats fails the test. */
 const heartbeatMs = 300_000;
 
-it('the surviving node force-forgets a stopped, drained node and a hung node with one command', { timeout: 240_000 }, async () => {
+it('the surviving node force-forgets a stopped, drained node and a hung node with one command', {
+  timeout: 240_000,
+}, async () => {
   const home = createHome(cleanup);
   const optionsOf = (name: string): AgentOptions => ({
     ...quickOptions(home, name),

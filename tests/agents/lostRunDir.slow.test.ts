@@ -13,40 +13,43 @@ const blockOf = (address = ''): number => Math.floor(Number(address.split('.')[3
 const cleanup: Cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-it.each(['runs', 'is stopped'])('`run-dir accept-loss` clears the alarm of a wiped run directory if the agent %s', async (agentIs) => {
-  const node = await createNode(cleanup, createHome(cleanup), 'a');
-  await node.init('default=10.84.0.0/24,block=26');
-  let agent = node.start();
-  await agent.untilReady();
-  const blocked = await node.cni('ADD', 'before');
-  expect(blocked).toMatchObject({ ok: true });
-  await agent.kill();
-  wipe(node.place.runDir);
-  if (agentIs === 'runs') {
-    agent = node.start();
-    const alarm = await until('the agent says so', async () => {
-      const { alarms } = await agent.status();
-      return alarms.find(({ code }) => code === 'wiped')?.message;
+it.each(['runs', 'is stopped'])(
+  '`run-dir accept-loss` clears the alarm of a wiped run directory if the agent %s',
+  async (agentIs) => {
+    const node = await createNode(cleanup, createHome(cleanup), 'a');
+    await node.init('default=10.84.0.0/24,block=26');
+    let agent = node.start();
+    await agent.untilReady();
+    const blocked = await node.cni('ADD', 'before');
+    expect(blocked).toMatchObject({ ok: true });
+    await agent.kill();
+    wipe(node.place.runDir);
+    if (agentIs === 'runs') {
+      agent = node.start();
+      const alarm = await until('the agent says so', async () => {
+        const { alarms } = await agent.status();
+        return alarms.find(({ code }) => code === 'wiped')?.message;
+      });
+      expect(alarm).toContain('hedgerow run-dir accept-loss');
+      // The address comes from another block, because the earlier one is lost.
+      const [early, before] = [await node.cni('ADD', 'early'), blocked].map(addressOf);
+      expect(blockOf(early)).not.toBe(blockOf(before));
+    }
+    expect(await node.cli('run-dir', 'accept-loss')).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/you confirm .*--yes/s),
     });
-    expect(alarm).toContain('hedgerow run-dir accept-loss');
-    // The address comes from another block, because the earlier one is lost.
-    const [early, before] = [await node.cni('ADD', 'early'), blocked].map(addressOf);
-    expect(blockOf(early)).not.toBe(blockOf(before));
-  }
-  expect(await node.cli('run-dir', 'accept-loss')).toMatchObject({
-    code: 2,
-    stderr: expect.stringMatching(/you confirm .*--yes/s),
-  });
-  expect(await node.cli('run-dir', 'accept-loss', '--yes')).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining('may be used again'),
-  });
-  if (agentIs === 'is stopped') agent = node.start();
-  await agent.untilReady();
-  expect((await agent.status()).alarms).toEqual([]);
-  expect(await node.cni('ADD', 'after')).toMatchObject({ ok: true });
-  expect(await node.cli('run-dir', 'accept-loss', '--yes')).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining('nothing was changed'),
-  });
-});
+    expect(await node.cli('run-dir', 'accept-loss', '--yes')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('may be used again'),
+    });
+    if (agentIs === 'is stopped') agent = node.start();
+    await agent.untilReady();
+    expect((await agent.status()).alarms).toEqual([]);
+    expect(await node.cni('ADD', 'after')).toMatchObject({ ok: true });
+    expect(await node.cli('run-dir', 'accept-loss', '--yes')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('nothing was changed'),
+    });
+  },
+);

@@ -65,15 +65,18 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
     ['a pool with 5 of 100 free', 95, 5, 100, 1],
     ['a disabled pool', 95, 0, 0, 0],
     ['a free range beside many static addresses in use', 200, 10, 10, 0],
-  ])('fires HedgerowPoolNearlyFull only if few allocatable addresses are free: %s', (_, used, free, capacity, alerts) => {
-    const input_series = Object.entries({
-      'hedgerow_pool_addresses{pool="p",use="used"}': used,
-      'hedgerow_pool_addresses{pool="p",use="free"}': free,
-      'hedgerow_pool_addresses{pool="p",use="withheld"}': 1000,
-      'hedgerow_pool_capacity_addresses{pool="p"}': capacity,
-    }).map(([series, value]) => ({ series, values: `${value}x20` }));
-    expectAlerts('HedgerowPoolNearlyFull', input_series, alerts);
-  });
+  ])(
+    'fires HedgerowPoolNearlyFull only if few allocatable addresses are free: %s',
+    (_, used, free, capacity, alerts) => {
+      const input_series = Object.entries({
+        'hedgerow_pool_addresses{pool="p",use="used"}': used,
+        'hedgerow_pool_addresses{pool="p",use="free"}': free,
+        'hedgerow_pool_addresses{pool="p",use="withheld"}': 1000,
+        'hedgerow_pool_capacity_addresses{pool="p"}': capacity,
+      }).map(([series, value]) => ({ series, values: `${value}x20` }));
+      expectAlerts('HedgerowPoolNearlyFull', input_series, alerts);
+    },
+  );
 
   // One sample a minute. The rules are evaluated in minute 19.
   it.each([

@@ -52,16 +52,22 @@ describe('after both hosts have changed their address', { timeout: 120_000 }, ()
     token = must(alder.createToken());
   }, 120_000);
 
-  it.each(['join --if-needed', 'rejoin'])('`%s` with a new token reconnects a running agent', async (command) => {
-    const agent = await start(cleanup, optionsOf('birch'));
-    expect(await birch.cli(...command.split(' '), token)).toMatchObject({ code: 0, stderr: '' });
-    await untilConnected(agent, 1);
-  });
+  it.each(['join --if-needed', 'rejoin'])(
+    '`%s` with a new token reconnects a running agent',
+    async (command) => {
+      const agent = await start(cleanup, optionsOf('birch'));
+      expect(await birch.cli(...command.split(' '), token)).toMatchObject({ code: 0, stderr: '' });
+      await untilConnected(agent, 1);
+    },
+  );
 
-  it.each(['join --if-needed', 'key renew'])('`%s` with a new token lets a stopped agent reconnect at its next start', async (command) => {
-    expect(await birch.cli(...command.split(' '), token)).toMatchObject({ code: 0, stderr: '' });
-    await untilConnected(await start(cleanup, optionsOf('birch')), 1);
-  });
+  it.each(['join --if-needed', 'key renew'])(
+    '`%s` with a new token lets a stopped agent reconnect at its next start',
+    async (command) => {
+      expect(await birch.cli(...command.split(' '), token)).toMatchObject({ code: 0, stderr: '' });
+      await untilConnected(await start(cleanup, optionsOf('birch')), 1);
+    },
+  );
 
   it('the agent reads a token that arrives in the file of --rejoin', async () => {
     const file = join(home, 'token');
@@ -87,7 +93,9 @@ describe('after both hosts have changed their address', { timeout: 120_000 }, ()
   });
 });
 
-it('reconnect() with a token links two hosts that reach only each other to the third', { timeout: 120_000 }, async () => {
+it('reconnect() with a token links two hosts that reach only each other to the third', {
+  timeout: 120_000,
+}, async () => {
   await formAndStop('alder', 'birch', 'cedar');
   const alder = await start(cleanup, optionsOf('alder'));
   const birch = await start(cleanup, optionsOf('birch'));
@@ -136,7 +144,9 @@ it('a node neither advises nor allows a forget while a token or the roster names
   expect(must(spare.planRemoval()).unknown).toEqual([]);
 });
 
-it("a replica that is reopened with a new invitation finds its peer's new address, and keeps its member id", { timeout: 120_000 }, async () => {
+it("a replica that is reopened with a new invitation finds its peer's new address, and keeps its member id", {
+  timeout: 120_000,
+}, async () => {
   async function open(name: string, more: object = {}) {
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const ipam = must(await openIpam({ stateDir: join(home, name), name, listen, ...more }));

@@ -62,7 +62,7 @@ it('remove() force-removes a lost majority by name, although successors with tho
   site.wipe(1);
   site.wipe(2);
   // The survivor gives this answer until it notices the loss.
-  vi.spyOn(deciding, 'firstStep').mockReturnValue({
+  vi.spyOn(deciding, 'chooseFoundOrJoin').mockReturnValue({
     type: 'join',
     invitation: join,
     isFounding: false,
@@ -142,7 +142,7 @@ it('a replica that never joined is not remembered as a former holder of its list
   const holders = () => JSON.parse(readFileSync(`${site.volume(0)}/replicas.json`, 'utf8')).holders;
   await (await site.open(0, one)).close();
   const a = await site.open(0, two);
-  vi.spyOn(deciding, 'firstStep').mockReturnValue({ type: 'wait', why: 'No quorum.' });
+  vi.spyOn(deciding, 'chooseFoundOrJoin').mockReturnValue({ type: 'wait', why: 'No quorum.' });
   const b = site.begin(1, two);
   await until('both are noted', () => holders().length === 2);
   await Promise.all([b.stop(), a.close()]);

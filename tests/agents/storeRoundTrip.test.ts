@@ -10,7 +10,7 @@ import {
 } from '../../packages/core/src/codec/messages.fixture.ts';
 import {
   createStore,
-  type NewStore,
+  type NewStoreContents,
   type Store,
 } from '../../packages/node-agent/src/store/index.ts';
 import {
@@ -53,7 +53,7 @@ const acceptor = fc.record(
 );
 
 interface RoundTrip<Value> {
-  readonly create?: (value: Value) => Partial<NewStore>;
+  readonly create?: (value: Value) => Partial<NewStoreContents>;
   readonly write?: (store: Store, value: Value) => unknown;
   readonly check: (store: Store, value: Value) => void;
 }

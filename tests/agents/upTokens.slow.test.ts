@@ -6,8 +6,8 @@ import { type Agent, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startApi } from '../../packages/node-agent/src/api/server.ts';
 import {
-  nextToken,
-  type TokenTerms,
+  chooseNextHostToken,
+  type TokenRoleAndUses,
 } from '../../packages/node-agent/src/cli/commands/up/nextHost.ts';
 import { reuseOrCreateToken } from '../../packages/node-agent/src/cli/commands/up/savedTokens.ts';
 import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
@@ -35,9 +35,9 @@ const roster = () => ({ status: first.status(), members: first.members(), unreac
 
 /** Returns the token that `up` prints on the first host. */
 async function printed(reader: 'person' | 'script'): Promise<string> {
-  const obtain = (terms: TokenTerms) =>
+  const obtain = (terms: TokenRoleAndUses) =>
     reuseOrCreateToken({ run: join(home, 'a/run'), state: join(home, 'a/state') }, terms);
-  const { token = '' } = await nextToken(roster(), obtain, {
+  const { token = '' } = await chooseNextHostToken(roster(), obtain, {
     isForScript: reader === 'script',
     ownJoinToken: undefined,
   });
@@ -90,7 +90,7 @@ it.each([
   '`up` on the second host reprints its join token only if uses are left (uses: %i, script: %s, reprinted: %s)',
   async (uses, isForScript, isPassed) => {
     const ownJoinToken = must(first.createToken({ role: 'operator', uses }));
-    const next = await nextToken(roster(), async () => refuse('not-allowed', ''), {
+    const next = await chooseNextHostToken(roster(), async () => refuse('not-allowed', ''), {
       isForScript,
       ownJoinToken,
     });

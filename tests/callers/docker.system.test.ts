@@ -1,7 +1,7 @@
 // Docker as docs/reference/docker.md sets it up, on hosts that share their pools.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { PreviousNames } from '../../packages/node-agent/src/allocator/previous.ts';
+import { NetworkPreviousAddresses } from '../../packages/node-agent/src/allocator/previous.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { logLines } from '../support/logLines.ts';
 import { requires } from '../support/requires.ts';
@@ -106,7 +106,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const names = ['backend', 'proxy', 'other'];
     // Docker starts these at once, so the driver learns their names only afterwards.
     await Promise.all(names.map((name) => start(host, name, { restart: 'always' })));
-    const previous = new PreviousNames(host.node.place.runDir, 'docker');
+    const previous = new NetworkPreviousAddresses(host.node.place.runDir, 'docker');
     await until(
       'it has all names',
       () => previous.filterKnown('default', names).length === names.length,
@@ -136,20 +136,23 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await untilReached(host, 'web', '198.51.100.2');
   });
 
-  it.runIf(suite === 'forky')('lets another host reach a container only with a trusted host interface or the documented iptables rule', async () => {
-    const [first, , , , host] = hosts;
-    await host.type(`docker network rm pods\n${bridge.replace(/-o \S+trusted_host\S+/, '')}`);
-    await start(host, 'hidden');
-    const [address = ''] = await dockerAddresses(host);
-    await untilReached(host, 'hidden', '10.244.0.1');
-    const ping = ['busybox', 'ping', '-c', '1', '-W', '1', address];
-    expect((await first.docker('exec', 'web', ...ping)).code).toBe(1);
-    const rule = page.after('run this command and add it to `pods.conf`:');
-    await host.type(rule);
-    await untilReached(first, 'web', address);
-    const undo = `${rule.replace(' -I ', ' -D ')}docker rm -f hidden\ndocker network rm pods`;
-    await host.type(`${undo}\n${bridge}`);
-  });
+  it.runIf(suite === 'forky')(
+    'lets another host reach a container only with a trusted host interface or the documented iptables rule',
+    async () => {
+      const [first, , , , host] = hosts;
+      await host.type(`docker network rm pods\n${bridge.replace(/-o \S+trusted_host\S+/, '')}`);
+      await start(host, 'hidden');
+      const [address = ''] = await dockerAddresses(host);
+      await untilReached(host, 'hidden', '10.244.0.1');
+      const ping = ['busybox', 'ping', '-c', '1', '-W', '1', address];
+      expect((await first.docker('exec', 'web', ...ping)).code).toBe(1);
+      const rule = page.after('run this command and add it to `pods.conf`:');
+      await host.type(rule);
+      await untilReached(first, 'web', address);
+      const undo = `${rule.replace(' -I ', ' -D ')}docker rm -f hidden\ndocker network rm pods`;
+      await host.type(`${undo}\n${bridge}`);
+    },
+  );
 
   it('gives the service of a Compose file the address that it names', async () => {
     const [host] = hosts;
@@ -318,9 +321,12 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await untilReached(first, 'web', now[0]);
   });
 
-  it.runIf(suite === 'forky')('the tests above have run every command of the Docker reference', () => {
-    expect(page.untyped()).toEqual([]);
-  });
+  it.runIf(suite === 'forky')(
+    'the tests above have run every command of the Docker reference',
+    () => {
+      expect(page.untyped()).toEqual([]);
+    },
+  );
 });
 
 /** The agent is still dead after twelve hours, which is half of the hold-down. */

@@ -101,43 +101,47 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     );
   });
 
-  it.concurrent('keeps a migration from ending while a network that was not imported allocates in the same range', slow, async () => {
-    const { machines, ipPools } = await createOldCluster(cleanup, 1);
-    const [a] = machines as [Machine];
-    const files = {
-      sales: '/run/a/sales.conflist',
-      billing: '/run/b/billing.conflist',
-      idle: '/run/a/idle.conflist',
-    };
-    for (const [name, path] of Object.entries(files))
-      await a.host.write(path, macvlan(name, { type: 'whereabouts', range }));
-    await a.host.write(
-      '/run/a/far.conflist',
-      macvlan('far', { type: 'whereabouts', range: '10.9.0.0/24' }),
-    );
-    for (const name of ['sales', 'billing'] as const) {
-      await a.add(files[name], `${name}0`);
-      await cache(a, name, `${name}0`);
-    }
-    await a.host.write('/run/ippools.json', ipPools(range));
-    await a.node.init(pool);
-    await a.node.start().untilReady();
-    const importOf = (path: string, more = ''): Promise<string> =>
-      must(
-        a,
-        `hedgerow import whereabouts --conf ${path} --ippools /run/ippools.json --yes ${more}`,
+  it.concurrent(
+    'keeps a migration from ending while a network that was not imported allocates in the same range',
+    slow,
+    async () => {
+      const { machines, ipPools } = await createOldCluster(cleanup, 1);
+      const [a] = machines as [Machine];
+      const files = {
+        sales: '/run/a/sales.conflist',
+        billing: '/run/b/billing.conflist',
+        idle: '/run/a/idle.conflist',
+      };
+      for (const [name, path] of Object.entries(files))
+        await a.host.write(path, macvlan(name, { type: 'whereabouts', range }));
+      await a.host.write(
+        '/run/a/far.conflist',
+        macvlan('far', { type: 'whereabouts', range: '10.9.0.0/24' }),
       );
-    const named = (said: string): string[] =>
-      [...said.matchAll(/WARNING network (\S+)/g)].map(([, name = '']) => name).sort();
+      for (const name of ['sales', 'billing'] as const) {
+        await a.add(files[name], `${name}0`);
+        await cache(a, name, `${name}0`);
+      }
+      await a.host.write('/run/ippools.json', ipPools(range));
+      await a.node.init(pool);
+      await a.node.start().untilReady();
+      const importOf = (path: string, more = ''): Promise<string> =>
+        must(
+          a,
+          `hedgerow import whereabouts --conf ${path} --ippools /run/ippools.json --yes ${more}`,
+        );
+      const named = (said: string): string[] =>
+        [...said.matchAll(/WARNING network (\S+)/g)].map(([, name = '']) => name).sort();
 
-    expect(named(await importOf(files.sales))).toEqual(['billing', 'idle']);
-    expect((await a.type(end)).stderr).toContain('import not finished');
-    expect(named(await importOf(files.billing))).toEqual([]);
-    expect(named(await importOf(files.sales))).toEqual(['idle']);
-    expect((await a.type(end)).stderr).toContain('import not finished');
-    expect(await importOf(files.sales, '--ignore-network idle')).toContain('Done');
-    await must(a, end);
-  });
+      expect(named(await importOf(files.sales))).toEqual(['billing', 'idle']);
+      expect((await a.type(end)).stderr).toContain('import not finished');
+      expect(named(await importOf(files.billing))).toEqual([]);
+      expect(named(await importOf(files.sales))).toEqual(['idle']);
+      expect((await a.type(end)).stderr).toContain('import not finished');
+      expect(await importOf(files.sales, '--ignore-network idle')).toContain('Done');
+      await must(a, end);
+    },
+  );
 
   it.concurrent('reports duplicates on one node and on two', slow, async () => {
     const conf = '/etc/cni/net.d/lan.conflist';

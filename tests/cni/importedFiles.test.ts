@@ -11,7 +11,7 @@ import { publishBlock, publishPool } from '@hedgerow/core/claims';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createTestNode, envOf } from '../../packages/cni/src/testPort.ts';
-import { newIpam } from '../../packages/node-agent/src/integrations/import/newIpam.ts';
+import { buildNewNetwork } from '../../packages/node-agent/src/integrations/import/newIpam.ts';
 import {
   readLeases,
   readOldNetwork,
@@ -163,7 +163,7 @@ describe.skipIf(requires({ binaries: [hostLocal] }))('an imported host-local net
     ).toEqual([]);
 
     const { node, allocator } = nodeWith(pools);
-    const made = must(newIpam(allocator, old, { pools: [], members: 1 }));
+    const made = must(buildNewNetwork(allocator, old, { pools: [], members: 1 }));
     expect(made.objections).toEqual([]);
     const after = drain((id) => {
       const { status, answer } = node.call(envOf('ADD', id), made.text);
@@ -179,7 +179,9 @@ describe.skipIf(requires({ binaries: [hostLocal] }))('an imported host-local net
 
   it('stays in its range when the pool grows', () => {
     const old = must(readOldNetwork(fileWith(range(3, 5)).path, 'host-local'));
-    const { text } = must(newIpam(nodeWith([named]).allocator, old, { pools: [], members: 1 }));
+    const { text } = must(
+      buildNewNetwork(nodeWith([named]).allocator, old, { pools: [], members: 1 }),
+    );
     const { node } = nodeWith(['a=10.1.0.0/26,gateway=10.1.0.1']);
     const answers = drain((id) => {
       const { status, answer } = node.call(envOf('ADD', id), text);

@@ -109,56 +109,59 @@ describe.skipIf(absent).each(sample(verbs, 3))('with %s interrupted at each oper
     }
   });
 
-  test.each(signals)("the agent's setup after a reboot duplicates and leaks no address (%s)", async (signal) => {
-    const former = '01234567-89ab-cdef-0123-456789abcdef';
-    /** The previous boot's directory. `progress` is 0 before the agent starts, 1 before it opens a block, and then 2. */
-    const open = async (progress: number): Promise<AgentSide> => {
-      const side = createAgentSide();
-      side.start(former);
-      side.publish();
-      expect(await side.told()).toContain('published');
-      const place = runPlace(side.root, former);
-      if (place === undefined) throw new Error('no boot id');
-      attachInProcess({ place }, held, id);
-      side.stop();
-      if (progress > 0) side.start();
-      if (progress > 1) side.publish();
-      await side.told();
-      return side;
-    };
-    for (const progress of [0, 1, 2]) {
-      const first = await open(progress);
-      const operations = traceOperations(callOf(first, verb, id), log);
-      first.remove();
-      for (const operation of operations) {
-        const side = await open(progress);
-        const goOn = (): void => {
-          if (progress === 0) side.start();
-          side.publish();
-        };
-        const ran = await interrupt(callOf(side, verb, id), operation, signal, goOn);
-        const told = await side.told();
-        expect(told).toContain('published');
-        expect(told).not.toContain('wiped');
-        const holdsNothing = signal === 'SIGSTOP' && (verb !== 'ADD' || ran.status !== 0);
-        if (holdsNothing) expect(side.remains()).toEqual([]);
-        const isAdded = ran.status === 0 && verb === 'ADD';
-        let again = callSync(callOf(side, 'ADD', 'a'));
-        if (isAdded || again.status !== 0) {
-          // The first ADD succeeded, or was killed after it had made all its claims.
-          expect(again).toMatchObject({ status: 1, answer: { code: 105 } });
-          for (const address of addressesOf(ran))
-            expect(again.answer?.['msg']).toContain(` ${address} of pool`);
-          expect(callSync(callOf(side, 'DEL', 'a')).status).toBe(0);
-          again = callSync(callOf(side, 'ADD', 'a'));
-          expect(again.status).toBe(0);
+  test.each(signals)(
+    "the agent's setup after a reboot duplicates and leaks no address (%s)",
+    async (signal) => {
+      const former = '01234567-89ab-cdef-0123-456789abcdef';
+      /** The previous boot's directory. `progress` is 0 before the agent starts, 1 before it opens a block, and then 2. */
+      const open = async (progress: number): Promise<AgentSide> => {
+        const side = createAgentSide();
+        side.start(former);
+        side.publish();
+        expect(await side.told()).toContain('published');
+        const place = runPlace(side.root, former);
+        if (place === undefined) throw new Error('no boot id');
+        attachInProcess({ place }, held, id);
+        side.stop();
+        if (progress > 0) side.start();
+        if (progress > 1) side.publish();
+        await side.told();
+        return side;
+      };
+      for (const progress of [0, 1, 2]) {
+        const first = await open(progress);
+        const operations = traceOperations(callOf(first, verb, id), log);
+        first.remove();
+        for (const operation of operations) {
+          const side = await open(progress);
+          const goOn = (): void => {
+            if (progress === 0) side.start();
+            side.publish();
+          };
+          const ran = await interrupt(callOf(side, verb, id), operation, signal, goOn);
+          const told = await side.told();
+          expect(told).toContain('published');
+          expect(told).not.toContain('wiped');
+          const holdsNothing = signal === 'SIGSTOP' && (verb !== 'ADD' || ran.status !== 0);
+          if (holdsNothing) expect(side.remains()).toEqual([]);
+          const isAdded = ran.status === 0 && verb === 'ADD';
+          let again = callSync(callOf(side, 'ADD', 'a'));
+          if (isAdded || again.status !== 0) {
+            // The first ADD succeeded, or was killed after it had made all its claims.
+            expect(again).toMatchObject({ status: 1, answer: { code: 105 } });
+            for (const address of addressesOf(ran))
+              expect(again.answer?.['msg']).toContain(` ${address} of pool`);
+            expect(callSync(callOf(side, 'DEL', 'a')).status).toBe(0);
+            again = callSync(callOf(side, 'ADD', 'a'));
+            expect(again.status).toBe(0);
+          }
+          expect(addressesOf(callSync(callOf(side, 'ADD', 'c')))).not.toEqual(addressesOf(again));
+          for (const one of ['a', 'b', 'c']) callSync(callOf(side, 'DEL', one));
+          expect(side.remains()).toEqual([]);
+          expect(nodeFiles.lstat(join(side.root, former))).toBe('ENOENT');
+          side.remove();
         }
-        expect(addressesOf(callSync(callOf(side, 'ADD', 'c')))).not.toEqual(addressesOf(again));
-        for (const one of ['a', 'b', 'c']) callSync(callOf(side, 'DEL', one));
-        expect(side.remains()).toEqual([]);
-        expect(nodeFiles.lstat(join(side.root, former))).toBe('ENOENT');
-        side.remove();
       }
-    }
-  });
+    },
+  );
 });

@@ -14,7 +14,7 @@ import {
 } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
-import { CheckedVotes } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
+import { VerifiedVoteCache } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
 import {
   openReplicatedSet,
   storedGenesis,
@@ -22,7 +22,7 @@ import {
 import { readArchives } from '../../packages/node-agent/src/agent/setup/archivedNames.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
 import { silentLog } from '../../packages/node-agent/src/contract/log.ts';
-import { readClosedBridges } from '../../packages/node-agent/src/host/network/index.ts';
+import { readBridgeRestrictions } from '../../packages/node-agent/src/host/network/index.ts';
 import {
   loadAuthorityKey,
   signerOf,
@@ -30,11 +30,11 @@ import {
   verify,
 } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { readRoster } from '../../packages/node-agent/src/integrations/nodeLifecycle/rosterStore.ts';
-import { openNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
+import { openReplicaNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
 import { loadClones } from '../../packages/node-agent/src/store/clones.ts';
 import { databasePath, openState } from '../../packages/node-agent/src/store/index.ts';
-import { schema } from '../../packages/node-agent/src/store/schema.ts';
-import { directVersions } from '../../packages/node-agent/src/transport/directVersions.ts';
+import { createTablesSql } from '../../packages/node-agent/src/store/schema.ts';
+import { directProtocolVersions } from '../../packages/node-agent/src/transport/directVersions.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -119,7 +119,7 @@ it('the configuration file of 0.1.0 yields the same settings, under their curren
 });
 
 it.each(openable)('the peer messages of $release round-trip byte for byte', ({ direct }) => {
-  const spoken = directVersions.find(({ version }) => version === direct?.version);
+  const spoken = directProtocolVersions.find(({ version }) => version === direct?.version);
   expect(direct?.messages.length).toBeGreaterThan(60);
   for (const text of direct?.messages ?? []) {
     const read = spoken?.decode(new Uint8Array(Buffer.from(text, 'base64')));
@@ -152,7 +152,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       expect(must(store.loadAcceptors())).toHaveLength(before.rows['acceptors']);
       store.close();
       const fresh = new DatabaseSync(':memory:');
-      fresh.exec(schema);
+      fresh.exec(createTablesSql);
       const { layout, version } = contentsOf(fresh);
       expect(contentsIn(stateDir)).toEqual({
         layout,
@@ -170,7 +170,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       const { store, key } = must(openState(stateDir));
       const { genesis, network } = store.identity;
       const log = { ...silentLog, warn: vi.fn() };
-      const votes = new CheckedVotes(verify, store, log);
+      const votes = new VerifiedVoteCache(verify, store, log);
       const node = { store, signer: signerOf(key), verify };
       const { replica } = must(
         openReplicatedSet(node, storedGenesis(genesis, network), votes, log),
@@ -196,9 +196,9 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         watch: vi.fn(),
       };
       expect({
-        replicas: must(openNotes(folder)).value,
+        replicas: must(openReplicaNotes(folder)).value,
         archives: must(readArchives(folder)),
-        closedBridges: readClosedBridges(folder),
+        closedBridges: readBridgeRestrictions(folder),
         clones: must(loadClones({ note: (name) => ok(notes.rows[name]) })),
         roster: must(await readRoster(client, 'roster')).roster,
       }).toMatchObject(notes.samples);

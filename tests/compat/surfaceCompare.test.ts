@@ -100,10 +100,13 @@ describe('in the compatibility check, a command line', () => {
     ['x <a>', ['-w, --watch <time>'], [], ': --watch was switch, is string'],
     ['x <a>', ['-w, --watch'], ['--key <file>'], ': --key is required now'],
     ['x <a> <b>', ['-w, --watch'], [], ': argument 2 is required now'],
-  ])('may not change to the usage %s with the flags %j, of which %j are mandatory', (usage, flags, mandatory, fault) => {
-    const after = surfaceOf(usage, flags, mandatory);
-    expect(incompatibilities(before, after)).toContain(`command hedgerow x${fault}`);
-  });
+  ])(
+    'may not change to the usage %s with the flags %j, of which %j are mandatory',
+    (usage, flags, mandatory, fault) => {
+      const after = surfaceOf(usage, flags, mandatory);
+      expect(incompatibilities(before, after)).toContain(`command hedgerow x${fault}`);
+    },
+  );
 });
 
 describe('the compatibility check of JSON schemas', () => {

@@ -26,31 +26,34 @@ function withFiles(name: string, script: string) {
   return onUpHost(thisBuild.hedgerow, `cp -rP ${copy}/* /; ${boot}; ${script}`);
 }
 
-describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))('the files that an earlier `up` wrote, as recorded in %s', (name) => {
-  it('are rewritten by up, which keeps their options and replaces their rules', async () => {
-    const { stdout, stderr } = await withFiles(
-      name,
-      `hedgerow up ${upFlags} >&2 || hedgerow init --pool default=10.46.0.0/16 >&2
+describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))(
+  'the files that an earlier `up` wrote, as recorded in %s',
+  (name) => {
+    it('are rewritten by up, which keeps their options and replaces their rules', async () => {
+      const { stdout, stderr } = await withFiles(
+        name,
+        `hedgerow up ${upFlags} >&2 || hedgerow init --pool default=10.46.0.0/16 >&2
       hedgerow up ${upFlags} --name birch >&2
       hedgerow status --json; iptables-save; ip6tables-save`,
-    );
-    expect(stderr).toContain('This host was a member');
-    expect(stderr).not.toContain('you wrote or edited');
-    expect(stdout).toMatch(/"zone": ?"rack-2"/);
-    expect(stdout).toMatch(/10\.46\.0\.0.*MASQUERADE/);
-    expect(stdout).not.toMatch(/10\.45\.0\.0|fd00:45:/);
-  });
+      );
+      expect(stderr).toContain('This host was a member');
+      expect(stderr).not.toContain('you wrote or edited');
+      expect(stdout).toMatch(/"zone": ?"rack-2"/);
+      expect(stdout).toMatch(/10\.46\.0\.0.*MASQUERADE/);
+      expect(stdout).not.toMatch(/10\.45\.0\.0|fd00:45:/);
+    });
 
-  it('are removed by down, with their rules', async () => {
-    const { stdout } = await withFiles(
-      name,
-      `hedgerow down ${upFlags} >&2
+    it('are removed by down, with their rules', async () => {
+      const { stdout } = await withFiles(
+        name,
+        `hedgerow down ${upFlags} >&2
       find /etc/hedgerow /etc/cni /etc/systemd/system /opt/cni ! -type d
       (iptables-save; ip6tables-save) | sed -n '/^-A/p'`,
-    );
-    expect(stdout).toBe('/etc/systemd/system/hedgerow.service\n/opt/cni/bin/hedgerow-ipam\n');
-  });
-});
+      );
+      expect(stdout).toBe('/etc/systemd/system/hedgerow.service\n/opt/cni/bin/hedgerow-ipam\n');
+    });
+  },
+);
 
 describe.skipIf(isSkipped)("the firewall rules of an earlier release's forwarding.sh", () => {
   const name = 'cab37533.json';

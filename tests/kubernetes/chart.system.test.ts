@@ -100,12 +100,16 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
       ['--forget-deleted-after=2h'],
       undefined,
     ],
-  ])("turns the values %j into the manager's flags %j, and pin-blocks: %s", async (values, flags, pins) => {
-    const all = await renderChart(values);
-    const [manager] = podOf(findManifest(all, 'Deployment', 'hedgerow-manager'))?.containers ?? [];
-    expect(manager?.args?.slice(3)).toEqual(flags);
-    expect(fileOf(all, 'hedgerow-config', 'config.yaml')['pin-blocks']).toBe(pins);
-  });
+  ])(
+    "turns the values %j into the manager's flags %j, and pin-blocks: %s",
+    async (values, flags, pins) => {
+      const all = await renderChart(values);
+      const [manager] =
+        podOf(findManifest(all, 'Deployment', 'hedgerow-manager'))?.containers ?? [];
+      expect(manager?.args?.slice(3)).toEqual(flags);
+      expect(fileOf(all, 'hedgerow-config', 'config.yaml')['pin-blocks']).toBe(pins);
+    },
+  );
 
   it('leaves the default route mode to the cluster, and passes on nodes.areContainers', async () => {
     const configOf = async (values: object) =>

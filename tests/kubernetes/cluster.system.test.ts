@@ -85,14 +85,17 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       expect(await lab().sh(`${hedgerowOn('worker-2')} addr ls --json`)).toBe('[]');
     });
 
-    it.each(['json', 'yaml'])('accepts a NetworkAttachmentDefinition saved as %s once import has removed its server-set fields', async (format) => {
-      const object = 'network-attachment-definitions lan';
-      const saved = await lab().sh(`kubectl get ${object} --output ${format}`);
-      await lab().sh(`kubectl label --overwrite ${object} changed=${format}`);
-      const apply = (text: string) => lab().sh(`kubectl apply -f - 2>&1 <<'END'\n${text}\nEND`);
-      await expect(apply(saved)).rejects.toThrow(/has been modified/);
-      expect(await apply(withoutServerFields(saved))).toMatch(/lan (configured|unchanged)/);
-    });
+    it.each(['json', 'yaml'])(
+      'accepts a NetworkAttachmentDefinition saved as %s once import has removed its server-set fields',
+      async (format) => {
+        const object = 'network-attachment-definitions lan';
+        const saved = await lab().sh(`kubectl get ${object} --output ${format}`);
+        await lab().sh(`kubectl label --overwrite ${object} changed=${format}`);
+        const apply = (text: string) => lab().sh(`kubectl apply -f - 2>&1 <<'END'\n${text}\nEND`);
+        await expect(apply(saved)).rejects.toThrow(/has been modified/);
+        expect(await apply(withoutServerFields(saved))).toMatch(/lan (configured|unchanged)/);
+      },
+    );
 
     it('gives a requested address to one pod only', async () => {
       const storage = { name: 'storage', interface: 'net2', ips: ['10.250.9.9/20'] };

@@ -37,71 +37,84 @@ function drop(hook: string, match: string): string {
 describe.skipIf(requires({ root: true, netns: true, binaries })).each([
   ['host-gw', 'iifname eth0 ip daddr != 192.0.2.0/24', 'routes: vxlan'],
   ['vxlan', 'udp dport 4710', 'Open UDP port 4710'],
-])('the Node condition HedgerowProblem, with routes: %s', { timeout }, (routes, unwanted, remedy) => {
-  let cleanup: Cleanup;
-  let api: FakeApi;
-  let birch: Kubelet;
-  let pod: Namespace;
-  const agents = new Map<string, RunningContainer>();
+])(
+  'the Node condition HedgerowProblem, with routes: %s',
+  { timeout },
+  (routes, unwanted, remedy) => {
+    let cleanup: Cleanup;
+    let api: FakeApi;
+    let birch: Kubelet;
+    let pod: Namespace;
+    const agents = new Map<string, RunningContainer>();
 
-  beforeAll(async () => {
-    cleanup = createCleanup();
-    const [home, lan, manifests] = [createHome(cleanup), await createLan(cleanup), await render()];
-    api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
-    api.setNodes({ alder: {}, birch: {} });
-    const start = (node: Kubelet, kind: string, name: string, wanted: string): RunningContainer => {
-      const spec = podOf(findManifest(manifests, kind, name)) as PodSpec;
-      const container = containersOf(spec).find((each) => each.name === wanted) as Container;
-      const args = wanted === 'agent' ? ['agent', `--routes=${routes}`] : (container.args ?? []);
-      return node.start(spec, { ...container, args });
+    beforeAll(async () => {
+      cleanup = createCleanup();
+      const [home, lan, manifests] = [
+        createHome(cleanup),
+        await createLan(cleanup),
+        await render(),
+      ];
+      api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
+      api.setNodes({ alder: {}, birch: {} });
+      const start = (
+        node: Kubelet,
+        kind: string,
+        name: string,
+        wanted: string,
+      ): RunningContainer => {
+        const spec = podOf(findManifest(manifests, kind, name)) as PodSpec;
+        const container = containersOf(spec).find((each) => each.name === wanted) as Container;
+        const args = wanted === 'agent' ? ['agent', `--routes=${routes}`] : (container.args ?? []);
+        return node.start(spec, { ...container, args });
+      };
+      for (const [at, name] of ['alder', 'birch'].entries()) {
+        const host = await lan.addHost(name, `192.0.2.${at + 1}`);
+        birch = createKubelet(cleanup, { home, api, manifests }, host, name, debianPluginDir);
+        if (at === 0) start(birch, 'Deployment', 'hedgerow-manager', 'manager');
+        await until('there is a token', () => api.value('hedgerow-join', 'token'));
+        await until(`${name} has joined`, async () => {
+          return (await start(birch, 'DaemonSet', 'hedgerow', 'join').ended).code === 0;
+        });
+        agents.set(name, start(birch, 'DaemonSet', 'hedgerow', 'agent'));
+      }
+      pod = await lan.addContainer('pod');
+      await startPod(cleanup, birch, pod);
+    }, timeout);
+    afterAll(() => cleanup.run());
+
+    const untilShown = (...wanted: readonly string[]): Promise<void> => {
+      const shown = (): readonly string[] =>
+        ['alder', 'birch'].map(api.condition).map((each) => `${each?.status} ${each?.reason}`);
+      return expect.poll(shown, { timeout: 240_000 }).toEqual(wanted);
     };
-    for (const [at, name] of ['alder', 'birch'].entries()) {
-      const host = await lan.addHost(name, `192.0.2.${at + 1}`);
-      birch = createKubelet(cleanup, { home, api, manifests }, host, name, debianPluginDir);
-      if (at === 0) start(birch, 'Deployment', 'hedgerow-manager', 'manager');
-      await until('there is a token', () => api.value('hedgerow-join', 'token'));
-      await until(`${name} has joined`, async () => {
-        return (await start(birch, 'DaemonSet', 'hedgerow', 'join').ended).code === 0;
-      });
-      agents.set(name, start(birch, 'DaemonSet', 'hedgerow', 'agent'));
-    }
-    pod = await lan.addContainer('pod');
-    await startPod(cleanup, birch, pod);
-  }, timeout);
-  afterAll(() => cleanup.run());
 
-  const untilShown = (...wanted: readonly string[]): Promise<void> => {
-    const shown = (): readonly string[] =>
-      ['alder', 'birch'].map(api.condition).map((each) => `${each?.status} ${each?.reason}`);
-    return expect.poll(shown, { timeout: 240_000 }).toEqual(wanted);
-  };
+    it('is false while pods start and talk', () => untilShown(healthy, healthy));
 
-  it('is false while pods start and talk', () => untilShown(healthy, healthy));
+    it('is true while the network drops the packets of pods', async () => {
+      await nft(birch.host, drop('prerouting', unwanted));
+      await untilShown('True HedgerowNoTraffic', 'True HedgerowNoTraffic');
+      expect(api.condition('birch')?.message).toContain(remedy);
+      await nft(birch.host, 'delete table ip test');
+    });
 
-  it('is true while the network drops the packets of pods', async () => {
-    await nft(birch.host, drop('prerouting', unwanted));
-    await untilShown('True HedgerowNoTraffic', 'True HedgerowNoTraffic');
-    expect(api.condition('birch')?.message).toContain(remedy);
-    await nft(birch.host, 'delete table ip test');
-  });
+    it('is unknown while a filter on the node, such as a NetworkPolicy, hides its pods', async () => {
+      await nft(birch.host, drop('forward', ''));
+      await untilShown(healthy, 'Unknown HedgerowTrafficFiltered');
+    });
 
-  it('is unknown while a filter on the node, such as a NetworkPolicy, hides its pods', async () => {
-    await nft(birch.host, drop('forward', ''));
-    await untilShown(healthy, 'Unknown HedgerowTrafficFiltered');
-  });
+    it('is false again if the pod does not answer its own node either', async () => {
+      await nft(pod, drop('input', ''));
+      await untilShown(healthy, healthy);
+    });
 
-  it('is false again if the pod does not answer its own node either', async () => {
-    await nft(pod, drop('input', ''));
-    await untilShown(healthy, healthy);
-  });
-
-  it("is true for a Node whose agent is dead, and true or unknown for all once the manager's agent is dead", async () => {
-    agents.get('birch')?.child.kill('SIGKILL');
-    await expect.poll(() => api.condition('birch')?.status, { timeout: 240_000 }).toBe('True');
-    agents.get('alder')?.child.kill('SIGKILL');
-    await untilShown('True HedgerowAgentDown', 'Unknown HedgerowNotChecked');
-  });
-});
+    it("is true for a Node whose agent is dead, and true or unknown for all once the manager's agent is dead", async () => {
+      agents.get('birch')?.child.kill('SIGKILL');
+      await expect.poll(() => api.condition('birch')?.status, { timeout: 240_000 }).toBe('True');
+      agents.get('alder')?.child.kill('SIGKILL');
+      await untilShown('True HedgerowAgentDown', 'Unknown HedgerowNotChecked');
+    });
+  },
+);
 
 /** The agent's container sees the pod's namespace through a process in it. */
 async function startPod(cleanup: Cleanup, node: Kubelet, pod: Namespace): Promise<void> {

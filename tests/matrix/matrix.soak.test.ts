@@ -93,24 +93,27 @@ async function expectDiagnosis({ members, server }: Site, row: Row): Promise<voi
   expect(code).toBe(1);
 }
 
-describe.skipIf(requires(needs))(`hosts that \`up\` set up carry traffic and recover from a breakage, with MATRIX_SEED=${seed}`, () => {
-  let debian = '';
+describe.skipIf(requires(needs))(
+  `hosts that \`up\` set up carry traffic and recover from a breakage, with MATRIX_SEED=${seed}`,
+  () => {
+    let debian = '';
 
-  beforeAll(async () => {
-    debian = await builtPackage();
-  }, timeout);
+    beforeAll(async () => {
+      debian = await builtPackage();
+    }, timeout);
 
-  for (const row of drawRows(seed)) {
-    const name = `${row.firewall} ${row.underlay} ${row.runtime} ${row.breakage}`;
-    it.concurrent(name, { timeout }, async ({ onTestFinished }) => {
-      const cleanup = createCleanup();
-      onTestFinished(() => cleanup.run());
-      const site = await createSite(cleanup, row, debian);
-      await expectTraffic(site, 'after up', 1);
-      await Promise.all(site.members.map(({ host }) => host.sh(firewalls[row.firewall].reload)));
-      // The agent needs a moment to restore the rules that a reload removes.
-      await expectTraffic(site, 'after the reload', 60);
-      await expectDiagnosis(site, row);
-    });
-  }
-});
+    for (const row of drawRows(seed)) {
+      const name = `${row.firewall} ${row.underlay} ${row.runtime} ${row.breakage}`;
+      it.concurrent(name, { timeout }, async ({ onTestFinished }) => {
+        const cleanup = createCleanup();
+        onTestFinished(() => cleanup.run());
+        const site = await createSite(cleanup, row, debian);
+        await expectTraffic(site, 'after up', 1);
+        await Promise.all(site.members.map(({ host }) => host.sh(firewalls[row.firewall].reload)));
+        // The agent needs a moment to restore the rules that a reload removes.
+        await expectTraffic(site, 'after the reload', 60);
+        await expectDiagnosis(site, row);
+      });
+    }
+  },
+);

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import {
-  dockerFileText,
+  dockerNamesFileText,
   dockerNamesPath,
   endpointKey,
 } from '../../packages/node-agent/src/host/dns/dockerFile.ts';
@@ -54,7 +54,7 @@ export async function startDatabase(cluster: RoutedCluster, member: Member): Pro
     const settings = { dependsOn: [], links: [], searchesDomain: false, isStateful: true };
     const networks = [{ name: 'hedgerow', names, addresses }];
     const container = { name: 'shop-db-1', project: 'shop', service: 'db', networks, ...settings };
-    return dockerFileText({
+    return dockerNamesFileText({
       names: Object.fromEntries(endpoints.map((key) => [key, names])),
       details: { projects: [project], containers: [container] },
     });
@@ -62,7 +62,7 @@ export async function startDatabase(cluster: RoutedCluster, member: Member): Pro
   const texts = {
     running: textOf(pod.addresses),
     stopped: textOf([]),
-    removed: dockerFileText({ names: {}, details: { projects: [], containers: [] } }),
+    removed: dockerNamesFileText({ names: {}, details: { projects: [], containers: [] } }),
   };
   const list: Database['list'] = (state) =>
     state === 'before Docker starts' ? rmSync(path) : replaceFile(path, texts[state]);

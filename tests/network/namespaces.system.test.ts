@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { liveAddressPaths } from '../../packages/node-agent/src/host/leaks/liveAddresses.ts';
+import { netnsPathByLiveAddress } from '../../packages/node-agent/src/host/leaks/liveAddresses.ts';
 import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/namespaces.ts';
 import {
   addressesInSandboxes,
@@ -43,7 +43,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('a cont
     (await addressesInSandboxes(place, [four])).has(four);
 
   async function expectSeen(): Promise<void> {
-    const here = await liveAddressPaths();
+    const here = await netnsPathByLiveAddress();
     expect(here.ok && [...here.value.keys()]).toEqual(expect.arrayContaining([four, six]));
     expect(await machineNamespaces.inUse()).toContain(inode);
     expect(await isNoted()).toBe(true);
@@ -64,7 +64,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('a cont
 
   it('is no longer detected after its namespace has ended', async () => {
     await removeName();
-    expect(await liveAddressPaths()).toEqual({ ok: true, value: new Map() });
+    expect(await netnsPathByLiveAddress()).toEqual({ ok: true, value: new Map() });
     expect(await isNoted()).toBe(false);
   });
 

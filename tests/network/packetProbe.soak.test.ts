@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Diagnosed } from '../../packages/node-agent/src/cli/doctor/findings.ts';
+import type { FindingWithCheckName } from '../../packages/node-agent/src/cli/doctor/findings.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import type { Namespace } from '../support/namespaces.ts';
@@ -52,8 +52,10 @@ describe.skipIf(requires(needs))("doctor's packet probe", () => {
     filtered.push(where);
   }
 
-  async function findings(prefix = ''): Promise<readonly Diagnosed[]> {
-    const all: Diagnosed[] = JSON.parse(await shellIn(a.host, `${prefix} ${doctor} || :`)).findings;
+  async function findings(prefix = ''): Promise<readonly FindingWithCheckName[]> {
+    const all: FindingWithCheckName[] = JSON.parse(
+      await shellIn(a.host, `${prefix} ${doctor} || :`),
+    ).findings;
     return all.filter(({ check }) => check === 'packets' || check === 'routes');
   }
   const faults = async (prefix = '') => (await findings(prefix)).filter(({ code }) => code);

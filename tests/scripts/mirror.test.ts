@@ -51,11 +51,14 @@ describe.skipIf(requires({ binaries: ['apt-get'] }))('the Debian mirror', () => 
     ['debian', 'http://company.test/apt', 'trixie'],
     ['own', 'http://company.test/apt', 'bookworm bookworm-updates'],
     ['own', 'http://name:word@company.test/debian', 'stable'],
-  ])("is told apart from a vendor's apt source before the first `apt-get update`: %s, %s", (name, uri, suites) => {
-    addSource('a-vendor', 'http://vendor.test/stable/debian');
-    addSource(name, uri, suites);
-    expect(findMirror()).toBe(`${uri}/`);
-  });
+  ])(
+    "is told apart from a vendor's apt source before the first `apt-get update`: %s, %s",
+    (name, uri, suites) => {
+      addSource('a-vendor', 'http://vendor.test/stable/debian');
+      addSource(name, uri, suites);
+      expect(findMirror()).toBe(`${uri}/`);
+    },
+  );
 
   it('is not found on Ubuntu, unless HEDGE_DEBIAN_MIRROR names one', () => {
     addSource('ubuntu', 'http://mirror.test/ubuntu', 'noble noble-updates');

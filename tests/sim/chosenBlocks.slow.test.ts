@@ -14,6 +14,9 @@ it('no other node gets a range of a node that was cut off and then forgotten', (
 
 const seeds = Array.from({ length: 100 }, (_, at) => at + 1);
 
-it.each(sample(seeds, 25))('ranges stay usable and never overlap under the faults of seed %i', (seed) => {
-  expect(chosenBlocks.chosenUnderFaults(testing, seed)).toBe(undefined);
-});
+it.each(sample(seeds, 25))(
+  'ranges stay usable and never overlap under the faults of seed %i',
+  (seed) => {
+    expect(chosenBlocks.chosenUnderFaults(testing, seed)).toBe(undefined);
+  },
+);

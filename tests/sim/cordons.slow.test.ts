@@ -27,28 +27,34 @@ function cordonedCluster(seed: number) {
   return { cluster, staying, cordoned, draw };
 }
 
-it.each(sample(seeds, 15))('with cordoned nodes, all others still start containers after any one machine is lost (seed %i)', (seed) => {
-  const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
-  for (const node of cluster.nodes) expect(guardianNames(node).split(' ')).toHaveLength(3);
-  for (const node of draw(seed % 2 === 0 ? staying : cordoned)) testing.bury(node, 'die');
-  wait(cluster, minute);
-  const running = [...staying, ...cordoned];
-  for (const { containers } of running) containers.add();
-  wait(cluster, 6_000);
-  const stopped = running.filter(({ containers }) => containers.running.length === 0);
-  expect(stopped.map(({ name }) => name)).toEqual([]);
-  expect(cluster.violation).toBeUndefined();
-});
+it.each(sample(seeds, 15))(
+  'with cordoned nodes, all others still start containers after any one machine is lost (seed %i)',
+  (seed) => {
+    const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
+    for (const node of cluster.nodes) expect(guardianNames(node).split(' ')).toHaveLength(3);
+    for (const node of draw(seed % 2 === 0 ? staying : cordoned)) testing.bury(node, 'die');
+    wait(cluster, minute);
+    const running = [...staying, ...cordoned];
+    for (const { containers } of running) containers.add();
+    wait(cluster, 6_000);
+    const stopped = running.filter(({ containers }) => containers.running.length === 0);
+    expect(stopped.map(({ name }) => name)).toEqual([]);
+    expect(cluster.violation).toBeUndefined();
+  },
+);
 
-it.each(sample(seeds, 15))('cordoned nodes that are destroyed one after another are removed without an operator (seed %i)', (seed) => {
-  const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
-  while (cordoned.length > 0)
-    for (const node of draw(cordoned)) {
-      testing.bury(node, 'die');
-      managerOf(cluster).delete(node);
-      wait(cluster, 10_000);
-    }
-  wait(cluster, 6 * minute);
-  for (const { replica } of staying) expect(replica?.present.size).toBe(staying.length);
-  expect(cluster.violation).toBeUndefined();
-});
+it.each(sample(seeds, 15))(
+  'cordoned nodes that are destroyed one after another are removed without an operator (seed %i)',
+  (seed) => {
+    const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
+    while (cordoned.length > 0)
+      for (const node of draw(cordoned)) {
+        testing.bury(node, 'die');
+        managerOf(cluster).delete(node);
+        wait(cluster, 10_000);
+      }
+    wait(cluster, 6 * minute);
+    for (const { replica } of staying) expect(replica?.present.size).toBe(staying.length);
+    expect(cluster.violation).toBeUndefined();
+  },
+);

@@ -52,14 +52,17 @@ it('spares a running node that is cut off while another is destroyed', () => {
 
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
 
-it.each(sample(seeds, 15))('the manager removes all randomly destroyed nodes, and the survivors get their space (seed %i)', (seed) => {
-  const random = new Random(seed, 73);
-  const cluster = busyCluster(seed, 2 + random.below(7));
-  const left = [...cluster.nodes];
-  const survivors = 1 + random.below(left.length - 1);
-  while (left.length > survivors) {
-    for (const node of left.splice(random.below(left.length), 1)) destroy(node);
-    if (random.chance(0.4)) wait(cluster, random.below(minute));
-  }
-  expectRecovered(cluster);
-});
+it.each(sample(seeds, 15))(
+  'the manager removes all randomly destroyed nodes, and the survivors get their space (seed %i)',
+  (seed) => {
+    const random = new Random(seed, 73);
+    const cluster = busyCluster(seed, 2 + random.below(7));
+    const left = [...cluster.nodes];
+    const survivors = 1 + random.below(left.length - 1);
+    while (left.length > survivors) {
+      for (const node of left.splice(random.below(left.length), 1)) destroy(node);
+      if (random.chance(0.4)) wait(cluster, random.below(minute));
+    }
+    expectRecovered(cluster);
+  },
+);

@@ -36,7 +36,9 @@ async function runGuide(search = '', replacement = ''): Promise<RunResult> {
   return run(process.execPath, flags, { timeoutMs });
 }
 
-describe("the simulator guide's fast-check property, on a mutant that duplicates addresses", { timeout: timeoutMs }, () => {
+describe("the simulator guide's fast-check property, on a mutant that duplicates addresses", {
+  timeout: timeoutMs,
+}, () => {
   it('fails at the first address that the mutant allocates wrongly', async () => {
     expect((await runGuide()).stderr).toMatch(/S[14] is broken/);
   });

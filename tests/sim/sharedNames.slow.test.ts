@@ -13,8 +13,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
 import { devicePool } from '../../packages/node-agent/src/testing/nameLog/pool.ts';
 import {
-  sharedNames,
-  sharedNamesServed,
+  nameLogLivenessChecker,
+  nameLogWorkload,
 } from '../../packages/node-agent/src/testing/nameLog/workload.ts';
 
 const moveDisk: FaultEvent = {
@@ -45,7 +45,7 @@ const twoVoters: FaultEvent = {
     return 'only two members vote';
   },
 };
-const faultEvents = [...survivableFaultEvents, moveDisk, twoVoters, sharedNames];
+const faultEvents = [...survivableFaultEvents, moveDisk, twoVoters, nameLogWorkload];
 
 function at(seconds: number, name: string, args?: Parameters<typeof action>[2]): Action {
   const event = faultEvents.find((each) => each.name === name);
@@ -62,7 +62,7 @@ function play(nodes: number, actions: readonly Action[], excused: readonly strin
       pools: [...defaultPools, devicePool],
       tuning: { heartbeatMs: 20_000, reclaimMs: 300_000, forgetRestMs: 600_000 },
       faultEvents,
-      checkers: () => [...allCheckers(), sharedNamesServed()],
+      checkers: () => [...allCheckers(), nameLogLivenessChecker()],
       isTraced: true,
     },
   );

@@ -58,10 +58,13 @@ it('the index of the runbooks lists each under the codes that point to it', () =
   expect(unlisted.map(([code]) => code)).toEqual([]);
 });
 
-it.each(pages.filter((page) => !page.endsWith('README.md')))('%s has the sections Symptom, Impact, Steps and Verification', (page) => {
-  const headings = read(page).match(/(?<=^#+ )(Symptom|Impact|Steps|Verification)$/gm) ?? [];
-  expect([...new Set(headings)]).toEqual(['Symptom', 'Impact', 'Steps', 'Verification']);
-});
+it.each(pages.filter((page) => !page.endsWith('README.md')))(
+  '%s has the sections Symptom, Impact, Steps and Verification',
+  (page) => {
+    const headings = read(page).match(/(?<=^#+ )(Symptom|Impact|Steps|Verification)$/gm) ?? [];
+    expect([...new Set(headings)]).toEqual(['Symptom', 'Impact', 'Steps', 'Verification']);
+  },
+);
 
 it('the plugin does not import the diagnostics catalogue', () => {
   const plugin = globSync(['packages/cni/src/**/*.ts', 'packages/core/src/{claims,book}/**/*.ts'], {

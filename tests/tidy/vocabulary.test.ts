@@ -1,6 +1,6 @@
 // What a user of two or three hosts reads in ordinary trouble needs none of the protocol's terms.
 // All help and all diagnostics use the glossary's word for a host and for its states.
-import { effectText } from '@hedgerow/core/internal/diagnostics';
+import { hiddenEntrySummary } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import { createProgram } from '../../packages/node-agent/src/cli/program.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
@@ -36,7 +36,7 @@ it.each([
 
 it('the text that explains the effect of a lost quorum uses no protocol term', () => {
   for (const args of waitingExamples.quorum.unreachable)
-    expect(effectText({ code: 'quorum', args: { ...args } })).not.toMatch(protocolTerm);
+    expect(hiddenEntrySummary({ code: 'quorum', args: { ...args } })).not.toMatch(protocolTerm);
 });
 
 const prefix = '10.0.0.0/28';

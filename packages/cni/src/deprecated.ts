@@ -22,7 +22,7 @@ export function main(port: Port | MinimalPort): number {
  */
 function completePort(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>>): Port {
   let sleptMs = 0;
-  const added: Partial<Port> = {
+  const addedMethods: Partial<Port> = {
     answer: (text) => port.answer(text) !== false,
     append: (path, line) => port.append?.(path, line),
     nowMs: () => port.nowMs?.() ?? sleptMs,
@@ -32,7 +32,7 @@ function completePort(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>
     },
   };
   // Use a proxy, because copying the port would lose its methods if it is a class instance.
-  return new Proxy(added as Port, {
+  return new Proxy(addedMethods as Port, {
     get(target, key) {
       const value: unknown = Reflect.get(Object.hasOwn(target, key) ? target : port, key);
       return typeof value === 'function' ? value.bind(port) : value;

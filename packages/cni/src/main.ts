@@ -47,7 +47,7 @@ export function main(port: Port): number {
     port.log(aboutText);
     return 0;
   }
-  const call: Call = { version: newestVersion, undo: () => undefined };
+  const call: CallState = { version: newestVersion, undo: () => undefined };
   let result: CniResult<JsonObject | undefined>;
   try {
     result = runVerb(port, call);
@@ -69,14 +69,14 @@ function fail(port: Port, version: CniVersion, error: CniError): number {
 }
 
 /** State that `runVerb` fills in for `main`. */
-interface Call {
+interface CallState {
   /** The CNI version in which to answer. */
   version: CniVersion;
   /** Releases the allocated addresses if the result cannot be written. */
   undo: () => void;
 }
 
-function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
+function runVerb(port: Port, call: CallState): CniResult<JsonObject | undefined> {
   const startedAtMs = port.nowMs();
   const command = port.env('CNI_COMMAND') ?? '';
   const config = readConfig(port, command === 'VERSION');

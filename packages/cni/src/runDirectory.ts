@@ -3,9 +3,9 @@ import type { Result } from '@hedgerow/core';
 import { type FileErrorCode, type HostRefusal, ioProblem } from '@hedgerow/core/claims';
 import { type CniResult, cniError, type errorCode } from './contract/errors.ts';
 
-type Codes = Readonly<Record<HostRefusal['code'], keyof typeof errorCode>>;
+type CniCodesByRefusal = Readonly<Record<HostRefusal['code'], keyof typeof errorCode>>;
 
-const defaultCodes: Codes = {
+const defaultCniCodes: CniCodesByRefusal = {
   'unsafe-run-directory': 'unsafeRunDirectory',
   'other-layout': 'otherLayout',
   io: 'io',
@@ -17,11 +17,11 @@ const defaultCodes: Codes = {
 /** Converts a refusal to a CNI error. `codes` overrides the default codes, which are those of ADD. */
 export function toCniResult<T>(
   result: Result<T, HostRefusal>,
-  codes: Partial<Codes> = {},
+  codes: Partial<CniCodesByRefusal> = {},
 ): CniResult<T> {
   if (result.ok) return result;
   const { code, message, advice } = result.error;
-  return cniError(codes[code] ?? defaultCodes[code], message, advice);
+  return cniError(codes[code] ?? defaultCniCodes[code], message, advice);
 }
 
 /** Returns the CNI error for a failed file operation. */

@@ -4,7 +4,7 @@
  */
 import type * as z from 'zod';
 
-const kinds: Readonly<Record<string, string>> = {
+const typeDescriptions: Readonly<Record<string, string>> = {
   string: 'a text',
   number: 'a number',
   int: 'a whole number',
@@ -20,7 +20,7 @@ export function issueText(issue: z.core.$ZodRawIssue): string {
   switch (issue.code) {
     case 'invalid_type':
       if (issue.input === undefined) return 'is missing';
-      return `must be ${kinds[issue.expected] ?? issue.expected}`;
+      return `must be ${typeDescriptions[issue.expected] ?? issue.expected}`;
     case 'invalid_value':
       return `must be ${joinWithOr(issue.values.map(String))}`;
     case 'too_small':

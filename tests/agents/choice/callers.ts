@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import {
-  bodies,
   callDriver,
+  requestBodies,
 } from '../../../packages/node-agent/src/integrations/docker/testing.ts';
 import { callCni } from '../../support/cni.ts';
 import { hedgerowIpam, type TestNode } from '../../support/testNode.ts';
@@ -98,12 +98,17 @@ const docker: Caller = async (node, { chains }, { name, requested }) => {
   const allocations: { readonly poolId: string; readonly address: string }[] = [];
   const end = async () => {
     for (const { poolId, address } of allocations)
-      await call('ReleaseAddress', bodies.release(poolId, address));
+      await call('ReleaseAddress', requestBodies.release(poolId, address));
   };
   for (const [at, [pool]] of chains.entries()) {
-    const { PoolID: poolId = '' } = await call('RequestPool', bodies.pool(pool?.prefix ?? ''));
+    const { PoolID: poolId = '' } = await call(
+      'RequestPool',
+      requestBodies.pool(pool?.prefix ?? ''),
+    );
     const mac = '02:42:00:00:00:01';
-    const body = name ? bodies.named(poolId, mac, name) : bodies.container(poolId, mac);
+    const body = name
+      ? requestBodies.named(poolId, mac, name)
+      : requestBodies.container(poolId, mac);
     const answer = await call('RequestAddress', {
       ...body,
       Address: (at === 0 && requested) || '',

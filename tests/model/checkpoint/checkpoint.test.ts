@@ -44,10 +44,13 @@ describe('checkpoint voting', () => {
       { needsSupport: false, unlocks: 'once beaten' },
     ],
   ];
-  it.each(variants)('with the weakened rule "%s" ends in a %s', (_, problem, voters, rounds, change) => {
-    const found = exploreVoting({ ...votingRules, ...change }, { voters, rounds }, [problem]);
-    expect(found.problem).toBe(problem);
-  });
+  it.each(variants)(
+    'with the weakened rule "%s" ends in a %s',
+    (_, problem, voters, rounds, change) => {
+      const found = exploreVoting({ ...votingRules, ...change }, { voters, rounds }, [problem]);
+      expect(found.problem).toBe(problem);
+    },
+  );
 });
 
 describe('a false checkpoint', () => {

@@ -1,7 +1,7 @@
 // The configurations that are explored, small enough to be exhausted.
 //
-// `owner` owns the register and writes a, then b; `heir` is an heir and writes H. Ballots of `heir` come before those
-// of `owner` at equal counters.
+// `x` owns the register and writes a, then b; `h` is an heir and writes H. Ballots of `h` come before those
+// of `x` at equal counters.
 import type { GuardianSet } from '@hedgerow/core/estate';
 import { forgedProposals } from './byzantine.ts';
 import { realCode } from './code.ts';
@@ -80,13 +80,14 @@ export const safeModels: Readonly<Record<string, Model>> = {
     counters: 6,
     actors: [{ ...owner(['a', guardians(3, 2)], ['read', 'b']), heard: [0, 4] }],
   }),
-  'self, then three guardians, and an heir that carries the Stop too (no answer lost)': model({
-    set: guardians(1),
-    others: ['g2', 'g3'],
-    counters: 5,
-    actors: [owner([guardians(3, 2), 'a']), { member: 'z', lives: [['H']] }],
-    isLossless: true,
-  }),
+  'self, then three guardians, and an heir that carries the reconfiguration too (no answer lost)':
+    model({
+      set: guardians(1),
+      others: ['g2', 'g3'],
+      counters: 5,
+      actors: [owner([guardians(3, 2), 'a']), { member: 'z', lives: [['H']] }],
+      isLossless: true,
+    }),
   'a change of guardians during a write (no answer lost)': model({
     set: guardians(3),
     others: ['g4'],

@@ -192,12 +192,12 @@ export const mutants: readonly Mutant[] = [
     model: { ...twoBallots, counters: 3, actors: [owner(['a', 'read']), heir] },
   },
   {
-    name: 'announce new guardians without a Stop',
+    name: 'announce new guardians without a reconfiguration',
     edits: [
       [
         'decideFrom.ts',
-        'proposeStep(rules, state, ballot, highest, reconfigurationStep(highest, goal))',
-        'seedNextGuardians(rules, state, { from: state.set, stop: { ...highest.cell, ...reconfigurationStep<C>(highest as never, goal), next: goal.next }, ballot: highest.ballot, votes: [] } as never)',
+        'proposeStep(rules, state, ballot, highest, cellStepForReconfiguration(highest, goal))',
+        'seedNextGuardians(rules, state, { from: state.set, stop: { ...highest.cell, ...cellStepForReconfiguration<C>(highest as never, goal), next: goal.next }, ballot: highest.ballot, votes: [] } as never)',
       ],
       [
         'decideFrom.ts',
@@ -213,7 +213,7 @@ export const mutants: readonly Mutant[] = [
     model: reconfiguration,
   },
   {
-    name: 'go on after a Stop',
+    name: 'go on after a reconfiguration',
     edits: [
       [
         'decideFrom.ts',
@@ -232,7 +232,7 @@ export const mutants: readonly Mutant[] = [
     model: oneToThreeGuardians,
   },
   {
-    name: 'seed under the ballot of the Stop, and believe that',
+    name: 'seed under the ballot of the reconfiguration, and believe that',
     edits: [
       [
         'handleRequest.ts',

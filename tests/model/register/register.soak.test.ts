@@ -57,7 +57,7 @@ describe('the register model checker', () => {
     'detects the mutant "%s"',
     async (name, mutant) => {
       const found = await withMutant(mutant, (code) => run(name, { ...mutant.model, code }));
-      if (name.includes('without a Stop')) tell(found);
+      if (name.includes('without a reconfiguration')) tell(found);
       expect(found.violation).toBeDefined();
     },
   );

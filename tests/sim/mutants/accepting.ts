@@ -68,7 +68,7 @@ export const acceptMutants: readonly Mutant[] = [
     'acceptUnsigned',
     'the signature of a granted record is not checked',
     recipientFile,
-    '  return isSigned({ state, env }, record);',
+    '  return isValidlySignedRecord({ state, env }, record);',
     '  return env !== undefined;',
   ),
   {

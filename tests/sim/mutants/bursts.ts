@@ -21,12 +21,12 @@ export const bursts: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/supply/watermarks.ts',
-        search: 'env.nowMs - justOpenedMs) >= count) return;',
-        replace: 'env.nowMs - justOpenedMs) < 0) return;',
+        search: 'env.nowMs - justOpenedWindowMs) >= count) return;',
+        replace: 'env.nowMs - justOpenedWindowMs) < 0) return;',
       },
       {
         file: 'cluster/supply/blockRequests.ts',
-        search: 'count - countFreeOutside(state, pool, excluded) : 0;',
+        search: 'count - countFreeNotExcluded(state, pool, excluded) : 0;',
         replace: 'count : 0;',
       },
     ],
@@ -68,7 +68,11 @@ export const bursts: readonly Mutant[] = [
     says: 'a donor waits without limit for a lost request',
     situation: 'batchWithoutEnd',
     patches: [
-      { file: 'cluster/exchange/batches.ts', search: 'atMs + grantWaitMs', replace: 'Infinity' },
+      {
+        file: 'cluster/exchange/batches.ts',
+        search: 'atMs + grantBatchWaitMs',
+        replace: 'Infinity',
+      },
     ],
   },
 ];

@@ -1,8 +1,8 @@
 // What situations around checkpoints are made of.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import type { Base } from '../../../packages/core/src/checkpoint/index.ts';
+import type { CheckpointBase } from '../../../packages/core/src/checkpoint/index.ts';
 import type { SignedEntry } from '../../../packages/core/src/entries/index.ts';
-import { baseAt, currentCut } from '../../../packages/core/src/replica/checkpoints.ts';
+import { computeBaseAt, currentCut } from '../../../packages/core/src/replica/checkpoints.ts';
 import { SimReplicas } from '../../../packages/core/src/testing/world/replicas.ts';
 import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './helpers.ts';
 
@@ -50,9 +50,9 @@ export function cutOff(cluster: Cluster, ...side: readonly SimNode[]): void {
 }
 
 /** The base of everything on a node's disk, as the unchanged code computes it. */
-export function computeBase({ cluster, signer, disk }: SimNode): Base {
+export function computeBase({ cluster, signer, disk }: SimNode): CheckpointBase {
   const replica = new SimReplicas(cluster.genesis, {}).load(signer, disk);
-  const base = baseAt(replica, currentCut(replica));
+  const base = computeBaseAt(replica, currentCut(replica));
   if (base === undefined) throw new Error(`${setupFailed}: there is no base`);
   return base;
 }

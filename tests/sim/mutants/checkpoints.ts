@@ -17,7 +17,7 @@ const votingMutants: readonly Mutant[] = [
     'ownBlocksContradicted',
     'a node reports that a checkpoint gives away blocks that are still its own',
     'cluster/blocks/disputes.ts',
-    "each.use === 'committed' && isContradicted(state, env.replica.view, each)",
+    "each.use === 'committed' && isContradictedByView(state, env.replica.view, each)",
     "each.use === 'committed'",
   ),
   situationMutant(
@@ -41,8 +41,8 @@ const votingMutants: readonly Mutant[] = [
     'checkpointSupportTwice',
     'a member supports two bases in one round',
     voteFile,
-    'each.round > round && isAcceptable',
-    '!each.supporters.has(state.member) && isAcceptable',
+    'each.round > round && maySupportProposal',
+    '!each.supporters.has(state.member) && maySupportProposal',
   ),
   situationMutant(
     'voteWithheld',
@@ -121,7 +121,7 @@ const retentionMutants: readonly Mutant[] = [
     'checkpointDropsTail',
     'entries after the cut are dropped',
     'replica/adopt.ts',
-    '!tombstones.has(position.publisher) && OwnContent.keep(content, position)',
+    '!tombstones.has(position.publisher) && UnsharedContent.keep(content, position)',
     'false',
   ),
   situationMutant(
@@ -145,7 +145,7 @@ const retentionMutants: readonly Mutant[] = [
     'checkpointNothingVoid',
     'a base record still owns what it had given away',
     'ownership/lineage.ts',
-    ' && claims.every(wasOwned)',
+    ' && claims.every(parentOwnedRegion)',
     '',
   ),
   situationMutant(
@@ -236,7 +236,7 @@ const trustMutants: readonly Mutant[] = [
     'checkpointOfferStops',
     'any offered checkpoint stops a node from voting',
     trustFile,
-    'offered !== undefined && isWitnessed(turn, offered)',
+    'offered !== undefined && hasEnoughWitnesses(turn, offered)',
     'offered !== undefined',
   ),
   {
@@ -268,8 +268,8 @@ const neverAdopted = situationMutant(
   'checkpointNeverTaken',
   'a quorum of living members votes for a base, and no member takes it',
   'cluster/checkpoints/vote.ts',
-  'if (base !== undefined)\n    beginAdoption(',
-  'if (false) beginAdoption(',
+  'if (base !== undefined)\n    beginCheckpointAdoption(',
+  'if (false) beginCheckpointAdoption(',
 );
 
 export const checkpoints: readonly Mutant[] = [

@@ -1,9 +1,9 @@
 // Situations in which programs choose the pinned blocks, as with `openRanges`. Each says what is wrong, or nothing.
 import type { Input } from '@hedgerow/core/cluster';
 import {
-  eligibleBlock,
-  ineligibleBlocks,
+  findChoosableBlock,
   type Piece,
+  unchoosableBlocks,
   usableChosenBlocks,
 } from '@hedgerow/core/internal/offline';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
@@ -54,9 +54,9 @@ class RangeClient {
   prepare(): Piece | undefined {
     const { node } = this;
     for (let tries = 0; tries < 20 && node.state; tries += 1) {
-      const block = eligibleBlock(node.state, pool);
+      const block = findChoosableBlock(node.state, pool);
       if (block !== undefined) return block;
-      node.take({ type: 'wanted', pool: pool.name, excluded: ineligibleBlocks(node.state, pool) });
+      node.take({ type: 'wanted', pool: pool.name, excluded: unchoosableBlocks(node.state, pool) });
       wait(node.cluster, 500);
     }
     return undefined;

@@ -143,7 +143,7 @@ export const copyMutants: readonly Mutant[] = [
       'movedDiskLosesOffline',
       'a changed machine id voids the offline blocks',
       'cluster/supply/offlineRecord.ts',
-      ' && !isOnlyMachineChanged(state)',
+      ' && !isQuarantinedForMachineId(state)',
       '',
     ),
   ),

@@ -3,8 +3,8 @@ import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import {
   checkDrainsComplete,
-  cooldownsFollowBlocks,
-  openBlocksKept,
+  cooldownTransferChecker,
+  openBlocksKeptChecker,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
 import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
@@ -17,7 +17,7 @@ export function drainCluster(
 ): Cluster {
   const cluster = new Cluster(3, size, {
     pools: [{ name: 'default', prefix: '10.96.0.0/20', blockLength: 26, subnet: 'pool' }],
-    checkers: () => [...allCheckers(), openBlocksKept(), cooldownsFollowBlocks()],
+    checkers: () => [...allCheckers(), openBlocksKeptChecker(), cooldownTransferChecker()],
     runDir: claimsRunDir,
     featureLevels: [5],
     ...overrides,

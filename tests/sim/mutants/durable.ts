@@ -74,7 +74,7 @@ export const durable: readonly Mutant[] = [
     'durableNotAnnounced',
     'a member does not announce its durable addresses',
     'cluster/members/announce.ts',
-    'durableToAnnounce(turn)',
+    'durableCountToAnnounce(turn)',
     'undefined',
   ),
   inheritanceMutant(
@@ -90,7 +90,7 @@ export const durable: readonly Mutant[] = [
     'durableRestedToReserve',
     'a hold-down of a block with bindings ends in the reserve',
     'estate/change.ts',
-    'openIfBound(part)',
+    'openIfHasBindings(part)',
     'part',
   ),
   inheritanceMutant(
@@ -106,7 +106,7 @@ export const durable: readonly Mutant[] = [
     'durableArrivesAsReserve',
     'a block with bindings is accepted as reserve',
     'estate/durableTransfer.ts',
-    'openIfBound(withUniqueKeys(estate, holding))',
+    'openIfHasBindings(withUniqueKeys(estate, holding))',
     'withUniqueKeys(estate, holding)',
   ),
   inheritanceMutant(

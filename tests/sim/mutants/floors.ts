@@ -40,7 +40,7 @@ export const floorMutants: readonly Mutant[] = [
       'noCensusOfRetired',
       'a census cannot name a retired member to which a grant is owed',
       'cluster/census/conditions.ts',
-      'isRetired(env.replica, owner) && hasLeftovers(turn, owner)',
+      'isRetired(env.replica, owner) && hasLeftoverSpace(turn, owner)',
       'false',
     ),
   ),

@@ -19,7 +19,7 @@ export const grantMutants: readonly Mutant[] = [
     'the counter of sent grants is not written',
     changeFile,
     '    out: { ...estate.out, [to]: counter },',
-    '    out: { ...estate.out, [to]: last },',
+    '    out: { ...estate.out, [to]: lastCounter },',
   ),
   mutant(
     'forgetOutbox',
@@ -65,7 +65,7 @@ export const grantMutants: readonly Mutant[] = [
       'neverResend',
       'an unacknowledged grant is not sent again',
       outboxFile,
-      '    resendTo(turn, to, 0);\n    partner.resendAtMs',
+      '    resendGrantsTo(turn, to, 0);\n    partner.resendAtMs',
       '    partner.resendAtMs',
     ),
   ),

@@ -1,4 +1,4 @@
-// Breakages of the change of guardians: Stop, seed, and what is no end.
+// Breakages of the change of guardians: the reconfiguration, seeding, and cells that must not end an epoch.
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const handlerFile = 'register/handleRequest.ts';
@@ -11,14 +11,15 @@ export const guardians: readonly Mutant[] = [
     patches: [
       {
         file: decideFromFile,
-        search: 'proposeStep(rules, state, ballot, highest, reconfigurationStep(highest, goal))',
+        search:
+          'proposeStep(rules, state, ballot, highest, cellStepForReconfiguration(highest, goal))',
         replace:
-          'seedNextGuardians(rules, state, { from: state.set, stop: { ...highest.cell, ...reconfigurationStep<C>(highest as never, goal), next: goal.next }, ballot: highest.ballot, votes: [] } as never)',
+          'seedNextGuardians(rules, state, { from: state.set, stop: { ...highest.cell, ...cellStepForReconfiguration<C>(highest as never, goal), next: goal.next }, ballot: highest.ballot, votes: [] } as never)',
       },
       {
         file: decideFromFile,
         search:
-          '    return proposeStep(rules, state, standing, current, reconfigurationStep(current, goal));',
+          '    return proposeStep(rules, state, standing, current, cellStepForReconfiguration(current, goal));',
         replace: '    return undefined;',
       },
       {
@@ -126,7 +127,7 @@ export const guardians: readonly Mutant[] = [
       'noVoteForSubstitute',
       'guardians vote for a replacement only after the reclaim delay',
       'cluster/guarding/justification.ts',
-      '||\n    isSubstitution(turn, set, next)',
+      '||\n    isValidGuardianSubstitution(turn, set, next)',
       '',
     ),
   ),
@@ -156,7 +157,7 @@ export const guardians: readonly Mutant[] = [
       'moveWithoutQuorum',
       'an owner without a quorum starts to replace the guardians that it cannot reach',
       'cluster/register/lostGuardians.ts',
-      'if (stable.length < quorumOf(set)) return [];',
+      'if (stableGuardians.length < quorumOf(set)) return [];',
       '',
     ),
   ),
@@ -166,8 +167,8 @@ export const guardians: readonly Mutant[] = [
       'shrinkEarly',
       'a set shrinks to three guardians before the reclaim delay',
       'cluster/register/guardians.ts',
-      'others.length >= Math.min(smallSetSize, current.length)',
-      'others.length >= minGuardedMembers',
+      'others.length >= Math.min(smallGuardianSetSize, current.length)',
+      'others.length >= minMembersForGuardians',
     ),
   ),
 ];

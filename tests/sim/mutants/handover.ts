@@ -23,7 +23,7 @@ export const handover: readonly Mutant[] = [
     'vmBindingsIgnored',
     'a node ignores what its peers know of the name of a VM',
     lookupFile,
-    "onNames(turn, from, { type: 'names', bindings });",
+    "onNamesMessage(turn, from, { type: 'names', bindings });",
     '',
   ),
   situationMutant(
@@ -55,8 +55,8 @@ export const handover: readonly Mutant[] = [
     'promiseNotWritten',
     'the second pod starts before the promise is in the register',
     holder,
-    'if (isSameTarget(previousTarget, promisedTo))\n    return sendStep(',
-    'if (previousTarget === undefined) return sendStep(',
+    'if (isSameTarget(previousTarget, promisedTo))\n    return sendHandoverStep(',
+    'if (previousTarget === undefined) return sendHandoverStep(',
   ),
   situationMutant(
     'namesakeRefused',

@@ -3,8 +3,8 @@ import type { Simulator } from './helpers.ts';
 import { cutLink, minute, nodeAt, tuning, wait } from './helpers.ts';
 
 /**
- * Three of four guardians, the owner among them, go back to before the Stop that replaced them, and the fourth is off. A
- * guardian of the next set brings the proof of the Stop once they have started: nothing is decided without it again.
+ * Three of four guardians, the owner among them, go back to before the reconfiguration that replaced them, and the fourth is off. A
+ * guardian of the next set brings the proof of the reconfiguration once they have started: nothing is decided without it again.
  */
 export function forgottenStop({ Cluster }: Simulator): string | undefined {
   const cluster = new Cluster(7, 4, { tuning });

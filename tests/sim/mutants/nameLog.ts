@@ -37,7 +37,7 @@ export const nameLog: readonly Mutant[] = [
     'logAppliedTwice',
     'a repeated batch is applied again',
     'nameLog/batches.ts',
-    'mayBeApplied(replica, batch) ||',
+    'mayBeAlreadyApplied(replica, batch) ||',
     '',
   ),
   killedBySeeds(
@@ -232,8 +232,8 @@ export const nameLog: readonly Mutant[] = [
     'logLongerWins',
     'the longer history replaces that of a majority',
     'nameLog/forks.ts',
-    'if (!isContested(replica)) return [];',
-    'return rivalsOf(replica).filter((each) => lastReport(replica, each).at.index > replica.storage.head.at.index);',
+    'if (!isHistoryContested(replica)) return [];',
+    'return rivalsOf(replica).filter((each) => lastReportedHeader(replica, each).at.index > replica.storage.head.at.index);',
   ),
   killedByUnitTest(
     'a replica does not adopt a conflicting snapshot from a single peer that has not announced the fork',
@@ -264,7 +264,7 @@ export const nameLog: readonly Mutant[] = [
     'logIgnoresMark',
     'a voter below its mark keeps voting',
     'nameLog/rollback.ts',
-    ' becomeNewStore(replica);',
+    ' switchToNewStoreId(replica);',
     ';',
   ),
   killedByRestore(

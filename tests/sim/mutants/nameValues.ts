@@ -60,7 +60,7 @@ export const nameValues: readonly Mutant[] = [
     'valueSilentlyDropped',
     'an allocation confirms a value that it does not store',
     'nameLog/execute.ts',
-    'refuseOtherValue(draft, request) ??',
+    'refuseConflictingValue(draft, request) ??',
     '',
   ),
   killedBySeeds(

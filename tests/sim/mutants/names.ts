@@ -46,7 +46,7 @@ export const names: readonly Mutant[] = [
     'nameNotCompared',
     'a peer with another hash does not send its table',
     replicateFile,
-    'hash === hashOf(names)',
+    'hash === hashOfNameTable(names)',
     'true',
   ),
   situationMutant(
@@ -86,7 +86,7 @@ export const names: readonly Mutant[] = [
     'lastResortInCooldown',
     'a kept address is fetched while a free one is in cooldown',
     'cluster/names/awaited.ts',
-    '!isDue || isCoolingDown(turn, pool)',
+    '!isDue || isShortageOnlyCooldown(turn, pool)',
     '!isDue',
   ),
   situationMutant(
@@ -94,7 +94,7 @@ export const names: readonly Mutant[] = [
     'cooldownNeverEnds',
     'a kept address is withheld although no block is in cooldown',
     'cluster/names/awaited.ts',
-    '!isDue || isCoolingDown(turn, pool)',
+    '!isDue || isShortageOnlyCooldown(turn, pool)',
     'true',
   ),
   situationMutant(
@@ -158,8 +158,8 @@ export const names: readonly Mutant[] = [
     'drainRateLimited',
     'the rate limit stops the names of a drained node',
     'cluster/exchange/donor.ts',
-    'stickyGrantTokens = 1 / 12',
-    'stickyGrantTokens = 1 / 4',
+    'stickyGrantTokenCost = 1 / 12',
+    'stickyGrantTokenCost = 1 / 4',
   ),
   situationMutant(
     'lastResortContended',

@@ -22,7 +22,7 @@ export const offline: readonly Mutant[] = [
     'offlineNotFilled',
     'a node opens no block just to have its offline blocks',
     recordFile,
-    'return count < offlineCount(state, name);',
+    'return count < wantedOfflineBlockCount(state, name);',
     'return false;',
   ),
   situationMutant(
@@ -30,8 +30,8 @@ export const offline: readonly Mutant[] = [
     'offlineNotOpened',
     'a start without a quorum does not open its offline blocks',
     useFile,
-    'openUnconfirmed(turn, block);\n  return foundKeys().length > 0;',
-    ';\n  return foundKeys().length > 0;',
+    'openOfflineBlockEarly(turn, block);\n  return foundBlockKeys().length > 0;',
+    ';\n  return foundBlockKeys().length > 0;',
   ),
   situationMutant(
     'rebootedOften',
@@ -112,7 +112,7 @@ export const offline: readonly Mutant[] = [
     'offlineWithdrawn',
     'an offline block is withdrawn when it stays empty',
     'cluster/supply/watermarks.ts',
-    'if (isOfflineBlock(state, pool.name, block.prefix) && !isStatic(state, block)) continue;',
+    'if (isOfflineBlock(state, pool.name, block.prefix) && !isStaticBlock(state, block)) continue;',
     '',
   ),
   {
@@ -162,7 +162,7 @@ export const offline: readonly Mutant[] = [
     'offlineNotReopened',
     'an offline block that was closed stays out of use',
     recordFile,
-    'if (!state.isLeaving && retained.some((each) => isSameBlock(each, block)))\n      reopenWithdrawn(turn, block);',
+    'if (!state.isLeaving && retained.some((each) => isSameBlock(each, block)))\n      reopenWithdrawnBlock(turn, block);',
     'if (false);',
   ),
 ];

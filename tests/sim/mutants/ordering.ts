@@ -8,7 +8,7 @@ const proposeLine = '  proposeChanges(turn, applied, changes);';
 
 /** What follows from a write of this kind happens before the own store, or a quorum of guardians, has it. */
 function earlyEffectMutant(name: string, kind: string, says: string): Mutant {
-  const effectCode = `for (const each of applied) if (each.change?.kind === '${kind}') runConsequences(turn, createStoredProof(), each, undefined);`;
+  const effectCode = `for (const each of applied) if (each.change?.kind === '${kind}') actOnStoredChange(turn, createStoredProof(), each, undefined);`;
   const patches = [persistLine, proposeLine].map((search) => ({
     file: writesFile,
     search,
@@ -62,7 +62,7 @@ export const orderingMutants: readonly Mutant[] = [
       'a block is withdrawn without a check that it is empty',
       'cluster/supply/watermarks.ts',
       "      closeBlock(turn, 'spare', pool.name, block.prefix);",
-      "      closeBlock(turn, 'spare', pool.name, block.prefix);\n      noteWithdrawn(turn, pool.name, block.prefix);\n      queueIntent(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
+      "      closeBlock(turn, 'spare', pool.name, block.prefix);\n      recordBlockWithdrawn(turn, pool.name, block.prefix);\n      queueIntent(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
     ),
   ),
   withSituation(

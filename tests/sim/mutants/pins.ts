@@ -117,7 +117,7 @@ export const pins: readonly Mutant[] = [
     'pinsClosedBesidePeer',
     'a connected peer that does not vote keeps the offline blocks closed',
     'cluster/supply/offlineUse.ts',
-    ' && isContested(turn)',
+    ' && doPeersDoubtStart(turn)',
     '',
   ),
   situationMutant(
@@ -141,7 +141,7 @@ export const pins: readonly Mutant[] = [
     'staticNotOffline',
     'a static block never becomes an offline block',
     'cluster/supply/offlineRecord.ts',
-    ', ...chooseStatic(turn, recorded)',
+    ', ...chooseStaticOfflineBlocks(turn, recorded)',
     '',
   ),
   situationMutant(
@@ -165,7 +165,7 @@ export const pins: readonly Mutant[] = [
     'staticStaysPinned',
     'an empty static block stays pinned',
     'cluster/supply/watermarks.ts',
-    ' && !isStatic(state, block)',
+    ' && !isStaticBlock(state, block)',
     '',
   ),
   {

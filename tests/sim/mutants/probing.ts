@@ -1,8 +1,8 @@
 // A forgotten node whose containers answer the heir's probes, as the main mix stages it.
 import {
-  forgetRunning,
+  forgetRunningNode,
   probedBlocksStayHeld,
-  probedHoldDownMs,
+  shortHoldDownMs,
 } from '../../../packages/node-agent/src/testing/probes.ts';
 import { setupFailed } from './grantHelpers.ts';
 import { minute, type Simulator, tuning } from './helpers.ts';
@@ -10,13 +10,13 @@ import { minute, type Simulator, tuning } from './helpers.ts';
 /** Returns what is wrong, or nothing. */
 export function probeAnswered({ simulate, action }: Simulator): string | undefined {
   let answers = 0;
-  const events = { faults: {}, workload: {}, actions: [action(10_000, forgetRunning)] };
+  const events = { faults: {}, workload: {}, actions: [action(10_000, forgetRunningNode)] };
   const { violation } = simulate(
     { seed: 1, nodes: 4, lastsMs: 10 * minute, events },
     {
-      tuning: { ...tuning, forgetRestMs: probedHoldDownMs },
+      tuning: { ...tuning, forgetRestMs: shortHoldDownMs },
       probesHoldDowns: true,
-      faultEvents: [forgetRunning],
+      faultEvents: [forgetRunningNode],
       untilMs: 6 * minute,
       checkers: () => [
         probedBlocksStayHeld(),

@@ -29,8 +29,8 @@ export const staleStateMutants: readonly Mutant[] = [
       {
         file: ownFile,
         search:
-          'return hasNewerGuardians(turn, proposing)\n        ? rereadFromLatest(turn, proposing)\n        : adoptRead(turn, outcome.value);',
-        replace: 'return adoptRead(turn, outcome.value);',
+          'return hasNewerGuardians(turn, proposing)\n        ? rereadFromLatestGuardians(turn, proposing)\n        : adoptReadValue(turn, outcome.value);',
+        replace: 'return adoptReadValue(turn, outcome.value);',
       },
       {
         file: roundsFile,

@@ -22,7 +22,7 @@ export const starvation: readonly Mutant[] = [
     'idleNotOffered',
     'a node offers no open block to a waiting container',
     'exchange/surveyAnswer',
-    'idle: idle.slice(0, maxOffers),',
+    'idle: idle.slice(0, maxOfferedBlocks),',
     'idle: [],',
   ),
   situationMutant(
@@ -38,7 +38,7 @@ export const starvation: readonly Mutant[] = [
     'unreadyWithoutBlock',
     'a node without a block of a small pool is not ready',
     'supply/watermarks',
-    '  updateOnDemand(turn, pool);',
+    '  updateReadyWithoutBlock(turn, pool);',
     '',
   ),
   situationMutant(
@@ -78,8 +78,8 @@ export const starvation: readonly Mutant[] = [
     'waitingAtFullCost',
     'the rate limit stops a burst of single-address grants',
     'exchange/donor',
-    'waitingGrantTokens = 1 / 4',
-    'waitingGrantTokens = 1',
+    'waitingGrantTokenCost = 1 / 4',
+    'waitingGrantTokenCost = 1',
   ),
   situationMutant(
     'lastCutOff',

@@ -36,7 +36,7 @@ export const zones: readonly Mutant[] = [
     'zoneKeepsBlocks',
     "empty blocks stay open outside a pool's zones",
     zonesFile,
-    'closeEmpty(turn);',
+    'closeEmptyOutOfZoneBlocks(turn);',
     '',
   ),
   mutant(

@@ -49,15 +49,18 @@ describe('a name log call that reaches the leader after its timeout', () => {
     expect(a.status()?.index).toBe(before + 1);
   });
 
-  it.each([{ name: 'x' }, { address: '10.0.0.2' }])('does not release an address that was allocated again since: %j', (selector) => {
-    const { world, a, b, c, allocate, release } = cluster(3, poolsOf({ range: ['10.0.0.2'] }));
-    allocate(c, 'x');
-    const deliver = abandon(world, c, { type: 'release', pools: ['vpn'], ...selector });
-    release(b, 'x');
-    allocate(b, 'x');
-    deliver();
-    expect(namesOn(a)).toEqual(['x']);
-  });
+  it.each([{ name: 'x' }, { address: '10.0.0.2' }])(
+    'does not release an address that was allocated again since: %j',
+    (selector) => {
+      const { world, a, b, c, allocate, release } = cluster(3, poolsOf({ range: ['10.0.0.2'] }));
+      allocate(c, 'x');
+      const deliver = abandon(world, c, { type: 'release', pools: ['vpn'], ...selector });
+      release(b, 'x');
+      allocate(b, 'x');
+      deliver();
+      expect(namesOn(a)).toEqual(['x']);
+    },
+  );
 
   it('does not release a name that a later allocate() returned at the same revision', () => {
     const { world, a, b, c, allocate } = cluster(3);

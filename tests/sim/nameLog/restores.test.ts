@@ -27,12 +27,15 @@ function forked(others: number) {
 }
 
 describe('a member that was restored from a backup, and whose fork of the name log is the longer one', () => {
-  it.each([1, 2])('adopts the history of %i other members, and discards no name if it only served reads', (others) => {
-    const { a, allocate, heal } = forked(others);
-    heal();
-    expect([allocate(a, 'phone'), allocate(a, 'laptop')]).toEqual(['10.0.0.4', '10.0.0.3']);
-    expect(a.status()).toMatchObject({ hasJoined: true, rivals: [], discarded: undefined });
-  });
+  it.each([1, 2])(
+    'adopts the history of %i other members, and discards no name if it only served reads',
+    (others) => {
+      const { a, allocate, heal } = forked(others);
+      heal();
+      expect([allocate(a, 'phone'), allocate(a, 'laptop')]).toEqual(['10.0.0.4', '10.0.0.3']);
+      expect(a.status()).toMatchObject({ hasJoined: true, rivals: [], discarded: undefined });
+    },
+  );
 
   it('keeps its discarded names, and reports them until the table is verified', () => {
     const { world, a, b, allocate, heal } = forked(2);
@@ -97,13 +100,16 @@ describe('a voter whose disk was rolled back', () => {
 });
 
 describe('a replica whose database was copied or moved', () => {
-  it.each([1, 2, 3, 6])('serves again after the databases of all %i members were moved', (members) => {
-    const { world, a, allocate } = cluster(members);
-    allocate(a, 'x');
-    for (const machine of world.machines) machine.restore(machine.disk, 'files');
-    expect(allocate(a, 'y')).toBe('10.0.0.3');
-    expect(world.machines.filter(({ isCopied }) => isCopied)).toEqual([]);
-  });
+  it.each([1, 2, 3, 6])(
+    'serves again after the databases of all %i members were moved',
+    (members) => {
+      const { world, a, allocate } = cluster(members);
+      allocate(a, 'x');
+      for (const machine of world.machines) machine.restore(machine.disk, 'files');
+      expect(allocate(a, 'y')).toBe('10.0.0.3');
+      expect(world.machines.filter(({ isCopied }) => isCopied)).toEqual([]);
+    },
+  );
 
   it('waits for the only peer that has the entries that it lost', () => {
     const { world, a, b, c, allocate } = cluster(3);

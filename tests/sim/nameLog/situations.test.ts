@@ -1,6 +1,6 @@
 // Scripted runs of the name log, for what random runs rarely reach or do not check.
 import { maxFrameBytes } from '@hedgerow/core/codec';
-import { maxRequests } from '@hedgerow/core/internal/nameLog';
+import { maxRequestsPerBatch } from '@hedgerow/core/internal/nameLog';
 import { describe, expect, it } from 'vitest';
 import { cluster } from './cluster.ts';
 import type { Machine } from './machine.ts';
@@ -69,7 +69,7 @@ describe('addresses in the name log', () => {
     allocate(c, 'x');
     c.crash();
     for (const machine of world.machines) {
-      const requests = Array.from({ length: maxRequests }, (_, at) => ({
+      const requests = Array.from({ length: maxRequestsPerBatch }, (_, at) => ({
         name: `${machine.member} ${at}`.padEnd(256, '\u0001'),
         pools: ['vpn'],
       }));
@@ -78,7 +78,7 @@ describe('addresses in the name log', () => {
     world.run(1000);
     c.start();
     world.run(2000);
-    expect(c.log?.table.count('vpn')).toBe(4 * maxRequests + 1);
+    expect(c.log?.table.count('vpn')).toBe(4 * maxRequestsPerBatch + 1);
     expect(c.disk.size).toBe(a.disk.size);
     expect(longest).toBeLessThan(maxFrameBytes);
   });

@@ -1,6 +1,10 @@
 // Scripted runs with values, for the limits that random runs do not reach.
 import { maxFrameBytes } from '@hedgerow/core/codec';
-import { maxRequests, maxValueBytes, type NameCommand } from '@hedgerow/core/internal/nameLog';
+import {
+  maxRequestsPerBatch,
+  maxValueBytes,
+  type NameCommand,
+} from '@hedgerow/core/internal/nameLog';
 import { expect, it } from 'vitest';
 import { cluster } from './cluster.ts';
 import { poolsOf } from './world.ts';
@@ -22,8 +26,8 @@ it.each([
   };
   function callEverywhere(commandFor: (id: number) => NameCommand): void {
     for (const [place, machine] of world.machines.entries())
-      for (let at = 0; at < maxRequests; at++)
-        machine.call(commandFor(place * maxRequests + at), 5000, () => {});
+      for (let at = 0; at < maxRequestsPerBatch; at++)
+        machine.call(commandFor(place * maxRequestsPerBatch + at), 5000, () => {});
     world.run(2000);
   }
 
@@ -46,7 +50,7 @@ it.each([
   const renamed = c.log?.table
     .list(pool)
     .filter((each) => each.name.startsWith('+') && each.value === value);
-  expect(renamed?.length).toBe(4 * maxRequests);
+  expect(renamed?.length).toBe(4 * maxRequestsPerBatch);
   expect(c.log?.table.revision).toBe(a.log?.table.revision);
   expect(longest).toBeLessThan(maxFrameBytes);
 });

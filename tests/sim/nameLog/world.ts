@@ -1,7 +1,7 @@
 // Replicas of the name log in virtual time, with a network and a membership list that each node learns late.
 import { type BookPool, bookPool } from '@hedgerow/core/book';
 import type { NameCommand, NameLogOutput, NameOutcome } from '@hedgerow/core/internal/nameLog';
-import { defaultSizes, type SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
+import { defaultSizeLimits, type SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Pool } from '../../../packages/core/src/pool/types.ts';
 import { Random } from '../../../packages/core/src/testing/chance/random.ts';
 import { Machine, type MemberStatus } from './machine.ts';
@@ -39,7 +39,7 @@ export class World {
   ) {
     this.random = new Random(seed);
     this.pools = pools;
-    this.sizes = { ...defaultSizes, ...sizes };
+    this.sizes = { ...defaultSizeLimits, ...sizes };
     const members = Array.from({ length: founders }, () => this.#newMember());
     for (const member of members) this.membership.push([member, 'member']);
     for (const member of members) this.machines.push(new Machine(this, member));

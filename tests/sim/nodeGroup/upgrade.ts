@@ -5,8 +5,8 @@ import { allCheckers, bury, Cluster, Random, type SimNode } from '@hedgerow/core
 import { createBaseSharer } from '../../../bench/churn/sharedBases.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import {
-  cooldownsFollowBlocks,
-  openBlocksKept,
+  cooldownTransferChecker,
+  openBlocksKeptChecker,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
 
@@ -28,8 +28,8 @@ export function upgradeNodeGroup(seed: number, { nodes, rounds }: Upgrades): Clu
     pools: [pool],
     checkers: () => [
       ...allCheckers().filter(({ invariant }) => checkedInvariants.has(invariant)),
-      openBlocksKept(),
-      cooldownsFollowBlocks(),
+      openBlocksKeptChecker(),
+      cooldownTransferChecker(),
       createBaseSharer(),
     ],
     checkpoints: { entries: 1_024, everyMs: 60_000 },

@@ -129,7 +129,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/register/restored.ts',
-        search: 'remainderOf(view, estate.member, each)',
+        search: 'stillOwnedParts(view, estate.member, each)',
         replace: 'each',
       },
     ],

@@ -132,7 +132,11 @@ export const checkpoints: readonly Regression[] = [
     name: 'firstCheckpointAmongJoining',
     says: 'joining nodes that know only each other decide a first checkpoint of their own',
     patches: [
-      { file: 'cluster/checkpoints/vote.ts', search: 'knowsHistory(turn) && ', replace: '' },
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: 'knowsCheckpointHistory(turn) && ',
+        replace: '',
+      },
     ],
     test: ['cluster/checkpoints/vote.test.ts', 'only once it knows of a founder'],
   },
@@ -142,7 +146,7 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/vote.ts',
-        search: 'if (mayBeOutdated(state)) return false;',
+        search: 'if (hasUnadoptedCheckpoint(state)) return false;',
         replace: '',
       },
     ],
@@ -184,7 +188,7 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/vote.ts',
-        search: ' || predatesMember(turn, proposal)',
+        search: ' || proposalPredatesMember(turn, proposal)',
         replace: '',
       },
     ],

@@ -388,7 +388,7 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/exchange/readiness.ts',
-        search: 'if (whyNotAccepting(turn) === undefined) return false;',
+        search: 'if (whyNotAcceptingGrants(turn) === undefined) return false;',
         replace: 'return false;',
       },
     ],

@@ -52,7 +52,11 @@ export const leaving: readonly Regression[] = [
     says: 'a guardian that has left tries to accept the grant of a dead owner instead of returning it',
     fix: '0b01dc67',
     patches: [
-      { file: 'cluster/recovery/ownTransfers.ts', search: ' || isOwnSealed(turn)', replace: '' },
+      {
+        file: 'cluster/recovery/ownTransfers.ts',
+        search: ' || isOwnRegisterSealed(turn)',
+        replace: '',
+      },
     ],
     test: [
       'cluster/recovery/nextStep.test.ts',
@@ -66,7 +70,7 @@ export const leaving: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/checkGuarded.ts',
-        search: ' || isLongDead(turn, owner)',
+        search: ' || isDeadOwnerCheckDue(turn, owner)',
         replace: '',
       },
     ],
@@ -80,7 +84,7 @@ export const leaving: readonly Regression[] = [
     says: 'a new member seals its register before it has guardians',
     fix: '5cca3d7c',
     patches: [
-      { file: 'cluster/leaving/leave.ts', search: ' && !isAboutToBeGuarded(turn)', replace: '' },
+      { file: 'cluster/leaving/leave.ts', search: ' && !isAboutToGetGuardians(turn)', replace: '' },
     ],
     test: [
       'cluster/leaving/leave.test.ts',

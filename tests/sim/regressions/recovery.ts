@@ -23,7 +23,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'estate/change.ts',
-        search: 'isCertified ? withUnpublished(next, [record]) : next',
+        search: 'isCertified ? withUnpublishedRecords(next, [record]) : next',
         replace: 'next',
       },
     ],
@@ -55,7 +55,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/checkGuarded.ts',
-        search: ' && isAtReclaimBoundary(turn, absentMs)',
+        search: ' && isAtReclaimDelayMultiple(turn, absentMs)',
         replace: '',
       },
     ],
@@ -87,8 +87,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/nextStep.ts',
-        search: 'isOwnerBack(turn, recovery.owner) ? undefined : settleOthers()',
-        replace: 'settleOthers()',
+        search: 'isOwnerBack(turn, recovery.owner) ? undefined : settleGrantsToOthers()',
+        replace: 'settleGrantsToOthers()',
       },
     ],
     test: [
@@ -219,7 +219,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/checkGuarded.ts',
-        search: '=> withOwnVotes(turn, record)',
+        search: '=> withOwnGuardiansVotes(turn, record)',
         replace: '=> record',
       },
     ],
@@ -266,7 +266,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/reducer/connections.ts',
-        search: 'if (isStarting || isDoubtful) dialAllIfIsolated(turn);',
+        search: 'if (isStarting || isUnguardedInDoubt) dialAllIfIsolated(turn);',
         replace: '',
       },
     ],
@@ -338,8 +338,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: '../../node-agent/src/rundir/keeper.ts',
-        search: 'publishStep(context, block, false)',
-        replace: 'publishStep(context, block, wasWithdrawn)',
+        search: 'advancePublish(context, block, false)',
+        replace: 'advancePublish(context, block, wasWithdrawn)',
       },
     ],
     test: ['../../../tests/sim/runDirs.test.ts', 'does not reopen'],
@@ -371,7 +371,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/reducer/remedies.ts',
-        search: '!hasSynchronized(node) && mayBeOutdated(internalState(state))',
+        search: '!hasSynchronized(node) && hasUnadoptedCheckpoint(internalState(state))',
         replace: 'false',
       },
     ],

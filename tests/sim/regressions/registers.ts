@@ -115,7 +115,7 @@ export const registers: readonly Regression[] = [
     patches: [{ file: 'register/promises.ts', search: 'stops ?? []', replace: '[]' }],
     test: [
       'register/proposerMoves.test.ts',
-      'can be resumed from a single old guardian if the Stop is proven',
+      'can be resumed from a single old guardian if the reconfiguration is proven',
     ],
   },
   {
@@ -131,7 +131,7 @@ export const registers: readonly Regression[] = [
     ],
     test: [
       'register/proposerMoves.test.ts',
-      'rebuilds a proven Stop from the cell directly before it, and from no other',
+      'rebuilds a proven reconfiguration from the cell directly before it, and from no other',
     ],
   },
   {

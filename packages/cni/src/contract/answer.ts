@@ -7,7 +7,7 @@ import { type CniError, errorCode } from './errors.ts';
 import { gatewayForPool, type PoolChain, routesForPool } from './fallbacks.ts';
 import type { JsonObject } from './fields.ts';
 import type { IpamConfig, Route } from './ipam.ts';
-import { linkEntry } from './subnets.ts';
+import { ipEntryForLink } from './subnets.ts';
 import { atLeast, type CniVersion, supportedVersions } from './versions.ts';
 
 /** An allocated address, and the pool that determines its prefix length and gateway. */
@@ -29,13 +29,13 @@ export function buildAddResult(
     ...allocated.map(({ held: { address }, pool, chain }) => {
       const link = ipam.subnets?.find(({ prefix }) => contains(prefix, address));
       const gateway = chain ? gatewayForPool(pool, chain, ipam) : ipam.gateway;
-      const entry = link ? linkEntry(link, address) : ipEntry(pool, address, gateway);
+      const entry = link ? ipEntryForLink(link, address) : ipEntry(pool, address, gateway);
       if (chain) all = routesForPool(pool, chain, all, entry.gateway);
       return { family: address.family, entry };
     }),
     ...(ipam.staticAddresses ?? []).map((link) => ({
       family: link.address.family,
-      entry: linkEntry(link, link.address),
+      entry: ipEntryForLink(link, link.address),
     })),
   ];
   const ips = entries.map(({ family, entry }) =>

@@ -5,7 +5,7 @@
  */
 import { isObject, type JsonObject } from './fields.ts';
 
-const ownType = 'hedgerow-ipam';
+const ownPluginType = 'hedgerow-ipam';
 
 /**
  * Returns `prevResult` if the plugin runs as a chain entry, and undefined if it runs as an IPAM plugin. A standalone
@@ -13,7 +13,7 @@ const ownType = 'hedgerow-ipam';
  */
 export function chainedResult(config: JsonObject, verb: string): JsonObject | undefined {
   const { type, prevResult } = config;
-  if (type !== ownType || !isObject(prevResult)) return undefined;
+  if (type !== ownPluginType || !isObject(prevResult)) return undefined;
   const { interfaces } = prevResult;
   const hasInterfaces = Array.isArray(interfaces) && interfaces.length > 0;
   return verb === 'ADD' || hasInterfaces ? prevResult : undefined;

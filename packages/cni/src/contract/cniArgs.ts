@@ -57,7 +57,7 @@ function parsePod(text: string): string | undefined {
  * Returns the display name of a Nomad allocation, `namespace/job/group@region`. That is not a sticky name, because all
  * instances of a task group share it.
  */
-function nomadName(text: string): Names {
+function nomadDisplayName(text: string): ContainerNames {
   if (!text.includes('NOMAD_NAMESPACE=')) return {};
   // Some of these values may be missing, because Nomad omits a job or group whose name has a semicolon.
   const [region, ...names] = ['REGION', 'NAMESPACE', 'JOB_ID', 'GROUP_NAME'].map(
@@ -67,13 +67,13 @@ function nomadName(text: string): Names {
 }
 
 /** A container's names: `pod` for display, and `stickyName`, for which a sticky pool keeps its address. */
-type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
+type ContainerNames = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
 
 /**
  * Reads a container's display name and sticky name. The sticky name comes from `ipam.stickyName` if that is set, and
  * otherwise from the runtime's name, unless the runtime generates a new name for each pod.
  */
-export function readNames(port: Port, config: JsonObject): CniResult<Names> {
+export function readContainerNames(port: Port, config: JsonObject): CniResult<ContainerNames> {
   const ipam = readObject(config.ipam, 'ipam');
   const configured = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
   if (!configured.ok) return configured;
@@ -83,7 +83,7 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
   const vm = pod !== undefined && isVmLauncher(pod) ? { isVm: true } : {};
   if (configured.value === undefined) {
-    if (pod === undefined) return ok(nomadName(port.env('CNI_ARGS') ?? ''));
+    if (pod === undefined) return ok(nomadDisplayName(port.env('CNI_ARGS') ?? ''));
     return ok(name === undefined ? { pod } : { pod, stickyName, ...vm });
   }
   if (/^[\w.:/-]{1,253}$/.test(configured.value)) {

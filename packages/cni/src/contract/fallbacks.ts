@@ -68,13 +68,13 @@ export function routesForPool(
   routes: readonly Route[],
   gateway: unknown,
 ): readonly Route[] {
-  const adapted = routes.map((route) => {
+  const adaptedRoutes = routes.map((route) => {
     const hop = nextHopOf(route);
     const isInOtherPool = hop && otherPoolOf(hop, pool, chain);
     return isInOtherPool ? { ...route, fields: { ...route.fields, gw: gateway } } : route;
   });
   // Remove duplicates, which the kernel refuses. They arise if the network lists the same route for each pool.
-  return [...new Map(adapted.map((route) => [JSON.stringify(route.fields), route])).values()];
+  return [...new Map(adaptedRoutes.map((route) => [JSON.stringify(route.fields), route])).values()];
 }
 
 function otherPoolOf(address: Address, pool: OpenPool, chain: PoolChain): OpenPool | undefined {

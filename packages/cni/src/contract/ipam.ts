@@ -23,7 +23,7 @@ import { readPoolList } from './podPools.ts';
 import { type RangeSets, readRangeSets } from './ranges.ts';
 import { normalizeRouting } from './routing.ts';
 import { withHostDomains } from './searchDomains.ts';
-import { type Link, readLinks } from './subnets.ts';
+import { readSubnetLinks, type SubnetLink } from './subnets.ts';
 
 const maxWaitMs = 120_000;
 
@@ -43,9 +43,9 @@ export interface IpamConfig {
   /** An address replaces the gateway of the pools in its address family. With `none`, containers get no gateway. */
   readonly gateway: Address | 'none' | undefined;
   /** The parts of its pools that the network allocates in, each with its own prefix length and gateway. */
-  readonly subnets?: readonly Link[] | undefined;
+  readonly subnets?: readonly SubnetLink[] | undefined;
   /** Fixed addresses that the plugin adds to every ADD result without allocating them. */
-  readonly staticAddresses?: readonly Link[] | undefined;
+  readonly staticAddresses?: readonly SubnetLink[] | undefined;
   /** For a pool, the pools that are tried in turn when it has no free address. */
   readonly fallbackPools?: ReadonlyMap<string, readonly string[]> | undefined;
   /** True if a container gets the address that it last had on this node. */
@@ -89,14 +89,14 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
   const waitMs = coerceNumber(ipam.value.waitMs ?? defaultWaitMs);
   if (!Number.isInteger(waitMs) || Number(waitMs) < 0 || Number(waitMs) > maxWaitMs)
     return badField('ipam.waitMs', `a whole number of milliseconds from 0 to ${maxWaitMs}`);
-  const excluded = readExcluded(ipam.value.exclude);
+  const excluded = readExcludedPrefixes(ipam.value.exclude);
   if (!excluded.ok) return excluded;
-  const requested = readRequested(port, config);
+  const requested = readRequestedIps(port, config);
   if (!requested.ok) return requested;
-  const extras = readExtras(ipam.value);
-  if (!extras.ok) return extras;
+  const addressSettings = readAddressSettings(ipam.value);
+  if (!addressSettings.ok) return addressSettings;
   return ok({
-    ...extras.value,
+    ...addressSettings.value,
     pools: rangeSets.value ? [] : pools.value,
     rangeSets: rangeSets.value,
     routes: routes.value,
@@ -110,7 +110,7 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
   });
 }
 
-function readExtras(
+function readAddressSettings(
   ipam: JsonObject,
 ): CniResult<
   Pick<IpamConfig, 'subnets' | 'staticAddresses' | 'fallbackPools' | 'previousAddress'>
@@ -118,9 +118,9 @@ function readExtras(
   const previousAddress = coerceBoolean(ipam.previousAddress ?? false);
   if (typeof previousAddress !== 'boolean')
     return badField('ipam.previousAddress', 'true or false');
-  const subnets = readLinks(ipam.subnets, 'ipam.subnets', 'subnet');
+  const subnets = readSubnetLinks(ipam.subnets, 'ipam.subnets', 'subnet');
   if (!subnets.ok) return subnets;
-  const statics = readLinks(ipam.staticAddresses, 'ipam.staticAddresses', 'address');
+  const statics = readSubnetLinks(ipam.staticAddresses, 'ipam.staticAddresses', 'address');
   if (!statics.ok) return statics;
   const fallbacks = readObject(ipam.fallbackPools, 'ipam.fallbackPools');
   if (!fallbacks.ok) return fallbacks;
@@ -180,7 +180,7 @@ function readGateway(value: unknown): CniResult<Address | 'none' | undefined> {
   return parsed.ok ? parsed : cniError('config', 'ipam.gateway is not valid', parsed.error.message);
 }
 
-function readExcluded(value: unknown): CniResult<readonly Prefix[]> {
+function readExcludedPrefixes(value: unknown): CniResult<readonly Prefix[]> {
   const texts = readStringList(value, 'ipam.exclude');
   if (!texts.ok) return texts;
   const parsed = parseExcluded(texts.value ?? []);
@@ -190,7 +190,7 @@ function readExcluded(value: unknown): CniResult<readonly Prefix[]> {
 }
 
 /** Reads the requested addresses. `args.cni.ips` overrides `CNI_ARGS`: CNI conventions, "args in network config". */
-function readRequested(port: Port, config: JsonObject): CniResult<readonly string[]> {
+function readRequestedIps(port: Port, config: JsonObject): CniResult<readonly string[]> {
   const runtime = readObject(config.runtimeConfig, 'runtimeConfig');
   if (!runtime.ok) return runtime;
   const args = readObject(config.args, 'args');

@@ -84,21 +84,21 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   for (const key of Object.keys(ipam.value)) {
     if (knownKeys.includes(key) || hostLocalKeys.includes(key)) continue;
     const intendedKey = hostLocalKeys.find((known) => normalizeKey(key) === normalizeKey(known));
-    if (intendedKey !== undefined) return unknownKey(key, `write \`${intendedKey}\``);
+    if (intendedKey !== undefined) return unknownKeyError(key, `write \`${intendedKey}\``);
     const similarKey = [...hostLocalKeys, ...knownKeys].find((known) =>
       isWithinOneTypo(normalizeKey(key), normalizeKey(known)),
     );
-    const other = foreignKeyAdvice.find(([keys]) => keys.test(normalizeKey(key)));
+    const foreignKeyMatch = foreignKeyAdvice.find(([keys]) => keys.test(normalizeKey(key)));
     const advice =
-      other?.[1] ??
+      foreignKeyMatch?.[1] ??
       (similarKey && `write \`${similarKey}\``) ??
       routingAdvice(key, ipam.value[key], config);
-    if (advice !== undefined) return unknownKey(key, advice);
+    if (advice !== undefined) return unknownKeyError(key, advice);
   }
   return ok(undefined);
 }
 
-function unknownKey(key: string, advice: string): CniResult<never> {
+function unknownKeyError(key: string, advice: string): CniResult<never> {
   return cniError('config', `ipam.${key} is not a key of hedgerow-ipam`, advice);
 }
 

@@ -19,7 +19,7 @@ import {
 
 /** containerd's name for the pod annotations capability, and their key in `runtimeConfig`. */
 const annotationsKey = 'io.kubernetes.cri.pod-annotations';
-const poolsKey = 'hedgerow.dev/pools';
+const poolsAnnotationKey = 'hedgerow.dev/pools';
 
 /** The selected pools, and for messages the setting that selected them. */
 export interface PoolChoice {
@@ -43,13 +43,13 @@ export function hasPerPodPools({ ipam }: JsonObject): boolean {
 }
 
 /** Each pool list of `ipam.poolsByNamespace`, followed by `defaultPools`, the value of `ipam.pools`. */
-export function allChoices(
+export function allPoolChoices(
   config: JsonObject,
   defaultPools: readonly string[],
 ): CniResult<readonly PoolChoice[]> {
   const rules = readNamespaceRules(config);
   if (!rules.ok) return rules;
-  return ok([...rules.value.map(choiceOf), { pools: defaultPools, setting: 'ipam.pools' }]);
+  return ok([...rules.value.map(poolChoiceOf), { pools: defaultPools, setting: 'ipam.pools' }]);
 }
 
 /** Every pool that some container of the network may be given, without fallbacks. */
@@ -57,7 +57,7 @@ export function allPoolNames(
   config: JsonObject,
   defaultPools: readonly string[],
 ): readonly string[] {
-  const choices = allChoices(config, defaultPools);
+  const choices = allPoolChoices(config, defaultPools);
   const allowed = readStringList(isObject(config.ipam) ? config.ipam.allowedPools : undefined, '');
   const named = choices.ok ? choices.value.flatMap(({ pools }) => pools) : defaultPools;
   return [...new Set([...named, ...((allowed.ok && allowed.value) || [])])];
@@ -82,11 +82,11 @@ export function choosePools(
     name === undefined
       ? undefined
       : rules.value.find(({ pattern }) => matchesGlob(pattern, namespace));
-  if (rule !== undefined) return ok({ ...choiceOf(rule), ...podField });
+  if (rule !== undefined) return ok({ ...poolChoiceOf(rule), ...podField });
   return ok({ pools: defaultPools, setting: 'ipam.pools', ...podField });
 }
 
-function choiceOf({ pattern, pools }: NamespaceRule): PoolChoice {
+function poolChoiceOf({ pattern, pools }: NamespaceRule): PoolChoice {
   return { pools, setting: `ipam.poolsByNamespace["${pattern}"]` };
 }
 
@@ -99,7 +99,7 @@ function chooseAnnotatedPools(
   const podLabel = podField.pod === undefined ? 'the pod' : `pod ${podField.pod}`;
   const pools = text.split(',').map((name) => name.trim());
   if (!isPoolList(pools)) {
-    const msg = `${podLabel} has no valid annotation ${poolsKey}: ${JSON.stringify(text)}`;
+    const msg = `${podLabel} has no valid annotation ${poolsAnnotationKey}: ${JSON.stringify(text)}`;
     return cniError('config', msg, 'write distinct pool names, separated by commas');
   }
   const ipam = readObject(config.ipam, 'ipam');
@@ -107,11 +107,11 @@ function chooseAnnotatedPools(
   if (!allowed.ok) return allowed;
   const forbidden = pools.filter((name) => !allowed.value?.includes(name));
   if (forbidden.length === 0)
-    return ok({ pools, setting: `its annotation ${poolsKey}`, ...podField });
+    return ok({ pools, setting: `its annotation ${poolsAnnotationKey}`, ...podField });
   return cniError(
     'config',
     `${podLabel} is not allowed to use pool ${forbidden.join(', ')}`,
-    `its annotation ${poolsKey} requests it, but ipam.allowedPools of this network has ${allowed.value?.join(', ') || 'none'}: correct one of them`,
+    `its annotation ${poolsAnnotationKey} requests it, but ipam.allowedPools of this network has ${allowed.value?.join(', ') || 'none'}: correct one of them`,
   );
 }
 
@@ -122,8 +122,8 @@ function readPoolAnnotation({ runtimeConfig }: JsonObject): CniResult<string | u
   const field = `runtimeConfig["${annotationsKey}"]`;
   const annotations = readObject(runtime.value[annotationsKey], field);
   if (!annotations.ok) return annotations;
-  const text = annotations.value[poolsKey];
-  return text === '' ? ok(text) : readText(text, `${field}["${poolsKey}"]`);
+  const text = annotations.value[poolsAnnotationKey];
+  return text === '' ? ok(text) : readText(text, `${field}["${poolsAnnotationKey}"]`);
 }
 
 /** Reads `ipam.poolsByNamespace` in its written order, except that JavaScript puts numeric keys first. */

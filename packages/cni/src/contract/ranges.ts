@@ -36,7 +36,7 @@ export function hasRanges({ subnet, ranges }: JsonObject): boolean {
 /** Reads the sets in host-local's order, `subnet` first. Returns undefined if the network has neither key. */
 export function readRangeSets(ipam: JsonObject): CniResult<RangeSets | undefined> {
   if (!hasRanges(ipam)) return ok(undefined);
-  const keysCheck = checkOtherKeys(ipam);
+  const keysCheck = checkKeysBesideRanges(ipam);
   if (!keysCheck.ok) return keysCheck;
   const listed = readRangesField(ipam.ranges ?? []);
   if (!listed.ok) return listed;
@@ -47,7 +47,7 @@ export function readRangeSets(ipam: JsonObject): CniResult<RangeSets | undefined
   return first.ok ? ok([[first.value], ...listed.value]) : first;
 }
 
-function checkOtherKeys(ipam: JsonObject): CniResult<undefined> {
+function checkKeysBesideRanges(ipam: JsonObject): CniResult<undefined> {
   const rangeKey = ipam.subnet === undefined ? 'ranges' : 'subnet';
   const conflictingKey = ['pools', 'fallbackPools', 'subnets'].find((key) => ipam[key]);
   if (conflictingKey !== undefined)
@@ -109,9 +109,9 @@ function readRange(fields: JsonObject, field: string): CniResult<Range> {
   if (!parsed.ok) return cniError('config', `${field}.subnet is not valid`, parsed.error.message);
   const subnet = parsed.value;
   const { family } = subnet;
-  const start = readBound(fields.rangeStart, `${field}.rangeStart`, subnet);
+  const start = readRangeBound(fields.rangeStart, `${field}.rangeStart`, subnet);
   if (!start.ok) return start;
-  const end = readBound(fields.rangeEnd, `${field}.rangeEnd`, subnet);
+  const end = readRangeBound(fields.rangeEnd, `${field}.rangeEnd`, subnet);
   if (!end.ok) return end;
   const first = (start.value ?? subnet).value;
   const last = (end.value ?? lastAddress(subnet)).value;
@@ -124,7 +124,11 @@ function readRange(fields: JsonObject, field: string): CniResult<Range> {
   return ok({ field, subnet, allowed, gateway: gateway.value });
 }
 
-function readBound(value: unknown, field: string, subnet: Prefix): CniResult<Address | undefined> {
+function readRangeBound(
+  value: unknown,
+  field: string,
+  subnet: Prefix,
+): CniResult<Address | undefined> {
   const bound = readAddress(value, field);
   if (!bound.ok || bound.value === undefined || contains(subnet, bound.value)) return bound;
   return badField(field, `inside ${formatPrefix(subnet)}`);

@@ -28,7 +28,7 @@ const standardPlugins = [
 ];
 
 /** Common valid keys, which skip the patterns below. Matching every key against those would slow each ADD. */
-const commonKeys = {
+const commonConfigKeys = {
   beside: new Set(
     'cniVersion name type ipam bridge master mode dns args capabilities runtimeConfig'.split(' '),
   ),
@@ -63,7 +63,7 @@ export function normalizeRouting(config: JsonObject, ifname: string): CniResult<
         lists.push([key, list]);
     }
   }
-  const gateway = commonValue(gateways);
+  const gateway = valueOfSynonyms(gateways);
   if (!gateway.ok) return gateway;
   const routes = mergeRoutes(lists, ifname);
   if (!routes.ok) return routes;
@@ -73,9 +73,9 @@ export function normalizeRouting(config: JsonObject, ifname: string): CniResult<
 function hasOnlyCommonKeys(config: JsonObject, ipam: JsonObject): boolean {
   for (const key in config) {
     const type = typeof config[key];
-    if (type !== 'boolean' && type !== 'number' && !commonKeys.beside.has(key)) return false;
+    if (type !== 'boolean' && type !== 'number' && !commonConfigKeys.beside.has(key)) return false;
   }
-  for (const key in ipam) if (!commonKeys.ipam.has(key)) return false;
+  for (const key in ipam) if (!commonConfigKeys.ipam.has(key)) return false;
   for (const route of Array.isArray(ipam.routes) ? ipam.routes : []) {
     for (const key in route) if (key !== 'dst' && key !== 'gw') return false;
   }
@@ -104,7 +104,7 @@ function extractFields(
 }
 
 /** The common value of these synonymous fields. Refuses if they differ. */
-function commonValue([first, ...others]: readonly FieldValue[]): CniResult<unknown> {
+function valueOfSynonyms([first, ...others]: readonly FieldValue[]): CniResult<unknown> {
   const other = others.find(([, value]) => value !== first?.[1]);
   if (first === undefined || other === undefined) return ok(first?.[1]);
   const values = `${JSON.stringify(first[1])} and ${JSON.stringify(other[1])}`;
@@ -141,7 +141,7 @@ function readRoute(fields: unknown, field: string, ifname: string): CniResult<Js
   if (!isObject(fields) || typeof fields.dst !== 'string')
     return badField(field, 'an object with "dst"');
   const route: Record<string, unknown> = { ...fields };
-  const gw = commonValue(
+  const gw = valueOfSynonyms(
     extractFields(
       route,
       `${field}.`,
@@ -149,7 +149,7 @@ function readRoute(fields: unknown, field: string, ifname: string): CniResult<Js
     ),
   );
   if (!gw.ok) return gw;
-  const priority = commonValue(
+  const priority = valueOfSynonyms(
     extractFields(route, `${field}.`, (key) => /^(priority|metric)$/.test(key)),
   );
   if (!priority.ok) return priority;

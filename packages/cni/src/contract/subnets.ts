@@ -16,20 +16,20 @@ import type { CniResult } from './errors.ts';
 import { badField, isObject, type JsonObject } from './fields.ts';
 
 /** A subnet, or a static address in one, with the gateway that containers get there. */
-export interface Link {
+export interface SubnetLink {
   readonly address: Address;
   readonly prefix: Prefix;
   readonly gateway: Address | undefined;
 }
 
 /** Reads a list of `{ KEY: CIDR, gateway }`. A `subnet` has no host bits. */
-export function readLinks(
+export function readSubnetLinks(
   list: unknown,
   field: string,
   key: 'subnet' | 'address',
-): CniResult<readonly Link[] | undefined> {
+): CniResult<readonly SubnetLink[] | undefined> {
   if (list === undefined || list === null) return ok(undefined);
-  const links = Array.isArray(list) ? list.flatMap((each) => parseLink(each, key) ?? []) : [];
+  const links = Array.isArray(list) ? list.flatMap((each) => parseSubnetLink(each, key) ?? []) : [];
   if (Array.isArray(list) && links.length === list.length) return ok(links);
   return badField(
     field,
@@ -37,7 +37,7 @@ export function readLinks(
   );
 }
 
-function parseLink(fields: unknown, key: string): Link | undefined {
+function parseSubnetLink(fields: unknown, key: string): SubnetLink | undefined {
   if (!isObject(fields)) return undefined;
   const { [key]: text, gateway: gatewayText, ...others } = fields;
   const [, length] = String(text).split('/');
@@ -55,7 +55,10 @@ function parseLink(fields: unknown, key: string): Link | undefined {
  * Returns the prefixes of a pool that a network with these `subnets` must not allocate. The list is empty if no subnet
  * overlaps the pool.
  */
-export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): readonly Prefix[] {
+export function exclusionsForSubnets(
+  pool: Prefix,
+  subnets: readonly SubnetLink[] = [],
+): readonly Prefix[] {
   const poolSubnets = subnets.filter(({ prefix }) => overlaps(prefix, pool));
   if (poolSubnets.length === 0) return [];
   const reserved = poolSubnets.flatMap(({ prefix, gateway }) => [
@@ -73,7 +76,7 @@ export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): rea
 }
 
 /** Builds the entry of the CNI result's `ips` for an address, with the link's prefix length and gateway. */
-export function linkEntry({ prefix, gateway }: Link, address: Address): JsonObject {
+export function ipEntryForLink({ prefix, gateway }: SubnetLink, address: Address): JsonObject {
   return {
     address: `${formatAddress(address)}/${prefix.length}`,
     ...(gateway && { gateway: formatAddress(gateway) }),

@@ -53,19 +53,23 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
   const common = { cniVersion, name, type, mtu: Number(mtu) };
   const ipam = {
     type: 'hedgerow-ipam',
-    ...addressKeys(options),
+    ...ipamKeysFromOptions(options),
     routes: routes.value,
     previousAddress: true,
   };
   if (type === 'ptp') return ok({ ...common, ipam });
-  if (interfaceName === '') return refuse('options', missingInterface[type] ?? '');
+  if (interfaceName === '') return refuse('options', missingInterfaceAdvice[type] ?? '');
   if (type === 'macvlan')
     return ok({ ...common, master: interfaceName, mode: options['mode'] ?? 'bridge', ipam });
   return ok({ ...common, bridge: interfaceName, isGateway: true, ipam });
 }
 
 /** Converts the options `pools`, `fallback` and `exclude` to keys of `ipam`. The fallbacks apply to the first pool. */
-function addressKeys({ pools = 'default', fallback, exclude }: Network['options']): JsonObject {
+function ipamKeysFromOptions({
+  pools = 'default',
+  fallback,
+  exclude,
+}: Network['options']): JsonObject {
   const splitList = (text: string): readonly string[] =>
     text.split(/[+,]/).map((item) => item.trim());
   const [first = ''] = splitList(pools);
@@ -81,7 +85,7 @@ export function isMasqueraded({ options, isInternal }: Network): boolean {
   return options['type'] !== 'macvlan' && !isInternal && options['masquerade'] !== 'false';
 }
 
-const missingInterface: Readonly<Record<string, string>> = {
+const missingInterfaceAdvice: Readonly<Record<string, string>> = {
   bridge: 'Specify the bridge, which is created if necessary: --interface-name pods0.',
   macvlan: 'Specify the host interface that is on the network: --interface-name eth0.',
 };

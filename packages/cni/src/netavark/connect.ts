@@ -29,18 +29,19 @@ export function setUp(port: DriverPort, connection: Connection, netns: string): 
     if (!added.ok) {
       const isPreexisting =
         at === 0 && (mayBeConnected || added.error.code === alreadyAllocatedCode);
-      if (!isPreexisting) removeAll(port, chain.value.slice(0, at + 1), target);
+      if (!isPreexisting) runDelOnChain(port, chain.value.slice(0, at + 1), target);
       return added;
     }
     prevResult = added.value;
   }
   const cidrs = objectListField(prevResult, 'ips').map((each) => stringField(each, 'address'));
-  const masqueraded = isMasqueraded(connection.network)
-    ? addMasquerade(port, cidrs, ownerOf(connection))
+  const masqueradeResult = isMasqueraded(connection.network)
+    ? addMasquerade(port, cidrs, masqueradeOwnerOf(connection))
     : ok(undefined);
-  if (masqueraded.ok) return statusOf(prevResult, connection, searchDomains(port, connection));
-  removeAll(port, chain.value, target);
-  return masqueraded;
+  if (masqueradeResult.ok)
+    return podmanStatusOf(prevResult, connection, searchDomains(port, connection));
+  runDelOnChain(port, chain.value, target);
+  return masqueradeResult;
 }
 
 /** The error code of `hedgerow-ipam` for an attachment that already has an address. */
@@ -52,13 +53,13 @@ const nsenterPaths = ['/usr/bin/nsenter', '/bin/nsenter', '/usr/local/bin/nsente
 function mayHaveInterface(port: DriverPort, netns: string, interfaceName: string): boolean {
   const nsenter = nsenterPaths.find((path) => port.isExecutable(path));
   if (nsenter === undefined) return true;
-  const list = [nsenter, `--net=${netns}`, 'cat', '/proc/self/net/dev'];
-  const { status, output } = port.run(list, {}, '');
+  const listDevicesCommand = [nsenter, `--net=${netns}`, 'cat', '/proc/self/net/dev'];
+  const { status, output } = port.run(listDevicesCommand, {}, '');
   const names = output.split('\n').map((line) => line.split(':')[0]?.trim());
   return status !== 0 || names.includes(interfaceName);
 }
 
-function ownerOf({ containerId, interfaceName }: Connection): string {
+function masqueradeOwnerOf({ containerId, interfaceName }: Connection): string {
   return `${containerId}:${interfaceName}`;
 }
 
@@ -71,28 +72,28 @@ export function tearDown(
   const chain = buildPluginChain(connection);
   if (!chain.ok) return chain;
   const { network } = connection;
-  const unmasqueraded = isMasqueraded(network)
-    ? removeMasquerade(port, ownerOf(connection))
+  const unmasqueradeResult = isMasqueraded(network)
+    ? removeMasquerade(port, masqueradeOwnerOf(connection))
     : ok(undefined);
-  const removed = removeAll(port, chain.value, { ...connection, netns });
-  return removed.ok ? unmasqueraded : removed;
+  const removed = runDelOnChain(port, chain.value, { ...connection, netns });
+  return removed.ok ? unmasqueradeResult : removed;
 }
 
 /** Runs DEL for each plugin, in reverse order. */
-function removeAll(
+function runDelOnChain(
   port: DriverPort,
   chain: readonly PluginConfig[],
   target: TargetContainer,
 ): Result<undefined> {
   let result: Result<undefined> = ok(undefined);
   for (const config of chain.toReversed()) {
-    const removed = remove(port, config, target);
+    const removed = runDelOnPlugin(port, config, target);
     if (!removed.ok) result = removed;
   }
   return result;
 }
 
-function remove(
+function runDelOnPlugin(
   port: DriverPort,
   config: PluginConfig,
   target: TargetContainer,
@@ -107,7 +108,7 @@ function remove(
 }
 
 /** Converts a CNI result to the network status that `podman inspect` shows. */
-function statusOf(
+function podmanStatusOf(
   result: JsonObject,
   { interfaceName }: Connection,
   search: readonly string[],

@@ -257,7 +257,10 @@ it.each([
   [['db', 'c1'], true, true],
   [['c1'], true, false],
   [['db'], false, false],
-])('the Podman driver inspects a container only if it has aliases and DNS is on: aliases %j, DNS %s, inspects %s', (aliases, hasDns, isFetched) => {
-  const { scripts } = call(['setup', '/n'], connection({}, { aliases }), { hasDns });
-  expect(scripts.some((script) => /inspect.*dns\/podman-c1$/s.test(script))).toBe(isFetched);
-});
+])(
+  'the Podman driver inspects a container only if it has aliases and DNS is on: aliases %j, DNS %s, inspects %s',
+  (aliases, hasDns, isFetched) => {
+    const { scripts } = call(['setup', '/n'], connection({}, { aliases }), { hasDns });
+    expect(scripts.some((script) => /inspect.*dns\/podman-c1$/s.test(script))).toBe(isFetched);
+  },
+);

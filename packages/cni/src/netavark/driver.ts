@@ -36,7 +36,7 @@ function runCommand(port: DriverPort): Result<object | undefined> {
     );
   if (isRootless(port)) return refuse('rootless', rootlessText);
   const input = parseObject(port.readInput(maxInputBytes) ?? '');
-  if (verb === 'create') return create(port, input);
+  if (verb === 'create') return createNetwork(port, input);
   const connection = readConnection(input);
   if (!connection.ok) return connection;
   if (netns === '') return refuse('usage', `${verb} requires the path of a network namespace.`);
@@ -45,10 +45,10 @@ function runCommand(port: DriverPort): Result<object | undefined> {
 }
 
 /** The variable that Podman sets inside the user namespace of a rootless user. */
-const userNamespace = '_CONTAINERS_USERNS_CONFIGURED';
+const userNamespaceVariable = '_CONTAINERS_USERNS_CONFIGURED';
 
 function isRootless(port: DriverPort): boolean {
-  return port.uid() !== 0 || port.env(userNamespace) === 'done';
+  return port.uid() !== 0 || port.env(userNamespaceVariable) === 'done';
 }
 
 const rootlessText =
@@ -59,7 +59,7 @@ const rootlessText =
  * Checks what `podman network create --driver hedgerow` asks for, and returns the network as Podman is to keep it.
  * Codes: those of `mainPlugin` and `callPlugin`, `subnet`, `ipam`.
  */
-function create(port: DriverPort, input: unknown): Result<JsonObject> {
+function createNetwork(port: DriverPort, input: unknown): Result<JsonObject> {
   const network = readNetwork(input);
   if (!network.ok) return network;
   const { raw } = network.value;
@@ -81,12 +81,12 @@ function create(port: DriverPort, input: unknown): Result<JsonObject> {
 }
 
 /** The errors that reject a network: the IPAM plugin is missing, or reports a bad configuration (see `errorCode`). */
-const fatalCodes: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
+const networkRejectionCodes: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
 
 /** Validates the pools with a STATUS call. A full node or a stopped agent is no reason to refuse the network. */
 function checkPools(port: DriverPort, name: string, ipam: unknown): Result<void> {
   const type = 'hedgerow-ipam';
   const config = { cniVersion: '1.1.0', name, type, ipam };
   const status = callPlugin(port, 'STATUS', config);
-  return !status.ok && fatalCodes.has(status.error.code) ? status : ok(undefined);
+  return !status.ok && networkRejectionCodes.has(status.error.code) ? status : ok(undefined);
 }

@@ -45,7 +45,7 @@ export function readNetwork(value: unknown): Result<Network> {
   });
 }
 
-/** Parses the input of `setup` or `teardown`. Refuses malformed input with the code `input`. */
+/** Parses the input of `setup` or `teardown`. Refuses malformed input with the code `said`. */
 export function readConnection(value: unknown): Result<Connection> {
   const input = isObject(value) ? value : {};
   const options = isObject(input.network_options) ? input.network_options : {};

@@ -14,10 +14,10 @@ import { isObject, type JsonObject } from '../contract/fields.ts';
 import { objectListField, stringField } from './input.ts';
 import type { DriverPort, ProcessResult } from './port.ts';
 
-const table = 'inet hedgerow';
+const nftTable = 'inet hedgerow';
 
 /** For each address family: its names in nftables, and its multicast range. */
-const families = {
+const nftFamilies = {
   4: { ip: 'ip', type: 'ipv4_addr', multicast: '224.0.0.0/4' },
   6: { ip: 'ip6', type: 'ipv6_addr', multicast: 'ff00::/8' },
 } as const;
@@ -28,12 +28,12 @@ export function addMasquerade(
   cidrs: readonly string[],
   owner: string,
 ): Result<undefined> {
-  const lines = [`add table ${table}`, chain, `flush chain ${table} postrouting`];
-  for (const [family, { ip, type, multicast }] of Object.entries(families)) {
+  const lines = [`add table ${nftTable}`, chain, `flush chain ${nftTable} postrouting`];
+  for (const [family, { ip, type, multicast }] of Object.entries(nftFamilies)) {
     lines.push(
-      `add set ${table} masked${family} { type ${type}; }`,
-      `add set ${table} inside${family} { type ${type}; flags interval; auto-merge; }`,
-      `add rule ${table} postrouting ${ip} saddr @masked${family} ${ip} daddr != ${multicast} ${ip} daddr != @inside${family} masquerade`,
+      `add set ${nftTable} masked${family} { type ${type}; }`,
+      `add set ${nftTable} inside${family} { type ${type}; flags interval; auto-merge; }`,
+      `add rule ${nftTable} postrouting ${ip} saddr @masked${family} ${ip} daddr != ${multicast} ${ip} daddr != @inside${family} masquerade`,
     );
   }
   for (const cidr of cidrs) {
@@ -42,23 +42,23 @@ export function addMasquerade(
     if (!address.ok) return address;
     const { family } = address.value;
     const pool = enclosingPrefix(address.value, Number(length ?? bitsOf(family)));
-    const [setName, element] = [`${table} masked${family}`, formatAddress(address.value)];
+    const [setName, element] = [`${nftTable} masked${family}`, formatAddress(address.value)];
     lines.push(
-      `add element ${table} inside${family} { ${formatPrefix(pool)} }`,
+      `add element ${nftTable} inside${family} { ${formatPrefix(pool)} }`,
       // Replace any stale element, whose comment names another owner. The first `add` keeps `delete` from failing.
       `add element ${setName} { ${element} }`,
       `delete element ${setName} { ${element} }`,
-      `add element ${setName} { ${element} comment "${commentOf(owner)}" }`,
+      `add element ${setName} { ${element} comment "${nftCommentOf(owner)}" }`,
     );
   }
   return applyNftScript(port, lines);
 }
 
-const chain = `add chain ${table} postrouting { type nat hook postrouting priority srcnat; }`;
+const chain = `add chain ${nftTable} postrouting { type nat hook postrouting priority srcnat; }`;
 
 /** Stops masquerading the addresses that `addMasquerade` added for the same `owner`, if there are any. */
 export function removeMasquerade(port: DriverPort, owner: string): Result<undefined> {
-  const listed = nft(port, ['-j', 'list', 'table', ...table.split(' ')], '');
+  const listed = nft(port, ['-j', 'list', 'table', ...nftTable.split(' ')], '');
   // If the firewall was flushed, the table is gone and there is nothing to remove.
   if (listed === undefined || listed.status !== 0) return ok(undefined);
   const all: unknown = JSON.parse(listed.output);
@@ -66,24 +66,24 @@ export function removeMasquerade(port: DriverPort, owner: string): Result<undefi
     isObject(set) ? [set] : [],
   );
   const lines = sets.flatMap((set) =>
-    elementsOf(set, owner).map(
-      (element) => `delete element ${table} ${stringField(set, 'name')} { ${element} }`,
+    setElementsOfOwner(set, owner).map(
+      (element) => `delete element ${nftTable} ${stringField(set, 'name')} { ${element} }`,
     ),
   );
   return lines.length === 0 ? ok(undefined) : applyNftScript(port, lines);
 }
 
-function elementsOf(set: JsonObject, owner: string): readonly string[] {
+function setElementsOfOwner(set: JsonObject, owner: string): readonly string[] {
   const elements = objectListField(set, 'elem').flatMap(({ elem }) =>
     isObject(elem) ? [elem] : [],
   );
   return elements
-    .filter(({ comment }) => comment === commentOf(owner))
+    .filter(({ comment }) => comment === nftCommentOf(owner))
     .map((element) => stringField(element, 'val'));
 }
 
 /** Escapes the owner for an nftables script, because an interface name can contain almost any character. */
-function commentOf(owner: string): string {
+function nftCommentOf(owner: string): string {
   return owner.replace(/[^\w:.-]/g, (char) => `%${char.charCodeAt(0).toString(16)}`);
 }
 

@@ -38,7 +38,7 @@ const inspectFormat = ['.Config.Labels', '.Mounts', '.NetworkSettings.Networks']
   .join('{{println}}');
 
 /** This runs in the background, because Podman answers only once the container has started. */
-const fetchScript = `exec </dev/null >/dev/null 2>&1; true >"$1.pending" || exit
+const fetchLabelsScript = `exec </dev/null >/dev/null 2>&1; true >"$1.pending" || exit
 { timeout 60 podman container inspect --format '${inspectFormat}' "$0" >"$1.details"
   head -n 1 "$1.details" >"$1.pending"; mv "$1.pending" "$1"; } &`;
 
@@ -49,5 +49,5 @@ const fetchScript = `exec </dev/null >/dev/null 2>&1; true >"$1.pending" || exit
 export function fetchLabels(port: DriverPort, { containerId, aliases }: Connection): void {
   if (aliases.every((alias) => containerId.startsWith(alias)) || !isDnsEnabled(port)) return;
   const path = podmanLabelsPath(defaultRunDir, containerId);
-  port.run(['/bin/sh', '-c', fetchScript, containerId, path], {}, '');
+  port.run(['/bin/sh', '-c', fetchLabelsScript, containerId, path], {}, '');
 }

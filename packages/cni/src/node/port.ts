@@ -10,12 +10,12 @@ import { nodeFiles } from './files.ts';
 
 const chunkBytes = 65_536;
 /** Oversized input is read and discarded up to this limit, so that its writer gets no broken pipe. */
-const drainBytes = 64 * 1024 * 1024;
+const maxDiscardedBytes = 64 * 1024 * 1024;
 
 function readInput(maxBytes: number): string | undefined {
   const chunks: Buffer[] = [];
   let total = 0;
-  while (total < drainBytes) {
+  while (total < maxDiscardedBytes) {
     const chunk = Buffer.alloc(chunkBytes);
     const count = fs.readSync(0, chunk, 0, chunkBytes, null);
     if (count === 0) break;

@@ -8,7 +8,7 @@ import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
 import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 
 /** Linux errno names by number, which are the same on all supported architectures. */
-const codes: Readonly<Record<number, FileErrorCode>> = {
+const errnoNames: Readonly<Record<number, FileErrorCode>> = {
   1: 'EPERM',
   2: 'ENOENT',
   5: 'EIO',
@@ -24,8 +24,8 @@ const codes: Readonly<Record<number, FileErrorCode>> = {
 };
 
 /** Converts a system call's result to an error code. 0 means success, and an errno may have either sign. */
-function codeOf(value: number): FileErrorCode | undefined {
-  return value === 0 ? undefined : (codes[Math.abs(value)] ?? 'OTHER');
+function errorCodeOf(value: number): FileErrorCode | undefined {
+  return value === 0 ? undefined : (errnoNames[Math.abs(value)] ?? 'OTHER');
 }
 
 const directoryMode = 0o755;
@@ -33,18 +33,18 @@ const directoryMode = 0o755;
 export const quickjsFiles: Files = {
   readdir(path) {
     const [names, errno] = os.readdir(path);
-    return codeOf(errno) ?? names.filter((name) => name !== '.' && name !== '..');
+    return errorCodeOf(errno) ?? names.filter((name) => name !== '.' && name !== '..');
   },
   readlink(path) {
     const [target, errno] = os.readlink(path);
-    return codeOf(errno) ?? { target };
+    return errorCodeOf(errno) ?? { target };
   },
   lstat,
-  mkdir: (path) => codeOf(os.mkdir(path, directoryMode)),
-  rmdir: (path) => codeOf(os.remove(`${path}/`)),
-  symlink: (target, path) => codeOf(os.symlink(target, path)),
-  unlink: (path) => codeOf(os.remove(path)),
-  rename: (from, to) => codeOf(os.rename(from, to)),
+  mkdir: (path) => errorCodeOf(os.mkdir(path, directoryMode)),
+  rmdir: (path) => errorCodeOf(os.remove(`${path}/`)),
+  symlink: (target, path) => errorCodeOf(os.symlink(target, path)),
+  unlink: (path) => errorCodeOf(os.remove(path)),
+  rename: (from, to) => errorCodeOf(os.rename(from, to)),
   readText(path, maxBytes) {
     const stat = lstat(path);
     if (typeof stat === 'string') return stat;
@@ -53,7 +53,7 @@ export const quickjsFiles: Files = {
     if (kind === 'symlink') return 'ELOOP';
     if (kind !== 'file' || stat.size > maxBytes) return kind === 'directory' ? 'EISDIR' : 'EINVAL';
     const text = system.readText(path, maxBytes);
-    return typeof text === 'string' ? { text } : (codeOf(text) ?? 'OTHER');
+    return typeof text === 'string' ? { text } : (errorCodeOf(text) ?? 'OTHER');
   },
   writeText() {
     throw new Error('the plugin writes no files');
@@ -65,11 +65,11 @@ export const quickjsFiles: Files = {
     if (typeof stat === 'string') return stat;
     if (stat.kind === 'symlink') return 'ELOOP';
     const now = Date.now();
-    return codeOf(os.utimes(path, now, now));
+    return errorCodeOf(os.utimes(path, now, now));
   },
 };
 
 function lstat(path: string): (FileStat & { readonly size: number }) | FileErrorCode {
   const stat = system.lstat(path);
-  return typeof stat === 'number' ? (codeOf(stat) ?? 'OTHER') : stat;
+  return typeof stat === 'number' ? (errorCodeOf(stat) ?? 'OTHER') : stat;
 }

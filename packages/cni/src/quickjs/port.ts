@@ -6,7 +6,7 @@ import type { Port, PortTicket } from '../port.ts';
 import { quickjsFiles } from './files.ts';
 
 /** Oversized input is read and discarded up to this limit, so that its writer gets no broken pipe. */
-const drainBytes = 64 * 1024 * 1024;
+const maxDiscardedBytes = 64 * 1024 * 1024;
 
 const maxTextBytes = 16_384;
 
@@ -18,7 +18,7 @@ export function readText(path: string): string {
 
 function drainInput(): void {
   const buffer = new ArrayBuffer(65_536);
-  let remainingBytes = drainBytes;
+  let remainingBytes = maxDiscardedBytes;
   while (remainingBytes > 0) {
     const count = os.read(0, buffer, 0, buffer.byteLength);
     if (count <= 0) return;
@@ -30,7 +30,7 @@ function drainInput(): void {
  * Creates a ticket as a named pipe. It opens the pipe under a temporary name first, because the agent removes a ticket
  * that has no reader.
  */
-function openTicket(path: string): PortTicket | undefined {
+function openWakeupTicket(path: string): PortTicket | undefined {
   const tempPath = `${path}.new`;
   const fd = system.openFifo(tempPath);
   if (fd >= 0 && os.rename(tempPath, path) === 0) {
@@ -70,7 +70,7 @@ export const quickjsPort: Port = {
   sleepMs(ms) {
     os.sleep(Math.ceil(ms));
   },
-  openTicket,
+  openTicket: openWakeupTicket,
   isListening: (path) => system.isListening(path),
   randomId: () => system.randomId(),
   readText,

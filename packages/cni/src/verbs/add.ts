@@ -24,14 +24,14 @@ import { announceName, announceTimeoutMs, nameKey } from '@hedgerow/core/interna
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { readAliases } from '../contract/aliases.ts';
 import { type AllocatedAddress, buildAddResult } from '../contract/answer.ts';
-import { readNames } from '../contract/cniArgs.ts';
+import { readContainerNames } from '../contract/cniArgs.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import { buildPoolChains, checkFallbacks, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField } from '../contract/fields.ts';
 import { readAttachment } from '../contract/input.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
 import { choosePools, hasPerPodPools, isPoolList, type PoolChoice } from '../contract/podPools.ts';
-import { type Link, outsideSubnets } from '../contract/subnets.ts';
+import { exclusionsForSubnets, type SubnetLink } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { toCniResult } from '../runDirectory.ts';
 import { outsideBridgeBlock } from './bridgeBlock.ts';
@@ -39,7 +39,7 @@ import { locateVm } from './locateVm.ts';
 import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
-import { preferHeldError, toAddError } from './refusal.ts';
+import { preferAlreadyAllocatedError, toAddError } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
 import { bridgeAddresses, checkRouter } from './router.ts';
 import { createSpaceWaiter, type WaitState } from './waiter.ts';
@@ -74,7 +74,7 @@ interface PoolRequests {
   readonly skipped: readonly OpenPool[];
 }
 
-const codes = { neverStarted: 'tryAgain', agentSilent: 'tryAgain' } as const;
+const agentErrorCodes = { neverStarted: 'tryAgain', agentSilent: 'tryAgain' } as const;
 
 /** Returns a function that reads a pool again, and records that version in `latestPools`. */
 function createPoolRefresher(
@@ -95,11 +95,11 @@ export const add: Verb = (request) => {
   if (!attachment.ok) return attachment;
   const configured = readCheckedIpam(port, config);
   if (!configured.ok) return configured;
-  const names = readNames(port, config);
+  const names = readContainerNames(port, config);
   if (!names.ok) return names;
   const runDir = openReadyRunDir(
     request,
-    codes,
+    agentErrorCodes,
     configured.value.waitMs,
     configured.value.isDefaultWait,
   );
@@ -108,16 +108,16 @@ export const add: Verb = (request) => {
   const pathCheck = toCniResult(checkPlain(port, wayToAttachment(place, attachment.value)));
   if (!pathCheck.ok) return pathCheck;
   const ipam = withRangePools(request, runDir.value, configured.value);
-  if (!ipam.ok) return preferHeldError(port, place, attachment.value, ipam);
+  if (!ipam.ok) return preferAlreadyAllocatedError(port, place, attachment.value, ipam);
   const choice = choosePools(port, config, ipam.value.pools);
   const requests = choice.ok
     ? buildPoolRequests(request, runDir.value, choice.value, ipam.value)
     : choice;
-  if (!requests.ok) return preferHeldError(port, place, attachment.value, requests);
+  if (!requests.ok) return preferAlreadyAllocatedError(port, place, attachment.value, requests);
   const { chains, skipped } = requests.value;
   // Track the latest version of each pool, because an authority may change pools while the ADD waits for a block.
   const latestPools = new Map(chains.flat().map(({ pool }) => [pool.name, pool]));
-  const waiting: WaitState = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
+  const waitState: WaitState = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
   const context: AttachContext = {
     files: port.files,
     place,
@@ -125,27 +125,27 @@ export const add: Verb = (request) => {
     netns: port.env('CNI_NETNS') ?? '',
     newAdd: () => port.randomId(),
     wallMs: () => port.wallMs(),
-    waitForSpace: createSpaceWaiter(waiting, ipam.value.waitMs - waitedMs),
+    waitForSpace: createSpaceWaiter(waitState, ipam.value.waitMs - waitedMs),
     isAgentRunning: () => isRunning(port, agent),
-    poolNow: createPoolRefresher(waiting, latestPools),
+    poolNow: createPoolRefresher(waitState, latestPools),
     onlyBlocks,
     ...names.value,
-    previousName: previousNameOf(ipam.value, names.value.stickyName, attachment.value),
+    previousName: nameForPreviousAddress(ipam.value, names.value.stickyName, attachment.value),
     ...readAliases(config),
   };
-  const guest = locateVm(port, context, agent, [...latestPools.values()], skipped);
-  const held = attach({ ...context, guest }, chains.map(withFallbacks));
-  waiting.budget?.requester.end();
+  const vmLocation = locateVm(port, context, agent, [...latestPools.values()], skipped);
+  const held = attach({ ...context, guest: vmLocation }, chains.map(requestWithFallbacks));
+  waitState.budget?.requester.end();
   recordAddDuration(request, place, held.ok);
-  if (!held.ok) return buildAddError(waiting, held.error, chains);
+  if (!held.ok) return buildAddError(waitState, held.error, chains);
   request.onUndelivered(() => takeBack(port.files, place, attachment.value, held.value));
-  const allocated = withPools(held.value, latestPools, requests.value, ipam.value);
+  const allocated = pairAddressesWithPools(held.value, latestPools, requests.value, ipam.value);
   announceStickyName(port, context, agent, allocated);
   return ok(buildAddResult(version, allocated, ipam.value));
 };
 
 /** Pairs each allocated address with the latest version of its pool, and with that pool's alternatives. */
-function withPools(
+function pairAddressesWithPools(
   held: readonly HeldAddress[],
   pools: ReadonlyMap<string, OpenPool>,
   { chains, skipped }: PoolRequests,
@@ -165,7 +165,7 @@ function withPools(
 }
 
 /** A container without a name is known by its id, which containerd and Nomad keep across a restart. */
-function previousNameOf(
+function nameForPreviousAddress(
   { previousAddress }: IpamConfig,
   name: string | undefined,
   { containerId, ifname }: Attachment,
@@ -209,7 +209,7 @@ function buildPoolRequests(
     return badField('ipam.fallbackPools', 'without a pool that is in use already');
   const fallbackCheck = checkFallbacks(config, chains, ipam);
   if (!fallbackCheck.ok) return fallbackCheck;
-  const isInPool = ({ address }: Link): boolean =>
+  const isInPool = ({ address }: SubnetLink): boolean =>
     pools.value.some(({ prefix }) => contains(prefix, address));
   if (ipam.staticAddresses?.some(isInPool))
     return badField('ipam.staticAddresses', 'outside the pools');
@@ -227,7 +227,7 @@ function buildPoolRequests(
   return ok({ chains: chains.map((chain) => chain.flatMap(requestsFor)), skipped });
 }
 
-function withFallbacks(chain: readonly PoolWish[]): PoolWish {
+function requestWithFallbacks(chain: readonly PoolWish[]): PoolWish {
   const first = chain[0] as PoolWish;
   return chain.length === 1 ? first : { ...first, fallbacks: chain.slice(1) };
 }
@@ -237,7 +237,9 @@ function requestsForPools(
   ipam: IpamConfig,
   bridges: readonly Prefix[],
 ): CniResult<readonly PoolWish[]> {
-  const excludedPrefixes = pools.flatMap(({ prefix }) => outsideSubnets(prefix, ipam.subnets));
+  const excludedPrefixes = pools.flatMap(({ prefix }) =>
+    exclusionsForSubnets(prefix, ipam.subnets),
+  );
   const excluded = [...ipam.excluded, ...gatewayExclusion(ipam), ...bridges, ...excludedPrefixes];
   const requested = checkRequested(pools, ipam.requested, excluded);
   if (!requested.ok) {

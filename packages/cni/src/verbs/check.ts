@@ -35,7 +35,7 @@ export const check: Verb = (request) => {
   const runDir = openRunDir(request);
   if (!runDir.ok) return runDir;
   if (runDir.value === 'absent')
-    return mismatch('it has no address: the run directory does not exist');
+    return mismatchError('it has no address: the run directory does not exist');
   const { place, agent } = runDir.value;
   const selected = withRangePools(request, runDir.value, ipam.value);
   const configuredPools = selected.ok ? selected.value.pools : [];
@@ -51,7 +51,7 @@ export const check: Verb = (request) => {
     );
     // Report a pool that cannot be read. For an unknown pool, report the missing address instead.
     const isUnreadable = !currentPools.ok && currentPools.error.code !== errorCode.config;
-    return isUnreadable ? currentPools : mismatch('it has no address');
+    return isUnreadable ? currentPools : mismatchError('it has no address');
   }
   const names = [...openPoolNames(port.files, place), ...held.map(({ pool }) => pool)];
   const all = { pools: [...new Set(names)], setting: 'ipam.pools' };
@@ -63,10 +63,10 @@ export const check: Verb = (request) => {
     const isExpected = expected.value.some((address) => contains(prefix, address));
     return held.some(({ pool }) => pool === name) || (isNamed && isExpected);
   });
-  return compare(relevantPools, held, expected.value);
+  return compareWithPrevResult(relevantPools, held, expected.value);
 };
 
-function compare(
+function compareWithPrevResult(
   pools: readonly OpenPool[],
   held: readonly HeldAddress[],
   expected: readonly Address[],
@@ -75,23 +75,25 @@ function compare(
     list.some((one) => one.family === address.family && one.value === address.value);
   for (const { name, prefix } of pools) {
     const heldInPool = held.filter(({ pool }) => pool === name);
-    if (heldInPool.length === 0) return mismatch(`it has no address in pool ${name}`);
+    if (heldInPool.length === 0) return mismatchError(`it has no address in pool ${name}`);
     const unlisted = heldInPool.find(({ address }) => !has(expected, address));
     if (unlisted !== undefined)
-      return mismatch(`it has ${formatAddress(unlisted.address)}, which prevResult does not list`);
+      return mismatchError(
+        `it has ${formatAddress(unlisted.address)}, which prevResult does not list`,
+      );
     const expectedInPool = expected.filter((address) => contains(prefix, address));
-    const foreign = expectedInPool.find(
+    const unclaimedAddress = expectedInPool.find(
       (address) => !heldInPool.some((one) => has([one.address], address)),
     );
-    if (foreign !== undefined)
-      return mismatch(
-        `prevResult has ${formatAddress(foreign)}, but the attachment has ${listAddresses(heldInPool)}`,
+    if (unclaimedAddress !== undefined)
+      return mismatchError(
+        `prevResult has ${formatAddress(unclaimedAddress)}, but the attachment has ${listAddresses(heldInPool)}`,
       );
   }
   return ok(undefined);
 }
 
-function mismatch(details: string): ReturnType<typeof cniError> {
+function mismatchError(details: string): ReturnType<typeof cniError> {
   return cniError('mismatch', 'the attachment does not match prevResult', details);
 }
 

@@ -92,15 +92,18 @@ test.each([
 test.each([
   ['', /^pool full: .* pool lan on any host, and no address was available in pool first$/],
   [',sticky=1h', /pool lan .* pool first .*just released takes about 2 s/],
-])('a failed ADD names both the pool and the fallback pool that it tried (first%s)', (sticky, message) => {
-  const node = createTestNode();
-  publishPool(node.files, node.place, must(parsePoolSpec(`first=10.9.0.0/24${sticky}`)), 0);
-  node.onSleep = () => {
-    const full = {
-      shortage: { kind: 'full', checkedMs: node.clock.passedMs, wish: exclusionsHash([]) },
+])(
+  'a failed ADD names both the pool and the fallback pool that it tried (first%s)',
+  (sticky, message) => {
+    const node = createTestNode();
+    publishPool(node.files, node.place, must(parsePoolSpec(`first=10.9.0.0/24${sticky}`)), 0);
+    node.onSleep = () => {
+      const full = {
+        shortage: { kind: 'full', checkedMs: node.clock.passedMs, wish: exclusionsHash([]) },
+      };
+      node.writeAgent({ pools: { first: full, lan: full } });
     };
-    node.writeAgent({ pools: { first: full, lan: full } });
-  };
-  const ipam = { pools: ['first'], fallbackPools: { first: ['lan'] }, waitMs: 5_000 };
-  expect(add(node, 'c', ipam).answer?.msg).toMatch(message);
-});
+    const ipam = { pools: ['first'], fallbackPools: { first: ['lan'] }, waitMs: 5_000 };
+    expect(add(node, 'c', ipam).answer?.msg).toMatch(message);
+  },
+);

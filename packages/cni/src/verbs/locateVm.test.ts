@@ -1,7 +1,7 @@
 // The ADD of a VM's pod, with the test in the agent's place.
 import { must } from '@hedgerow/core';
 import { publishPool } from '@hedgerow/core/claims';
-import { readVmQueries, writeNames, writeVmReport } from '@hedgerow/core/internal/nameFiles';
+import { readVmQueries, writeStickyNames, writeVmReport } from '@hedgerow/core/internal/nameFiles';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
@@ -40,9 +40,9 @@ test("a VM's ADD succeeds once the agent has reported the VM's addresses, and re
 
 test("with an agent of 0.2.0, a VM's ADD is refused until the agent has written its table of sticky names", () => {
   const { add, files, place } = stickyNode(false);
-  writeNames(files, place, 'default', { seenAtMs: 0, lines: [] });
+  writeStickyNames(files, place, 'default', { seenAtMs: 0, lines: [] });
   expect(add().answer).toMatchObject(refused);
-  writeNames(files, place, 'default', { seenAtMs: 1, lines: [] });
+  writeStickyNames(files, place, 'default', { seenAtMs: 1, lines: [] });
   expect(add().status).toBe(0);
 });
 

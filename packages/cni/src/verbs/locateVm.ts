@@ -9,13 +9,13 @@ import {
   type OpenPool,
 } from '@hedgerow/core/claims';
 import {
-  type Guest,
   isStickyAcrossNodes,
   nameKey,
   namesChangedPath,
-  readNames,
+  readStickyNames,
   readVmReport,
   removeVmQuery,
+  type VmLocation,
   type VmReport,
   writeVmQuery,
 } from '@hedgerow/core/internal/nameFiles';
@@ -41,7 +41,7 @@ export function locateVm(
   agent: AgentFile | undefined,
   zonePools: readonly OpenPool[],
   skipped: readonly OpenPool[],
-): Guest | undefined {
+): VmLocation | undefined {
   const pools = [...zonePools, ...skipped];
   if (!isVm || !pod || !stickyName || !pools.some(isStickyAcrossNodes)) return undefined;
   const { files } = port;
@@ -55,8 +55,8 @@ export function locateVm(
     }
     // An agent of 0.2.0 answers no VM lookups, so assume an empty report once that agent has reached its guardians. A
     // timestamp in its list of sticky names shows that it has.
-    const isListed = pools.some((pool) => readNames(files, place, pool)?.seenAtMs);
-    return isListed ? { addresses: [] } : undefined;
+    const hasNamesTimestamp = pools.some((pool) => readStickyNames(files, place, pool)?.seenAtMs);
+    return hasNamesTimestamp ? { addresses: [] } : undefined;
   };
   const isAlive = (): boolean =>
     port.isListening?.(agentSocketPath(place.root)) === true || wasJustStarted(port, place.root);

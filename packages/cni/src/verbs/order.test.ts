@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import { publishBlock, publishPool, readWanted, sweep } from '@hedgerow/core/claims';
-import { nameKey, writeNames } from '@hedgerow/core/internal/nameFiles';
+import { nameKey, writeStickyNames } from '@hedgerow/core/internal/nameFiles';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
@@ -24,7 +24,7 @@ function stage(isSingle: boolean, sticky = 'sticky=1h') {
     const spec = `${name}=${bases[name]}0/${bits - 8},block=${isSingle ? bits : bits - 1},${settings}`;
     const pool: Pool = must(parsePoolSpec(spec));
     publishPool(files, place, pool, 30_000);
-    writeNames(files, place, name, { seenAtMs: 0, lines: [] });
+    writeStickyNames(files, place, name, { seenAtMs: 0, lines: [] });
   };
   for (const name of ['a', 'b', 'v6'] as const) {
     set(name, sticky);
@@ -45,7 +45,7 @@ function stage(isSingle: boolean, sticky = 'sticky=1h') {
     const key = nameKey({ network: 'pods', containerId: '', ifname: '' }, 'lab/db-0:eth0');
     const untilMs = state === 'used' ? 0 : node.clock.passedMs + 60_000;
     const line = { address: must(parseAddress(at)), key, untilMs, state, node: 'birch' };
-    writeNames(files, place, pool, { seenAtMs: node.clock.passedMs, lines: [line] });
+    writeStickyNames(files, place, pool, { seenAtMs: node.clock.passedMs, lines: [line] });
   };
   return { node, set, open, call, start, list, stop: (id: string) => del(node, id) };
 }
@@ -91,17 +91,20 @@ describe.each([
     ['any address', {}, {}],
     ['an address outside the first one', { exclude: ['10.1.0.4'] }, {}],
     ['a requested address', {}, { args: { cni: { ips: ['10.1.0.5'] } } }],
-  ])('a second running container of the same name gets %s, and the name keeps its sticky address', (_, keys, more) => {
-    const { node, start, stop } = stage(isSingle);
-    const own = start('1', 'db-0');
-    const beforeMs = node.clock.passedMs;
-    expect(start('2', 'db-0', { ...chain, ...keys }, more)).toBe('10.1.0.5');
-    expect(node.clock.passedMs - beforeMs).toBe(1);
-    stop('1');
-    sweep(node.files, node.place, { wallMs: node.clock.passedMs });
-    stop('2');
-    expect([start('3', 'other-0'), start('4', 'db-0')]).toEqual(['10.1.0.5', own]);
-  });
+  ])(
+    'a second running container of the same name gets %s, and the name keeps its sticky address',
+    (_, keys, more) => {
+      const { node, start, stop } = stage(isSingle);
+      const own = start('1', 'db-0');
+      const beforeMs = node.clock.passedMs;
+      expect(start('2', 'db-0', { ...chain, ...keys }, more)).toBe('10.1.0.5');
+      expect(node.clock.passedMs - beforeMs).toBe(1);
+      stop('1');
+      sweep(node.files, node.place, { wallMs: node.clock.passedMs });
+      stop('2');
+      expect([start('3', 'other-0'), start('4', 'db-0')]).toEqual(['10.1.0.5', own]);
+    },
+  );
 
   test("an ADD that fails in one family keeps the name's sticky address in the other", () => {
     const { call, start, stop } = stage(isSingle);

@@ -93,10 +93,13 @@ describe("host-local's subnet and ranges", () => {
     ['My_net.1', 'my-net-1'],
     ['default', 'default-2'],
     ['n'.repeat(70), 'n'.repeat(56)],
-  ])('for an unknown subnet in network %s, the error suggests adding a pool named %s', (name, pool) => {
-    const { answer } = add(createTestNode(ipv4Block), 'c', { subnet: '10.1.0.0/16' }, { name });
-    expect(answer?.details).toContain(`pool add ${pool}=10.1.0.0/16`);
-  });
+  ])(
+    'for an unknown subnet in network %s, the error suggests adding a pool named %s',
+    (name, pool) => {
+      const { answer } = add(createTestNode(ipv4Block), 'c', { subnet: '10.1.0.0/16' }, { name });
+      expect(answer?.details).toContain(`pool add ${pool}=10.1.0.0/16`);
+    },
+  );
 
   test("ipam.gateway overrides the pool's gateway if the network selects its pool by name", () => {
     const { answer } = add(createTestNode(ipv4Block), 'c', {

@@ -11,7 +11,7 @@ import { readPool } from '@hedgerow/core/internal/allocation';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';
-import type { Link } from '../contract/subnets.ts';
+import type { SubnetLink } from '../contract/subnets.ts';
 import type { OpenedRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import type { Request } from './request.ts';
@@ -40,17 +40,17 @@ export function withRangePools(
   const selected: PoolRange[] = [];
   for (const [set, ranges] of ipam.rangeSets.entries()) {
     for (const range of ranges) {
-      const pool = pools.find((each) => isSelectedBy(range, each));
+      const pool = pools.find((each) => rangeSelectsPool(range, each));
       if (pool === undefined) return missingPoolError(request, runDir, range, startupCode);
-      const usable = checkRange({ ...range, pool, set }, selected);
-      if (!usable.ok) return usable;
-      selected.push(usable.value);
+      const checkedRange = checkRange({ ...range, pool, set }, selected);
+      if (!checkedRange.ok) return checkedRange;
+      selected.push(checkedRange.value);
     }
   }
-  return ok(configOf(selected, ipam));
+  return ok(ipamConfigForRanges(selected, ipam));
 }
 
-function isSelectedBy({ subnet }: Range, { prefix, grownFrom = [] }: OpenPool): boolean {
+function rangeSelectsPool({ subnet }: Range, { prefix, grownFrom = [] }: OpenPool): boolean {
   return [formatPrefix(prefix), ...grownFrom].includes(formatPrefix(subnet));
 }
 
@@ -121,7 +121,7 @@ function checkRange(range: PoolRange, earlier: readonly PoolRange[]): CniResult<
   return cniError('config', `${conflictText}, but differ in subnet or gateway`, 'make them equal');
 }
 
-function configOf(selected: readonly PoolRange[], ipam: IpamConfig): IpamConfig {
+function ipamConfigForRanges(selected: readonly PoolRange[], ipam: IpamConfig): IpamConfig {
   const onePerPool = [...new Map(selected.map((range) => [range.pool, range])).values()];
   // The first pool of each set has the others as its fallbacks.
   const fallbacks = new Map<string, readonly string[]>();
@@ -133,7 +133,7 @@ function configOf(selected: readonly PoolRange[], ipam: IpamConfig): IpamConfig 
         others.map(({ pool }) => pool.name),
       );
   }
-  const outside = onePerPool.flatMap(({ pool }) => {
+  const prefixesOutsideRanges = onePerPool.flatMap(({ pool }) => {
     const allowed = selected.flatMap((range) => (range.pool === pool ? range.allowed : []));
     return subtract(pool.prefix, allowed);
   });
@@ -141,13 +141,16 @@ function configOf(selected: readonly PoolRange[], ipam: IpamConfig): IpamConfig 
     ...ipam,
     pools: [...fallbacks.keys()],
     fallbackPools: onePerPool.length > fallbacks.size ? fallbacks : undefined,
-    subnets: onePerPool.flatMap((range) => linkOf(range, ipam) ?? []),
-    excluded: [...ipam.excluded, ...outside],
+    subnets: onePerPool.flatMap((range) => subnetLinkOf(range, ipam) ?? []),
+    excluded: [...ipam.excluded, ...prefixesOutsideRanges],
   };
 }
 
 /** The prefix length and gateway of a range's containers, or undefined if those of the pool apply. */
-function linkOf({ pool, subnet, gateway }: PoolRange, ipam: IpamConfig): Link | undefined {
+function subnetLinkOf(
+  { pool, subnet, gateway }: PoolRange,
+  ipam: IpamConfig,
+): SubnetLink | undefined {
   const hasGrown = subnet.length !== pool.prefix.length;
   if (pool.subnet === 'block' || (gateway === undefined && !hasGrown)) return undefined;
   const router = gateway ?? ipam.gateway ?? pool.gateway ?? gatewayOf(pool);

@@ -21,7 +21,7 @@ type Refused = { readonly ok: false; readonly error: CniError };
  * Replaces a refusal with `held` if the attachment already has addresses. The request may have become invalid only
  * since then, through a change of the namespace's pools or the pod's annotation.
  */
-export function preferHeldError(
+export function preferAlreadyAllocatedError(
   port: Port,
   place: RunPlace,
   attachment: Attachment,

@@ -30,8 +30,8 @@ export function checkRouter(
     const links = subnets.filter(({ prefix }) => overlaps(prefix, pool.prefix));
     if (links.length > 0) return links.map(({ gateway: own }) => ({ pool, own, router: own }));
     if (gateway === 'none') return [];
-    const own = gateway?.family === pool.prefix.family ? gateway : undefined;
-    return [{ pool, own, router: own ?? routerOf(pool) }];
+    const networkGateway = gateway?.family === pool.prefix.family ? gateway : undefined;
+    return [{ pool, own: networkGateway, router: networkGateway ?? routerOf(pool) }];
   });
   for (const { pool, own, router } of routers) {
     const isInPool = router !== undefined && contains(pool.prefix, router);

@@ -24,8 +24,8 @@ import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { buildPoolChains, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField, coerceBoolean, type JsonObject, readObject } from '../contract/fields.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
-import { allChoices, type PoolChoice } from '../contract/podPools.ts';
-import { outsideSubnets } from '../contract/subnets.ts';
+import { allPoolChoices, type PoolChoice } from '../contract/podPools.ts';
+import { exclusionsForSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { ioError, toCniResult } from '../runDirectory.ts';
 import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
@@ -34,7 +34,7 @@ import { withRangePools } from './rangePools.ts';
 import type { Verb } from './request.ts';
 
 /** CNI code 50 means that no pod can start. Code 51 adds that running pods may lose their addresses. */
-const codes = { neverStarted: 'notAvailable', agentSilent: 'limited' } as const;
+const agentErrorCodes = { neverStarted: 'notAvailable', agentSilent: 'limited' } as const;
 
 export const status: Verb = (request) => {
   const { port, config } = request;
@@ -42,7 +42,7 @@ export const status: Verb = (request) => {
   if (!configured.ok) return configured;
   const notReadyWhenFull = readNotReadyWhenFull(port, config);
   if (!notReadyWhenFull.ok) return notReadyWhenFull;
-  const runDir = toStatusResult(openReadyRunDir(request, codes));
+  const runDir = toStatusResult(openReadyRunDir(request, agentErrorCodes));
   if (!runDir.ok) return runDir;
   const { place } = runDir.value;
   const paths = [place.boot, attachmentsPath(place), poolsPath(place)];
@@ -57,14 +57,16 @@ export const status: Verb = (request) => {
     );
   const ipam = withRangePools(request, runDir.value, configured.value, 'notAvailable');
   if (!ipam.ok) return ipam;
-  const choices = allChoices(config, ipam.value.pools);
+  const choices = allPoolChoices(config, ipam.value.pools);
   if (!choices.ok) return choices;
   const maxPools = Math.max(...choices.value.map(({ pools }) => pools.length));
   const error = tryWriting(port.files, place, maxPools);
   if (error !== undefined)
     return cniError('notAvailable', 'this host cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
-  const checked = choices.value.map((choice) => checkChoice(port, runDir.value, choice, options));
+  const checked = choices.value.map((choice) =>
+    checkPoolChoice(port, runDir.value, choice, options),
+  );
   // One usable choice of pools is enough: a shortage in one namespace must not evict all other pods.
   return checked.find((each) => each.ok) ?? checked[0] ?? ok(undefined);
 };
@@ -75,7 +77,7 @@ function toStatusResult<T>(result: CniResult<T>): CniResult<T> {
   return { ok: false, error: { ...result.error, code: errorCode.notAvailable } };
 }
 
-function checkChoice(
+function checkPoolChoice(
   port: Port,
   { place, agent }: OpenedRunDir,
   choice: PoolChoice,
@@ -95,7 +97,7 @@ function checkChoice(
     const checked = chain.map((pool) =>
       checkPool(port, place, pool, agent, {
         notReadyWhenFull,
-        excluded: [...excluded, ...outsideSubnets(pool.prefix, subnets)],
+        excluded: [...excluded, ...exclusionsForSubnets(pool.prefix, subnets)],
       }),
     );
     const bestResult = checked.find((each) => each.ok) ?? checked[0];

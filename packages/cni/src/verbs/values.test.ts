@@ -49,13 +49,16 @@ test.each([
   [[ours], undefined, [ours]],
   [[ours, 'b.test'], 'search a.test\n', [ours, 'b.test']],
   [['b.test'], 'search a.test\n', ['b.test']],
-])("ADD combines the DNS search list %j and the host's resolv.conf %j into %j", (search, resolvConf, expected) => {
-  const node = createTestNode(ipv4Block);
-  node.files.mkdir('/etc');
-  if (resolvConf !== undefined) node.files.writeText('/etc/resolv.conf', resolvConf);
-  const dns = { options: ['ndots:1'], search };
-  expect(add(node, 'c', { dns }).answer?.dns).toEqual({ ...dns, search: expected });
-});
+])(
+  "ADD combines the DNS search list %j and the host's resolv.conf %j into %j",
+  (search, resolvConf, expected) => {
+    const node = createTestNode(ipv4Block);
+    node.files.mkdir('/etc');
+    if (resolvConf !== undefined) node.files.writeText('/etc/resolv.conf', resolvConf);
+    const dns = { options: ['ndots:1'], search };
+    expect(add(node, 'c', { dns }).answer?.dns).toEqual({ ...dns, search: expected });
+  },
+);
 
 const dnsname = '{"plugins":[null,{"type":"dnsname","domainName":"dns.podman"}]}';
 
@@ -65,10 +68,16 @@ test.each([
   ['K8S_POD_NAME=web', '{"plugins":', [ours]],
   ['K8S_POD_NAME=web;K8S_POD_NAMESPACE=shop', dnsname, [ours]],
   ['', dnsname, [ours]],
-])('with CNI_ARGS %j and other networks configured as %s, ADD returns the DNS search list %j', (CNI_ARGS, text, search) => {
-  const node = createTestNode(ipv4Block);
-  for (const path of ['/etc', '/etc/cni', '/etc/cni/net.d']) node.files.mkdir(path);
-  for (const name of ['a', 'b']) node.files.writeText(`/etc/cni/net.d/${name}.conflist`, text);
-  const added = node.call({ ...envOf('ADD', 'c'), CNI_ARGS }, config({ dns: { search: [ours] } }));
-  expect(added.answer?.dns).toEqual({ search });
-});
+])(
+  'with CNI_ARGS %j and other networks configured as %s, ADD returns the DNS search list %j',
+  (CNI_ARGS, text, search) => {
+    const node = createTestNode(ipv4Block);
+    for (const path of ['/etc', '/etc/cni', '/etc/cni/net.d']) node.files.mkdir(path);
+    for (const name of ['a', 'b']) node.files.writeText(`/etc/cni/net.d/${name}.conflist`, text);
+    const added = node.call(
+      { ...envOf('ADD', 'c'), CNI_ARGS },
+      config({ dns: { search: [ours] } }),
+    );
+    expect(added.answer?.dns).toEqual({ search });
+  },
+);

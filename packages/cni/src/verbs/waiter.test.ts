@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
 import { type AgentFile, areaPath, type PoolWish, readAgent } from '@hedgerow/core/claims';
-import { ticketsPath } from '@hedgerow/core/internal/noSpace';
+import { wakeupTicketsPath } from '@hedgerow/core/internal/noSpace';
 import { expect, test } from 'vitest';
 import type { Port } from '../port.ts';
 import { createTestNode } from '../testPort.ts';
@@ -19,7 +19,7 @@ function stage(hasTickets: boolean) {
     sleeps.push(ms);
     clock.passedMs += ms;
   };
-  if (hasTickets) files.mkdir(ticketsPath(place));
+  if (hasTickets) files.mkdir(wakeupTicketsPath(place));
   const port: Partial<Port> = {
     files,
     sleepMs,
@@ -31,7 +31,7 @@ function stage(hasTickets: boolean) {
     openTicket: (path) => (files.writeText(path, '') ? undefined : { sleepMs, close: () => {} }),
   };
   const waiting: WaitState = { port: port as Port, place, agent: undefined };
-  const tickets = () => files.readdir(ticketsPath(place));
+  const tickets = () => files.readdir(wakeupTicketsPath(place));
   return { files, place, clock, sleeps, waiting, tickets };
 }
 
@@ -41,7 +41,8 @@ test.each([
   ['in a burst, with a waitMs of the network', 40, false, [5_000]],
 ])('an ADD does not poll if the agent will wake it: %s', (_, others, mayExtend, all) => {
   const { files, place, sleeps, waiting } = stage(true);
-  for (let at = 0; at < others; at++) files.writeText(`${ticketsPath(place)}/default@1-${at}`, '');
+  for (let at = 0; at < others; at++)
+    files.writeText(`${wakeupTicketsPath(place)}/default@1-${at}`, '');
   const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
   const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
   while (wait(request, none));
@@ -72,7 +73,7 @@ test('a waiting ADD recreates its expired queue ticket, and keeps its place in t
   const { files, place, waiting, tickets } = stage(true);
   const wait = createSpaceWaiter(waiting, 5_000);
   wait(request, none);
-  files.unlink(`${ticketsPath(place)}/default@1000000-ab`);
+  files.unlink(`${wakeupTicketsPath(place)}/default@1000000-ab`);
   wait(request, none);
   expect(tickets()).toEqual(['default@1000000-ab']);
 });

@@ -13,8 +13,8 @@ import {
 import {
   agentSocketPath,
   BlockRequester,
-  ticketsPath,
   WaitBudget,
+  wakeupTicketsPath,
 } from '@hedgerow/core/internal/noSpace';
 import type { Port, PortTicket } from '../port.ts';
 
@@ -23,7 +23,7 @@ const maxPauseMs = 50;
 /** An ADD that the agent will wake searches again after this time, in case the agent has died. */
 const maxSleepMs = 5_000;
 /** This many waiting ADDs count as a burst, which can starve the agent of CPU for seconds. */
-const burstSize = 32;
+const minWaitingAddsInBurst = 32;
 /** How long an ADD of a burst waits if the network sets no `waitMs`. */
 const burstWaitMs = 30_000;
 
@@ -78,11 +78,11 @@ function shouldExtendWait(
   { pool, requested, isMoving }: PoolWish,
   waitMs: number,
 ): boolean {
-  const tickets = port.files.readdir(ticketsPath(place));
+  const tickets = port.files.readdir(wakeupTicketsPath(place));
   const blocks = port.files.lstat(areaPath(place, pool.name, 'blocks'));
   if (typeof tickets === 'string' || typeof blocks === 'string') return false;
   const isSpaceExpected = requested ? isMoving : port.wallMs() - blocks.mtimeMs < waitMs;
-  if (tickets.length < burstSize && !isSpaceExpected) return false;
+  if (tickets.length < minWaitingAddsInBurst && !isSpaceExpected) return false;
   const read = readAgent(port, place);
   const agent = read.ok ? read.value : undefined;
   const { isBlocked, shortage } = agent?.pools[pool.name] ?? {};

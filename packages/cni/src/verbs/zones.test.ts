@@ -54,14 +54,17 @@ test.each([
   // As the Podman driver writes it.
   { pools, fallbackPools: { rack1: ['default'] } },
   { pools: ['rack1'], fallbackPools: { rack1: ['rack2', 'default'] } },
-])("a fallback pool supplies the only address once the zone's pool is full, in every zone: %j", (ipam) => {
-  for (const at of [1, 2]) {
-    const node = inZone(`z${at}`);
-    expect(ips(add(node, 'c1', ipam))).toEqual([`10.${at}.0.2/24`]);
-    expect(ips(add(node, 'c2', ipam))).toEqual(['10.244.0.4/16']);
-  }
-  expect(ips(add(inZone(''), 'c', ipam))).toEqual(['10.244.0.4/16']);
-});
+])(
+  "a fallback pool supplies the only address once the zone's pool is full, in every zone: %j",
+  (ipam) => {
+    for (const at of [1, 2]) {
+      const node = inZone(`z${at}`);
+      expect(ips(add(node, 'c1', ipam))).toEqual([`10.${at}.0.2/24`]);
+      expect(ips(add(node, 'c2', ipam))).toEqual(['10.244.0.4/16']);
+    }
+    expect(ips(add(inZone(''), 'c', ipam))).toEqual(['10.244.0.4/16']);
+  },
+);
 
 test('an address of another zone is refused, unless one of this zone is requested too', () => {
   const request = (...list: readonly string[]) =>

@@ -33,13 +33,13 @@ export function mergePrefixes(prefixes: readonly Prefix[]): Prefix[] {
   for (const prefix of [...prefixes].sort(comparePrefix)) {
     const last = merged.at(-1);
     if (last && covers(last, prefix)) continue;
-    pushJoined(merged, prefix);
+    appendAndMergePrefix(merged, prefix);
   }
   return merged;
 }
 
 /** Appends a prefix that lies after all others, and joins upper halves with their lower halves. */
-function pushJoined(merged: Prefix[], prefix: Prefix): void {
+function appendAndMergePrefix(merged: Prefix[], prefix: Prefix): void {
   let joined = prefix;
   for (let last = merged.at(-1); last !== undefined; last = merged.at(-1)) {
     const parent = supernet(joined);
@@ -65,7 +65,7 @@ export function noMoreThan(prefixes: readonly Prefix[], most: number): readonly 
  * Shortens a list of prefixes by widening the longest ones and merging them. Stops when `isShortEnough` accepts the list, or
  * when only `whole` is left.
  */
-export function coarsen(
+export function coarsenPrefixes(
   whole: Prefix,
   prefixes: readonly Prefix[],
   isShortEnough: (list: readonly Prefix[]) => boolean,

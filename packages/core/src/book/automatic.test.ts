@@ -13,7 +13,7 @@ import { formatPoolFile, maxPoolFileBytes, parsePoolFile } from '../claims/layou
 import { parsePoolSpec } from '../pool/poolSpec.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
-import { automaticSpans, usableBlocks } from './automatic.ts';
+import { autoAllocatableSpans, usableBlocks } from './automatic.ts';
 import { bookPool, candidates, checkRequested, usableCount } from './index.ts';
 import type { BookPool } from './types.ts';
 
@@ -35,7 +35,7 @@ test.each([
   ['range=192.0.2.10-20,exclude=192.0.2.18-30', '10-192.0.2.17'],
 ])('a pool with %s automatically allocates the addresses 192.0.2.%s', (settings, span) => {
   const book = bookPool(poolOf(settings));
-  expect(automaticSpans(book, book.prefix).map(formatSpan)).toEqual([`192.0.2.${span}`]);
+  expect(autoAllocatableSpans(book, book.prefix).map(formatSpan)).toEqual([`192.0.2.${span}`]);
 });
 
 test('a fixed address is accepted only in a range or the static area', () => {
@@ -62,11 +62,11 @@ const anyPool = fc
   )
   .map((settings) => poolOf(settings.flat().join(',')));
 
-test('automaticSpans, candidates, usableCount and usableBlocks agree on which addresses are allocatable', () => {
+test('autoAllocatableSpans, candidates, usableCount and usableBlocks agree on which addresses are allocatable', () => {
   fc.assert(
     fc.property(anyPool, (pool) => {
       const book = bookPool(pool);
-      const spans = automaticSpans(book, book.prefix);
+      const spans = autoAllocatableSpans(book, book.prefix);
       const each = [...splitInto(book.prefix, 32)].filter((one) => inSpans(spans, one));
       expect(allOf(book)).toEqual(each.map(formatAddress));
       const [usable, unusable] = [usableBlocks(book), subtract(book.prefix, usableBlocks(book))];
@@ -103,6 +103,6 @@ test('many unaligned IPv6 ranges fit into pool.json, and its exclusions still co
   expect(must(parsePoolFile(text)).ranges?.map(formatSpan)).toEqual(ranges);
   const told: Pool = JSON.parse(text);
   const old = bookPool({ ...pool, exclude: told.exclude ?? [], range: [pool.prefix] });
-  expect(automaticSpans(old, prefixOf('fd00::1:1:1:0/128'))).toEqual([]);
+  expect(autoAllocatableSpans(old, prefixOf('fd00::1:1:1:0/128'))).toEqual([]);
   expect(usableBlocks(old, usableBlocks(bookPool(pool))).map(formatPrefix)).toEqual([]);
 });

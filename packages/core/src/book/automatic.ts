@@ -6,7 +6,7 @@ import { bitsOf, enclosingPrefix, formatAddress, mergePrefixes } from '../addres
 import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
-import { bookPool, isListed, reservedRoles } from './subnet.ts';
+import { bookPool, isInRangeOrStaticArea, reservedRoles } from './subnet.ts';
 import type { BookPool } from './types.ts';
 
 /**
@@ -14,7 +14,7 @@ import type { BookPool } from './types.ts';
  * the whole pool. With `subnet=block`, a block's gateway, first and last addresses are left out only if `area` is one
  * block. `excluded` are one network's exclusions.
  */
-export function automaticSpans(
+export function autoAllocatableSpans(
   pool: BookPool,
   area: Prefix,
   excluded: readonly Prefix[] = [],
@@ -51,15 +51,15 @@ const usableBlocksCache = new WeakMap<BookPool, readonly Prefix[]>();
 
 /** The blocks that have an address for automatic allocation, as merged prefixes in address order. */
 export function usableBlocks(pool: BookPool, excluded: readonly Prefix[] = []): readonly Prefix[] {
-  if (excluded.length > 0) return findUsable(pool, excluded);
-  const usable = usableBlocksCache.get(pool) ?? findUsable(pool, excluded);
+  if (excluded.length > 0) return findUsableBlocks(pool, excluded);
+  const usable = usableBlocksCache.get(pool) ?? findUsableBlocks(pool, excluded);
   usableBlocksCache.set(pool, usable);
   return usable;
 }
 
-function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefix[] {
+function findUsableBlocks(pool: BookPool, excluded: readonly Prefix[]): readonly Prefix[] {
   return mergePrefixes(
-    automaticSpans(pool, pool.prefix, excluded)
+    autoAllocatableSpans(pool, pool.prefix, excluded)
       .flatMap(prefixesOf)
       .map((each) => enclosingPrefix(each, Math.min(each.length, pool.blockLength))),
   );
@@ -76,13 +76,13 @@ export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[]
   const warnings: string[] = [];
   for (const [value, role] of pool.subnet === 'pool' ? reservedRoles(parsed, parsed.prefix) : []) {
     const isDefaultGateway = role === 'gateway' && pool.gateway === undefined;
-    if (!isDefaultGateway || !isListed(parsed, { family, value })) continue;
+    if (!isDefaultGateway || !isInRangeOrStaticArea(parsed, { family, value })) continue;
     warnings.push(
       `${formatAddress({ family, value })} is listed, but is not allocated, because it is the default gateway; to allocate it, set gateway=ADDRESS or gateway=none`,
     );
   }
   const isRanged = pool.range !== undefined || pool.static !== undefined;
-  if (isRanged && automaticSpans(parsed, parsed.prefix).length === 0)
+  if (isRanged && autoAllocatableSpans(parsed, parsed.prefix).length === 0)
     warnings.push(
       'no address is left for automatic allocation, so every container must request one',
     );

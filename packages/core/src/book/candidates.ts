@@ -5,7 +5,7 @@
 import { compareAddress, contains, overlaps, sizeNumber } from '../address/index.ts';
 import { inSpans } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { isListed, reservedRoles } from './subnet.ts';
+import { isInRangeOrStaticArea, reservedRoles } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
 /** The default cooldown of a released address, in milliseconds. */
@@ -33,12 +33,12 @@ export function reservedReason(
   if (role) return role;
   const first = pool.excluded?.find((prefix) => contains(prefix, address));
   if (first !== undefined) return pool.fenced?.includes(first) ? 'fenced' : 'pool-excluded';
-  if (pool.ranges !== undefined && !isListed(pool, address)) return 'outside-range';
+  if (pool.ranges !== undefined && !isInRangeOrStaticArea(pool, address)) return 'outside-range';
   return excluded.some((prefix) => contains(prefix, address)) ? 'excluded' : undefined;
 }
 
 /** True if the pool has ranges or a static area, or is disabled. */
-export function isRestricted({ ranges, statics, isDisabled }: BookPool): boolean {
+export function isPoolRestricted({ ranges, statics, isDisabled }: BookPool): boolean {
   return ranges !== undefined || statics !== undefined || isDisabled === true;
 }
 
@@ -73,7 +73,7 @@ export function* candidates(
   const exclusions = excludedNear(pool, block, excluded);
   const start = cursor && contains(block, cursor) ? Number(cursor.value - block.value) + 1 : 0;
   const roles = reservedRoles(pool, block);
-  const mayWithhold = isRestricted(pool);
+  const mayWithhold = isPoolRestricted(pool);
   for (let step = 0; step < size; step++) {
     const address = { family, value: block.value + BigInt((start + step) % size) };
     if (roles.has(address.value) || exclusions.some((prefix) => contains(prefix, address)))
@@ -89,7 +89,7 @@ export function usableCount(
   block: Prefix,
   excluded: readonly Prefix[] = [],
 ): number {
-  if (isRestricted(pool) || excludedNear(pool, block, excluded).length > 0) {
+  if (isPoolRestricted(pool) || excludedNear(pool, block, excluded).length > 0) {
     let count = 0;
     for (const _ of candidates(pool, block, excluded)) count++;
     return count;

@@ -70,7 +70,7 @@ export function checkRequested(
     const parsed = parseRequested(text);
     if (!parsed.ok) return parsed;
     const address = parsed.value;
-    if (places.some((place) => isSame(place.address, address))) continue;
+    if (places.some((place) => isSameAddress(place.address, address))) continue;
     const found = locateAddress(pools, address, excluded);
     if (!found.ok) return found;
     const conflicting = places.find((place) => place.pool === found.value.pool);
@@ -80,7 +80,7 @@ export function checkRequested(
   return ok(places);
 }
 
-function isSame(a: Address, b: Address): boolean {
+function isSameAddress(a: Address, b: Address): boolean {
   return a.family === b.family && a.value === b.value;
 }
 

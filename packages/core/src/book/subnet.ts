@@ -40,16 +40,16 @@ function parsePool(pool: Pool): BookPool {
     ...(pool.static === undefined ? {} : { statics: spansOf(pool.static) }),
     ...(pool.disabled === true ? { isDisabled: true } : {}),
   };
-  return pool.durable && gateway === 'none' ? withoutBridge(parsed) : parsed;
+  return pool.durable && gateway === 'none' ? withoutBridgeReservation(parsed) : parsed;
 }
 
 /**
  * Frees the first address for requests. Only a range makes it automatic, because release 0.3.0 withheld it, and a server may
  * use it without an allocation.
  */
-function withoutBridge(pool: BookPool): BookPool {
+function withoutBridgeReservation(pool: BookPool): BookPool {
   const first = subnetGateway(pool, pool.prefix);
-  if (first === undefined || isListed(pool, first)) return pool;
+  if (first === undefined || isInRangeOrStaticArea(pool, first)) return pool;
   if (pool.ranges !== undefined) return { ...pool, hasNoBridge: true };
   const span = { family: first.family, first: first.value, last: first.value };
   return { ...pool, statics: [span, ...(pool.statics ?? [])] };
@@ -60,7 +60,7 @@ function spansOf(items: readonly string[]): readonly Span[] {
 }
 
 /** True if a range or the static area of the pool names the address. */
-export function isListed({ ranges, statics }: BookPool, address: Address): boolean {
+export function isInRangeOrStaticArea({ ranges, statics }: BookPool, address: Address): boolean {
   return inSpans(ranges, address) || inSpans(statics, address);
 }
 
@@ -105,7 +105,7 @@ const minLanSize = 16;
  * The last usable address of a pool that may be a LAN and has no configured gateway. Routers usually have the first or
  * the last usable address, so both are reserved: a container with the router's address would cut off the whole LAN.
  */
-function possibleRouter({ subnet, gateway, prefix }: BookPool): Address | undefined {
+function possibleRouterAddress({ subnet, gateway, prefix }: BookPool): Address | undefined {
   const isLan = subnet === 'pool' && prefix.family === 4 && sizeNumber(prefix) >= minLanSize;
   return isLan && gateway === undefined ? addressAt(prefix, sizeNumber(prefix) - 2) : undefined;
 }
@@ -133,11 +133,12 @@ function findRoles(pool: BookPool, subnet: Prefix): ReadonlyMap<bigint, SubnetRo
   // An address that is reserved only as a precaution becomes allocatable once a range or the static area includes it.
   if (
     gateway !== undefined &&
-    !(pool.gateway === 'none' && (pool.hasNoBridge || isListed(pool, gateway)))
+    !(pool.gateway === 'none' && (pool.hasNoBridge || isInRangeOrStaticArea(pool, gateway)))
   )
     roles.set(gateway.value, 'gateway');
-  const router = possibleRouter(pool);
-  if (router !== undefined && !isListed(pool, router)) roles.set(router.value, 'perhaps-router');
+  const router = possibleRouterAddress(pool);
+  if (router !== undefined && !isInRangeOrStaticArea(pool, router))
+    roles.set(router.value, 'perhaps-router');
   return roles;
 }
 

@@ -45,7 +45,7 @@ export function* encodeMapInSlices(map: object): Work<Uint8Array> {
 }
 
 /** Reads consecutive values strictly. Each method throws if the bytes are malformed, or end too early. */
-export class Reader {
+export class CborReader {
   offset = 0;
   readonly #bytes: Uint8Array;
 

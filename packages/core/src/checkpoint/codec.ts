@@ -15,41 +15,50 @@ import { getOrCompute } from '../memoized.ts';
 import { isCanonicalPrefix } from '../pool/table.ts';
 import { must, ok, type Refusal, type Result, refuse } from '../result.ts';
 import { runToEnd, type Work } from '../work.ts';
-import { encodeListInSlices, encodeMapInSlices, header, Reader } from './cbor.ts';
+import { CborReader, encodeListInSlices, encodeMapInSlices, header } from './cbor.ts';
 import { EncodedEntries } from './encodedEntries.ts';
 import { Tombstones, tombstoneLength } from './tombstones.ts';
-import type { Base, Checkpoint } from './types.ts';
+import type { Checkpoint, CheckpointBase } from './types.ts';
 
-const tag = 'hedgerow/checkpoint/1';
+const checkpointFormatTag = 'hedgerow/checkpoint/1';
 
 /** No member votes for a larger checkpoint, or downloads one. */
 export const maxCheckpointBytes: number = 128 * 1024 * 1024;
 
 /** Caches of each base's id and encoded fields. A base is immutable, and both are needed several times. */
-const baseIds = new WeakMap<Base, string>();
-const encodedFields = new WeakMap<Base, Uint8Array>();
+const baseIds = new WeakMap<CheckpointBase, string>();
+const encodedFields = new WeakMap<CheckpointBase, Uint8Array>();
 
 /** The hash that names a base. */
-export function baseId(base: Base): string {
+export function baseId(base: CheckpointBase): string {
   return baseIds.get(base) ?? runToEnd(hashBaseInSlices(base));
 }
 
 /** `baseId`, with pauses. */
-export function* hashBaseInSlices(base: Base): Work<string> {
+export function* hashBaseInSlices(base: CheckpointBase): Work<string> {
   const fields = yield* encodeMapInSlices(baseToFields(base));
   const entries = yield* encodeListInSlices([...base.entries.keys()].sort());
-  const id = sha256Hex(concat(header('array', 3), encode(tag), fields, entries));
+  const id = sha256Hex(concat(header('array', 3), encode(checkpointFormatTag), fields, entries));
   baseIds.set(base, id);
   encodedFields.set(base, fields);
   return id;
 }
 
 /** A base with the votes that decided it. The result has an equal base, whose entries share memory with `bytes`. */
-export function buildCheckpoint(base: Base, round: number, votes: Checkpoint['votes']): Checkpoint {
+export function buildCheckpoint(
+  base: CheckpointBase,
+  round: number,
+  votes: Checkpoint['votes'],
+): Checkpoint {
   const id = baseId(base);
   const { encoded } = EncodedEntries.from(base.entries);
   const fields = encodedFields.get(base) ?? runToEnd(encodeMapInSlices(baseToFields(base)));
-  const head = [header('array', 5), encode(tag), fields, header('array', encoded.size)];
+  const head = [
+    header('array', 5),
+    encode(checkpointFormatTag),
+    fields,
+    header('array', encoded.size),
+  ];
   const tail = [encode(round), runToEnd(encodeListInSlices([...votes]))];
   const headers = new Map<number, Uint8Array>();
   const headerOf = ({ length }: Uint8Array): Uint8Array =>
@@ -73,19 +82,19 @@ export function buildCheckpoint(base: Base, round: number, votes: Checkpoint['vo
   return { id, generation: base.generation, base: { ...base, entries }, round, votes, bytes };
 }
 
-type ReadResult = Result<Checkpoint, Refusal<'malformed-checkpoint'>>;
+type CheckpointReadResult = Result<Checkpoint, Refusal<'malformed-checkpoint'>>;
 
 /** Decodes a checkpoint, and checks its form but no signature. The result keeps `bytes`, which must not change. */
-export function readCheckpoint(bytes: Uint8Array): ReadResult {
+export function readCheckpoint(bytes: Uint8Array): CheckpointReadResult {
   return runToEnd(readCheckpointInSlices(bytes));
 }
 
 /** `readCheckpoint`, with pauses. */
-export function* readCheckpointInSlices(bytes: Uint8Array): Work<ReadResult> {
+export function* readCheckpointInSlices(bytes: Uint8Array): Work<CheckpointReadResult> {
   cachedSchemas ??= buildSchemas();
   try {
-    const reader = new Reader(bytes);
-    if (reader.arrayLength() !== 5 || reader.value() !== tag)
+    const reader = new CborReader(bytes);
+    if (reader.arrayLength() !== 5 || reader.value() !== checkpointFormatTag)
       throw new Error('its format is unknown');
     const rawFields = reader.value();
     yield reader.offset / bytesPerWorkUnit;
@@ -140,13 +149,13 @@ function buildSchemas() {
   return { fields, decision: z.tuple([count, z.array(z.tuple([member, bytes]))]) };
 }
 
-type Fields = z.infer<ReturnType<typeof buildSchemas>['fields']>;
+type BaseFields = z.infer<ReturnType<typeof buildSchemas>['fields']>;
 
 /**
  * Converts a base to its encoded fields. A guardian is in many guardian sets, so it is listed once in `stores`, and the
  * sets refer to it by index.
  */
-function baseToFields(base: Base): Fields {
+function baseToFields(base: CheckpointBase): BaseFields {
   const stores: [MemberId, string][] = [];
   const indexes = new Map<string, number>();
   const indexOf = ({ member, store }: Guardian): number => {
@@ -177,7 +186,10 @@ function baseToFields(base: Base): Fields {
   };
 }
 
-function baseFromFields({ stores, ...fields }: Fields, entries: Base['entries']): Base {
+function baseFromFields(
+  { stores, ...fields }: BaseFields,
+  entries: CheckpointBase['entries'],
+): CheckpointBase {
   const guardianAt = (index: number): Guardian => {
     const [member, store] = stores[index] ?? [];
     if (member === undefined || store === undefined) throw new Error('a guardian is missing');

@@ -12,7 +12,7 @@ export {
 } from './codec.ts';
 export { EncodedEntries } from './encodedEntries.ts';
 export { Tombstones } from './tombstones.ts';
-export type { Base, Checkpoint, LogCut } from './types.ts';
+export type { Checkpoint, CheckpointBase, LogCut } from './types.ts';
 export {
   checkpointQuorum,
   minVoters,

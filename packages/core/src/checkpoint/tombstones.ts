@@ -6,7 +6,7 @@ import { compareBytes, concat, type MemberId, sha256Bytes, utf8 } from '../crypt
 export const tombstoneLength = 12;
 
 /** Other members choose the keys that are looked up, so the cache of answers is bounded. */
-const maxCached = 16_384;
+const maxCachedLookups = 16_384;
 
 /** An immutable set of keys. */
 export class Tombstones {
@@ -29,7 +29,7 @@ export class Tombstones {
       const hash = hashOf(member);
       const at = this.#lowerBound(hash);
       isPresent = at < this.size && compareBytes(this.#hashAt(at), hash) === 0;
-      if (this.#cache.size >= maxCached) this.#cache.clear();
+      if (this.#cache.size >= maxCachedLookups) this.#cache.clear();
       this.#cache.set(member, isPresent);
     }
     return isPresent;

@@ -14,7 +14,7 @@ export interface LogCut {
 }
 
 /** The content of a checkpoint: the state that results from the previous base and the entries before the cut. */
-export interface Base extends ViewBase {
+export interface CheckpointBase extends ViewBase {
   readonly network: NetworkId;
   /** Counts checkpoints, from 1. */
   readonly generation: number;
@@ -37,7 +37,7 @@ export interface Checkpoint {
   /** The hash of the base, 64 hex digits. */
   readonly id: string;
   readonly generation: number;
-  readonly base: Base;
+  readonly base: CheckpointBase;
   readonly round: number;
   readonly votes: ReadonlyMap<MemberId, Uint8Array>;
   /** The encoded checkpoint, as it is stored and sent. */

@@ -24,10 +24,10 @@ import type { Checkpoint } from './types.ts';
 export const voteEnvelopeOwner = 'checkpoint-vote';
 
 /** Bytes per part of an encoded cut. Each part must fit into one entry. */
-const partBytes = 15_000;
+const cutPartBytes = 15_000;
 
 /** Maximum parts of one cut: enough for the longest state vector. */
-const maxParts = 128;
+const maxCutParts = 128;
 
 /** A cluster with fewer living members makes no checkpoints. */
 export const minVoters = 3;
@@ -111,9 +111,9 @@ export function signCut(
   choice: ProposalRef,
   cut: Uint8Array,
 ): readonly SignedRegister[] {
-  const count = Math.ceil(cut.length / partBytes);
+  const count = Math.ceil(cut.length / cutPartBytes);
   return Array.from({ length: count }, (_, index) => {
-    const bytes = cut.subarray(index * partBytes, (index + 1) * partBytes);
+    const bytes = cut.subarray(index * cutPartBytes, (index + 1) * cutPartBytes);
     return signStatement(signer, network, choice, [index, count, bytes]);
   });
 }
@@ -136,23 +136,28 @@ export function* verifyQuorum(
   return isDecided ? signers : undefined;
 }
 
-type Fields = readonly [generation: number, round: number, id: string, said: VoteStatement];
+type StatementFields = readonly [
+  generation: number,
+  round: number,
+  id: string,
+  said: VoteStatement,
+];
 
-let shape: z.ZodType<Fields> | undefined;
+let cachedStatementSchema: z.ZodType<StatementFields> | undefined;
 
-function fieldsShape(): z.ZodType<Fields> {
-  const part = z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytesField]);
+function statementSchema(): z.ZodType<StatementFields> {
+  const part = z.tuple([z.int().min(0), z.int().min(1).max(maxCutParts), bytesField]);
   const statement = z.union([part, z.literal('support'), z.null()]);
   return z.tuple([z.int(), z.int().min(1), z.string().regex(idShape), statement]);
 }
 
-function readStatement(certificate: Uint8Array): Envelope<Fields> | undefined {
-  shape ??= fieldsShape();
-  return readEnvelope(certificate, shape);
+function readStatement(certificate: Uint8Array): Envelope<StatementFields> | undefined {
+  cachedStatementSchema ??= statementSchema();
+  return readEnvelope(certificate, cachedStatementSchema);
 }
 
 /** Cache of decoded statements. Evaluating a proposed checkpoint reads the same entries again. */
-const statements = new WeakMap<Uint8Array, ReturnType<typeof readStatement>>();
+const statementCache = new WeakMap<Uint8Array, ReturnType<typeof readStatement>>();
 
 interface MutableProposal extends ProposalRef {
   readonly supporters: Set<MemberId>;
@@ -200,14 +205,15 @@ export class Proposals {
    * generation.
    */
   add({ body }: SignedRegister): void {
-    const envelope = getOrCompute(statements, body.certificate, readStatement);
+    const envelope = getOrCompute(statementCache, body.certificate, readStatement);
     if (envelope?.fields[0] !== this.#generation) return;
     const { member, signature } = envelope;
     const [generation, round, id, statement] = envelope.fields;
     const choice = { generation, round, id };
     if (!this.#verify(member, signingBytes(body.network, choice, statement), signature)) return;
     const proposal = this.#ensureProposal(choice);
-    if (statement !== null && statement !== 'support') return addPart(proposal, member, statement);
+    if (statement !== null && statement !== 'support')
+      return addCutPart(proposal, member, statement);
     this.#rounds.set(member, Math.max(round, this.roundOf(member)));
     if (statement === 'support') return void proposal.supporters.add(member);
     proposal.votes.set(member, signature);
@@ -229,7 +235,7 @@ export class Proposals {
   }
 }
 
-function addPart(
+function addCutPart(
   { cuts, parts }: MutableProposal,
   member: MemberId,
   [index, count, bytes]: CutPart,

@@ -3,7 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { parseAddress, parsePrefix } from '../address/index.ts';
 import { must } from '../result.ts';
 import * as claims from './index.ts';
-import { addressTexts, code, createTestbed, pod, smallPool, smallPool6 } from './testbed.ts';
+import {
+  addressTexts,
+  createTestbed,
+  podAttachment,
+  refusalCode,
+  smallPool,
+  smallPool6,
+} from './testbed.ts';
 
 const address = (text: string) => must(parseAddress(text));
 const prefix = (text: string) => must(parsePrefix(text));
@@ -20,7 +27,7 @@ function createNode() {
   const context = (id: string): claims.ClaimAttachContext => ({
     files,
     place,
-    attachment: pod(id),
+    attachment: podAttachment(id),
     netns: '',
     wallMs: () => 1_000_000,
     newClaim: () => (count++).toString(16).padStart(64, '0'),
@@ -38,7 +45,7 @@ describe('attach with newClaim', () => {
   it('fills a block, passes the pool name to waitForSpace, and respects the cooldown', () => {
     const { files, place, add, waits } = createNode();
     expect(new Set(['a', 'b', 'c', 'd'].flatMap((id) => addressTexts(add(id)))).size).toBe(4);
-    claims.detach(files, place, pod('a'));
+    claims.detach(files, place, podAttachment('a'));
     expect(add('e')).toMatchObject({ error: { code: 'no-space', shortage: { resting: 1 } } });
     expect(waits).toEqual(['default']);
   });
@@ -47,7 +54,7 @@ describe('attach with newClaim', () => {
     const { add, context, pool } = createNode();
     const first = add('a');
     const other = address('10.244.1.3');
-    expect([add('a'), add('a', { requested: other })].map(code)).toEqual([
+    expect([add('a'), add('a', { requested: other })].map(refusalCode)).toEqual([
       'other-held',
       'other-held',
     ]);
@@ -59,7 +66,7 @@ describe('attach with newClaim', () => {
     const { files, place, add } = createNode();
     for (const id of ['a', 'b']) {
       expect(addressTexts(add(id, { preferred: address('10.244.1.2') }))).toEqual(['10.244.1.2']);
-      claims.detach(files, place, pod(id));
+      claims.detach(files, place, podAttachment(id));
     }
   });
 
@@ -87,7 +94,7 @@ it('undoClaim still accepts a whole claim record, and isHeld then returns false'
   const { files, place, add } = createNode();
   const held = must(add('a'))[0] as claims.HeldAddress;
   expect(claims.isHeld(files, place, held)).toBe(true);
-  claims.undoClaim(files, place, pod('a'), held.claim, {
+  claims.undoClaim(files, place, podAttachment('a'), held.claim, {
     record: { pool: held.pool, block: held.block, candidates: [held.address], netns: '' },
   });
   expect(claims.isHeld(files, place, held)).toBe(false);

@@ -54,11 +54,11 @@ export function writeAgentFile(
 ): FileErrorCode | undefined {
   const confirmedSeconds =
     file.confirmedSeconds ??
-    (file.ready ? file.uptimeSeconds : lastConfirmed(files, root, file.bootId));
+    (file.ready ? file.uptimeSeconds : lastConfirmedSeconds(files, root, file.bootId));
   return agentFile.writeAgentFile(files, root, { ...file, confirmedSeconds });
 }
 
-function lastConfirmed(files: Files, root: string, bootId: string): number {
+function lastConfirmedSeconds(files: Files, root: string, bootId: string): number {
   const place = paths.runPlace(root, bootId);
   return (place && agentFile.readHeartbeatLink(files, place))?.confirmedSeconds ?? 0;
 }
@@ -104,20 +104,20 @@ export function attach(
   context: allocation.AttachContext | ClaimAttachContext,
   requests: readonly PoolWish[],
 ): Attached {
-  if ('newAdd' in context) return attachPreferring(context, requests);
+  if ('newAdd' in context) return attachWithPreferences(context, requests);
   const current: allocation.AttachContext = {
     takesResting: false,
     ...context,
     newAdd: () => context.newClaim().slice(-maxAddDigits),
     waitForSpace: ({ pool }, shortage) => context.waitForSpace(pool.name, shortage),
   };
-  const attached = attachPreferring(current, requests);
+  const attached = attachWithPreferences(current, requests);
   if (attached.ok || attached.error.code !== 'held') return attached;
   return refuse('other-held', attached.error.message);
 }
 
 /** Requests each preferred address without waiting for it, and tries again without a preference that is refused. */
-function attachPreferring(
+function attachWithPreferences(
   context: allocation.AttachContext,
   requests: readonly PoolWish[],
 ): Attached {
@@ -128,13 +128,13 @@ function attachPreferring(
     requests.map((each) => (each === request ? other : each));
   const waitForSpace = (waiting: PoolWish, shortage: Shortage): boolean =>
     waiting.requested !== preferred && context.waitForSpace(waiting, shortage);
-  const attached = attachPreferring(
+  const attached = attachWithPreferences(
     { ...context, waitForSpace },
     replacedBy({ ...baseRequest, requested: preferred }),
   );
   if (attached.ok) return attached;
   const isUnavailable = attached.error.pool === request.pool.name || attached.error.code === 'held';
-  return isUnavailable ? attachPreferring(context, replacedBy(baseRequest)) : attached;
+  return isUnavailable ? attachWithPreferences(context, replacedBy(baseRequest)) : attached;
 }
 
 function hasPreference({ pool, excluded, requested, preferred }: PoolWish): boolean {

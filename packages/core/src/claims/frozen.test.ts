@@ -1,7 +1,7 @@
 // Pauses each command before each of its file operations, while others run to completion or are killed.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { undoAll } from './allocation/undo.ts';
+import { undoAllClaims } from './allocation/undo.ts';
 import {
   createSmallOracle,
   initialSequences,
@@ -65,7 +65,7 @@ test('the addresses that a repeated ADD returns stay allocated, even if a killed
   for (let index = 0; ; index++) {
     const { bed } = createSmallOracle(['add a']);
     const claims = claimsOf(bed.files, bed.place, pod('a')) as readonly string[];
-    undoAll(bed.files, bed.place, pod('a'), claims);
+    undoAllClaims(bed.files, bed.place, pod('a'), claims);
     const answers: AddResult[] = [];
     let count = 0;
     const files = bed.withHook(() => {

@@ -66,21 +66,23 @@ export function filesOver(fs: SyncFs, pid: number, wallMs: () => number): Files 
   return {
     // `readdirSync` follows symbolic links, which could lead out of the run directory.
     readdir: (path) =>
-      attempt(() => (fs.lstatSync(path).isSymbolicLink() ? 'ENOTDIR' : fs.readdirSync(path))),
-    readlink: (path) => attempt(() => ({ target: fs.readlinkSync(path) })),
-    lstat: (path) => attempt(() => statOf(fs.lstatSync(path))),
+      resultOrErrorCode(() =>
+        fs.lstatSync(path).isSymbolicLink() ? 'ENOTDIR' : fs.readdirSync(path),
+      ),
+    readlink: (path) => resultOrErrorCode(() => ({ target: fs.readlinkSync(path) })),
+    lstat: (path) => resultOrErrorCode(() => statOf(fs.lstatSync(path))),
     mkdir: (path) => captureError(() => fs.mkdirSync(path, 0o755)),
     rmdir: (path) => captureError(() => fs.rmdirSync(path)),
     symlink: (target, path) => captureError(() => fs.symlinkSync(target, path)),
     unlink: (path) => captureError(() => fs.unlinkSync(path)),
     rename: (from, to) => captureError(() => fs.renameSync(from, to)),
-    readText: (path, maxBytes) => attempt(() => readText(fs, path, maxBytes)),
+    readText: (path, maxBytes) => resultOrErrorCode(() => readText(fs, path, maxBytes)),
     writeText: (path, text) => captureError(() => writeText(fs, `${path}.${pid}.tmp`, path, text)),
     touch: (path) => captureError(() => fs.lutimesSync(path, nowSeconds(), nowSeconds())),
   };
 }
 
-function attempt<T>(action: () => T | FileErrorCode): T | FileErrorCode {
+function resultOrErrorCode<T>(action: () => T | FileErrorCode): T | FileErrorCode {
   try {
     return action();
   } catch (error) {
@@ -90,7 +92,7 @@ function attempt<T>(action: () => T | FileErrorCode): T | FileErrorCode {
 }
 
 function captureError(action: () => unknown): FileError {
-  return attempt<undefined>(() => {
+  return resultOrErrorCode<undefined>(() => {
     action();
     return undefined;
   });

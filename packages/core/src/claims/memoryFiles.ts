@@ -42,7 +42,7 @@ export function createMemoryFiles(options: MemoryFilesOptions): MemoryFiles {
 }
 
 function createHandle(disk: Disk, options: MemoryFilesOptions): MemoryFiles {
-  const unhooked: Files = { ...readers(disk, options), ...writers(disk, options) };
+  const unhooked: Files = { ...readMethods(disk, options), ...writeMethods(disk, options) };
   const { before = () => undefined } = options;
   const runHooked = <R>(name: keyof Files, path: string, run: () => R): R => {
     before({ name, path });
@@ -68,7 +68,7 @@ function createHandle(disk: Disk, options: MemoryFilesOptions): MemoryFiles {
   };
 }
 
-function readers(
+function readMethods(
   disk: Disk,
   { countsLinks = true }: MemoryFilesOptions,
 ): Pick<Files, 'readdir' | 'readlink' | 'lstat' | 'readText'> {
@@ -97,7 +97,7 @@ function readers(
   };
 }
 
-function writers(
+function writeMethods(
   disk: Disk,
   options: MemoryFilesOptions,
 ): Omit<Files, 'readdir' | 'readlink' | 'lstat' | 'readText'> {

@@ -13,7 +13,7 @@ import { type AttachContext, attach } from './allocation/attach.ts';
 import type { AttachRefusal } from './allocation/refused.ts';
 import { sweep } from './allocation/sweep.ts';
 import { detach } from './allocation/undo.ts';
-import type { Guest } from './allocation/vmAddresses.ts';
+import type { VmLocation } from './allocation/vmAddresses.ts';
 import type { Attachment } from './layout/attachment.ts';
 import type { HeldAddress } from './layout/entry.ts';
 import { type RunPlace, runPlace } from './layout/paths.ts';
@@ -53,7 +53,7 @@ interface AddOptions {
   readonly previousName?: string;
   readonly onlyBlocks?: AttachContext['onlyBlocks'];
   readonly isVm?: boolean;
-  readonly guest?: Guest;
+  readonly guest?: VmLocation;
 }
 
 export type AddResult = Result<readonly HeldAddress[], AttachRefusal>;
@@ -150,7 +150,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
 }
 
 /** The only interface of a container. */
-export function pod(containerId: string): Attachment {
+export function podAttachment(containerId: string): Attachment {
   return { network: 'pods', containerId, ifname: 'eth0' };
 }
 
@@ -160,6 +160,6 @@ export function addressTexts(result: AddResult): readonly string[] {
 }
 
 /** Why an ADD was refused, or `ok`. */
-export function code(result: AddResult): string {
+export function refusalCode(result: AddResult): string {
   return result.ok ? 'ok' : result.error.code;
 }

@@ -14,9 +14,9 @@ import type {
   Stamped,
 } from '../estate/types.ts';
 import {
+  bootNonceOrEmpty,
   counter,
   hash,
-  lastNonce,
   maxGuardians,
   member,
   nonce,
@@ -34,9 +34,10 @@ export const guardianSet: z.ZodType<GuardianSet> = z.strictObject({
   members: z.array(guardian).max(maxGuardians),
 });
 
-const target: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
+const handoverTarget: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
 /** The recipient of an address that is in a handover. */
-export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> = z.exactOptional(target);
+export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> =
+  z.exactOptional(handoverTarget);
 
 /** The durable addresses of a block. */
 export const durableFields: Record<keyof DurableFields, z.ZodExactOptional<z.ZodString>> = {
@@ -80,7 +81,7 @@ export const estate: z.ZodType<Estate> = z.strictObject({
   durableSerial: z.exactOptional(counter),
   outbox: z.array(outboxEntry),
   guardians: guardianSet,
-  bootNonce: lastNonce,
+  bootNonce: bootNonceOrEmpty,
   sealed: z.exactOptional(z.literal(true)),
   shut: z.exactOptional(z.array(member).min(1)),
   unpublished: z.exactOptional(z.array(record).min(1)),
@@ -89,7 +90,7 @@ export const estate: z.ZodType<Estate> = z.strictObject({
 /** An operator's signed order to forget a member. */
 export const order: z.ZodType<Order> = z.strictObject({ by: member, signature });
 
-const onwardGrant: z.ZodType<NumberedGrant & Stamped> = z.strictObject({
+const forwardedGrant: z.ZodType<NumberedGrant & Stamped> = z.strictObject({
   ...grantFields,
   generation,
 });
@@ -123,7 +124,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.enum(['promise', 'cancelPromise']),
     ...blockFields,
-    promisedTo: target,
+    promisedTo: handoverTarget,
     rest: holdDownFlag,
   }),
   z.strictObject({
@@ -152,7 +153,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('takeBack'),
     ...grantFields,
-    onward: z.exactOptional(onwardGrant),
+    onward: z.exactOptional(forwardedGrant),
   }),
   z.strictObject({ kind: z.literal('rested'), pool, prefix }),
   z.strictObject({ kind: z.literal('prune'), member }),

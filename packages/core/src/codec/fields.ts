@@ -32,7 +32,7 @@ export const proposer: z.ZodType<string> = z
 export const hash: z.ZodType<string> = z.string().regex(/^[0-9a-f]{64}$/, '64 hex digits');
 export const nonce: z.ZodType<string> = z.string().regex(/^[!-~]{1,64}$/, 'up to 64 characters');
 /** The id of an agent's last start, or '' before the first. */
-export const lastNonce: z.ZodType<string> = z
+export const bootNonceOrEmpty: z.ZodType<string> = z
   .string()
   .regex(/^[!-~]{0,64}$/, 'up to 64 characters');
 export const pool: z.ZodType<string> = z.string().regex(/^[!-~]{1,63}$/, 'the name of a pool');

@@ -45,26 +45,29 @@ describe('a message about a register', () => {
     );
   });
 
-  it.each(Object.entries(changes))('round-trips through the codec with a change of kind %s', (_kind, arbitrary) => {
-    fc.assert(
-      fc.property(arbitrary, hash, (sent, parent) => {
-        const step = { changes: [sent], mark: '' };
-        const body: Body<Estate, Change> = { kind: 'step', parent, step };
-        const ask: Ask<Estate, Change> = {
-          type: 'accept',
-          owner: '12D3',
-          epoch: 1,
-          ballot: seedBallot,
-          digest: parent,
-          signature: new Uint8Array(64),
-          body,
-        };
-        const got = must(decodeMessage(encodeMessage({ type: 'register', ask })));
-        expect(got).toEqual({ type: 'register', ask });
-      }),
-      { numRuns: 30 },
-    );
-  });
+  it.each(Object.entries(changes))(
+    'round-trips through the codec with a change of kind %s',
+    (_kind, arbitrary) => {
+      fc.assert(
+        fc.property(arbitrary, hash, (sent, parent) => {
+          const step = { changes: [sent], mark: '' };
+          const body: Body<Estate, Change> = { kind: 'step', parent, step };
+          const ask: Ask<Estate, Change> = {
+            type: 'accept',
+            owner: '12D3',
+            epoch: 1,
+            ballot: seedBallot,
+            digest: parent,
+            signature: new Uint8Array(64),
+            body,
+          };
+          const got = must(decodeMessage(encodeMessage({ type: 'register', ask })));
+          expect(got).toEqual({ type: 'register', ask });
+        }),
+        { numRuns: 30 },
+      );
+    },
+  );
 
   it('preserves the head of the cell that it carries', () => {
     fc.assert(

@@ -1,7 +1,7 @@
 // Schemas of the messages between a register's proposers and guardians, and of their stored state. The code that acts
 // on a message checks its signatures and proofs.
 import * as z from 'zod';
-import { type ErrandResult, maxChanges } from '../cluster/contract/index.ts';
+import { type ErrandResult, maxChangesPerWrite } from '../cluster/contract/index.ts';
 import { signatureLength } from '../crypto/index.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Estate } from '../estate/types.ts';
@@ -16,16 +16,24 @@ import type {
   Body,
   Equivocation,
   Grounds,
+  QuorumPromises,
   Reading,
   Report,
   Seed,
-  Shown,
 } from '../register/messages.ts';
 import type { Ballot, Proof, Versioned, Vote } from '../register/types.ts';
 import { change, estate, guardian, guardianSet } from './estateShapes.ts';
-import { counter, hash, lastNonce, maxGuardians, member, proposer, signature } from './fields.ts';
+import {
+  bootNonceOrEmpty,
+  counter,
+  hash,
+  maxGuardians,
+  member,
+  proposer,
+  signature,
+} from './fields.ts';
 
-const proposerFields = { proposer, bootNonce: lastNonce };
+const proposerFields = { proposer, bootNonce: bootNonceOrEmpty };
 export const ballot: z.ZodType<Ballot> = z.strictObject({
   counter: z
     .int()
@@ -54,7 +62,7 @@ const cell: z.ZodType<Cell<Estate>> = z.strictObject({
   next: nextGuardians,
 });
 const step: z.ZodType<Step<Change>> = z.strictObject({
-  changes: z.array(change).max(maxChanges),
+  changes: z.array(change).max(maxChangesPerWrite),
   mark,
   next: nextGuardians,
 });
@@ -77,7 +85,7 @@ const decisionProof: z.ZodType<Proof> = z.strictObject({
   digest: hash,
   votes,
 });
-const earlierPromises: z.ZodType<Shown> = z.strictObject({
+const earlierPromises: z.ZodType<QuorumPromises> = z.strictObject({
   ballot,
   readings: z.array(signedPromise).max(maxGuardians),
 });

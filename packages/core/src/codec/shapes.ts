@@ -15,10 +15,10 @@ import type {
 import {
   maxCensusItems,
   maxCooldowns,
-  maxDisowned,
+  maxDisownedStarts,
   maxHoldDowns,
-  maxOffers,
-  maxSurveyExcluded,
+  maxOfferedBlocks,
+  maxSurveyExclusions,
 } from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';
 import { maxDrainMembers } from '../entries/drainOrder.ts';
@@ -45,7 +45,7 @@ export const maxSyncIds: number = Math.floor(maxPayloadBytes / digestLength);
 /** The length limit of human-readable text in a message. */
 export const maxTextLength = 1000;
 
-const reasons = [
+const grantRefusalReasons = [
   'no-reserve',
   'too-fast',
   'quota',
@@ -56,10 +56,10 @@ const reasons = [
 
 const disownedStarts = z
   .array(z.strictObject({ member, start: nonce, signature: z.string().regex(/^[0-9a-f]{128}$/) }))
-  .max(2 * maxDisowned);
+  .max(2 * maxDisownedStarts);
 const network = z.string().regex(/^sha256:[0-9a-f]{64}$/, 'a network id');
 const hexPrefix = z.string().regex(/^[0-9a-f]{0,64}$/, 'up to 64 hex digits');
-const hint = z.strictObject({ left: counter, better: z.array(member).max(3) });
+const donorHint = z.strictObject({ left: counter, better: z.array(member).max(3) });
 
 const record = payload.transform((bytes, context): SignedRecord => {
   const entry = decodeEntry(bytes);
@@ -68,7 +68,7 @@ const record = payload.transform((bytes, context): SignedRecord => {
   return z.NEVER;
 });
 
-const membership = payload.transform((bytes, context): MembershipEntry => {
+const membershipProofEntry = payload.transform((bytes, context): MembershipEntry => {
   const entry = decodeEntry(bytes);
   if (entry.ok && (entry.value.type === 'admission' || entry.value.type === 'authorities'))
     return entry.value;
@@ -76,7 +76,7 @@ const membership = payload.transform((bytes, context): MembershipEntry => {
   return z.NEVER;
 });
 
-const ids = payload
+const packedRecordIds = payload
   .refine((bytes) => bytes.length % digestLength === 0, 'not a whole number of ids')
   .transform((bytes): readonly RecordId[] => {
     const count = bytes.length / digestLength;
@@ -87,11 +87,11 @@ const ids = payload
 
 /** The most members that one census force-forgets, and the most whose registers it restores. */
 const maxOwners = 256;
-const stuckRegister = z.strictObject({ member, epoch: counter, store: nonce, signature });
+const lostQuorumStatement = z.strictObject({ member, epoch: counter, store: nonce, signature });
 const forceForgetOrder = z.strictObject({ member, heir: member, by: member, signature });
 const censusFields = {
   owners: z.array(member).max(maxOwners),
-  stuck: z.array(stuckRegister).max(maxOwners),
+  stuck: z.array(lostQuorumStatement).max(maxOwners),
 };
 const prefixFields = { pool, prefix };
 
@@ -106,7 +106,7 @@ const forwardedRequest: z.ZodType<Errand> = z.discriminatedUnion('want', [
   }),
 ]);
 const messageText = z.string().max(maxTextLength);
-const result: z.ZodType<ErrandResult> = z.union([
+const forwardedResult: z.ZodType<ErrandResult> = z.union([
   decidedCell,
   z.strictObject({ outcome: z.literal('forgotten'), heir: z.exactOptional(member) }),
   z.strictObject({
@@ -174,14 +174,14 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('survey'),
     pool,
     id: counter,
-    excluded: z.array(prefix).max(maxSurveyExcluded),
+    excluded: z.array(prefix).max(maxSurveyExclusions),
   }),
   z.strictObject({
     type: z.literal('stock'),
     pool,
     id: counter,
-    reserve: z.array(prefix).max(maxOffers),
-    idle: z.array(prefix).max(maxOffers),
+    reserve: z.array(prefix).max(maxOfferedBlocks),
+    idle: z.array(prefix).max(maxOfferedBlocks),
     moving: counter,
     cooling: counter,
     cooldownMs: counter,
@@ -202,9 +202,9 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('refusal'),
     pool,
-    reason: z.enum(reasons),
+    reason: z.enum(grantRefusalReasons),
     message: z.string().max(maxTextLength),
-    hint,
+    hint: donorHint,
     acknowledged: z.exactOptional(counter),
     cause: z.exactOptional(z.string().max(64)),
     block: z.exactOptional(prefix),
@@ -234,7 +234,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('syncIds'),
     slice: hexPrefix,
-    ids,
+    ids: packedRecordIds,
     reply: z.boolean(),
     checkpoint: z.exactOptional(hash),
   }),
@@ -242,7 +242,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('checkpoint'),
     generation: counter,
     id: z.union([hash, z.literal('')]),
-    proof: z.array(membership).max(64),
+    proof: z.array(membershipProofEntry).max(64),
   }),
   z.strictObject({ type: z.literal('checkpointRequest'), id: hash, offset: counter }),
   z.strictObject({
@@ -285,7 +285,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     blocks: z.array(z.strictObject({ pool, prefix, leftMs: counter })).max(maxCooldowns),
   }),
   z.strictObject({ type: z.literal('errand'), owner: member, errand: forwardedRequest }),
-  z.strictObject({ type: z.literal('errandDone'), owner: member, result }),
+  z.strictObject({ type: z.literal('errandDone'), owner: member, result: forwardedResult }),
   z.strictObject({
     type: z.literal('census'),
     ...censusFields,
@@ -295,7 +295,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('censusAnswer'),
     ...censusFields,
     isShut: z.boolean(),
-    own: z.exactOptional(stuckRegister),
+    own: z.exactOptional(lostQuorumStatement),
     consent: z.exactOptional(signature),
     held: z.array(z.strictObject(prefixFields)).max(maxCensusItems),
     leaving: z.array(z.strictObject({ ...prefixFields, to: member })).max(maxCensusItems),

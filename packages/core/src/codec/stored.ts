@@ -6,19 +6,19 @@ import type { Versioned } from '../register/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { acceptorRecord, versionedEstate } from './registerShapes.ts';
 
-type Checked<T> = Result<T, Refusal<'register-malformed'>>;
+type StoredValueResult<T> = Result<T, Refusal<'register-malformed'>>;
 
 /** Validates a register that its owner keeps alone. The refusal `register-malformed` names the bad field. */
-export function checkVersioned(plain: unknown): Checked<Versioned> {
-  return check(versionedEstate, plain);
+export function checkVersioned(plain: unknown): StoredValueResult<Versioned> {
+  return parseStoredValue(versionedEstate, plain);
 }
 
 /** Validates a guardian's state for one register and epoch. The refusal `register-malformed` names the bad field. */
-export function checkAcceptorRecord(plain: unknown): Checked<AcceptorRecord<Estate>> {
-  return check(acceptorRecord, plain);
+export function checkAcceptorRecord(plain: unknown): StoredValueResult<AcceptorRecord<Estate>> {
+  return parseStoredValue(acceptorRecord, plain);
 }
 
-function check<T>(shape: z.ZodType<T>, plain: unknown): Checked<T> {
+function parseStoredValue<T>(shape: z.ZodType<T>, plain: unknown): StoredValueResult<T> {
   const parsed = shape.safeParse(plain);
   if (parsed.success) return ok(parsed.data);
   const issue = parsed.error.issues[0];

@@ -3,20 +3,24 @@
 import { durationText } from '../pool/index.ts';
 import { forceForgetCommand, joinAsNewAdvice, joinNames, pluralize } from './phrases.ts';
 import { risks } from './risks.ts';
-import type { Catalogue, None } from './types.ts';
+import type { Catalogue, NoArguments } from './types.ts';
 
 type Block = { readonly pool: string; readonly prefix: string };
 type CheckpointOffer = { readonly id: string; readonly generation: number };
-type Duplicate = { readonly address: string; readonly pool: string; readonly container: string };
+type DuplicateAddressArgs = {
+  readonly address: string;
+  readonly pool: string;
+  readonly container: string;
+};
 type Peer = { readonly member: string };
 
 /** The arguments of each cause of each alarm. `start` is the random id of one start of an agent. */
 export interface AlarmArguments {
   duplicate: {
-    'other-machine': Duplicate & { readonly mac: string; readonly device: string };
-    'member-host': Duplicate & Peer;
+    'other-machine': DuplicateAddressArgs & { readonly mac: string; readonly device: string };
+    'member-host': DuplicateAddressArgs & Peer;
     /** `container` on `node` is the one to stop. */
-    'two-nodes': Duplicate & {
+    'two-nodes': DuplicateAddressArgs & {
       readonly node: string;
       readonly other: string;
       readonly otherNode: string;
@@ -54,15 +58,15 @@ export interface AlarmArguments {
   clone: {
     'seen-by-guardian': Peer & { readonly start: string };
     'register-written': { readonly start: string; readonly ownStart: string };
-    'no-hello': None;
-    disowned: None;
+    'no-hello': NoArguments;
+    disowned: NoArguments;
     'machine-changed': { readonly detail: string };
   };
   frozen: { 'conflicting-writes': { readonly proposer: string } };
-  forgotten: { forgotten: None; 'force-forgotten': None };
+  forgotten: { forgotten: NoArguments; 'force-forgotten': NoArguments };
   abstains: { 'unknown-start': { readonly start: string } };
-  strays: { 'blocks-not-owned': None; 'block-unlisted': Block };
-  revoked: { revoked: None };
+  strays: { 'blocks-not-owned': NoArguments; 'block-unlisted': Block };
+  revoked: { revoked: NoArguments };
   isolated: { 'no-quorum': { readonly afterMs: number } };
   checkpoint: {
     /** A checkpoint is overdue. `members` lists those that must be upgraded before it can be made. */
@@ -96,7 +100,7 @@ const stopCopyAdvice = `Stop the copy, ${joinAsNewAdvice}`;
 const rejoinAdvice =
   'other hosts now own its address space, and it allocates no new addresses. Stop its containers and agent, then run `hedgerow rejoin TOKEN` to add the machine as a new member';
 
-const duplicateMessage = ({ address, container }: Duplicate, other: string): string =>
+const duplicateMessage = ({ address, container }: DuplicateAddressArgs, other: string): string =>
   `${address} is in use twice: by the container ${container} of this host, and by ${other}. Packets may reach either. Remove and recreate the container to give it another address`;
 
 /** All alarms. */

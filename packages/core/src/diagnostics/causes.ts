@@ -3,11 +3,11 @@
  * Alarms are never hidden. The rules have no cycle, so each hidden entry leads to a cause that is shown.
  */
 import type { AlarmArguments } from './alarms.ts';
-import type { Reported } from './types.ts';
+import type { ReportedDiagnostic } from './types.ts';
 import type { WaitingArguments } from './waiting.ts';
 
 interface Conditions<Entry> {
-  readonly alarms: readonly Reported[];
+  readonly alarms: readonly ReportedDiagnostic[];
   readonly waiting: readonly Entry[];
 }
 
@@ -30,7 +30,10 @@ const codesCausedByRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments
   'names',
 ]);
 
-function isEffect({ code, cause, args = {} }: Reported, active: ActiveConditions): boolean {
+function isCausedByOtherCondition(
+  { code, cause, args = {} }: ReportedDiagnostic,
+  active: ActiveConditions,
+): boolean {
   if (
     codesCausedByRemoval.has(code) &&
     (active.hasAlarm('forgotten') || active.hasAlarm('revoked'))
@@ -70,7 +73,7 @@ function isEffect({ code, cause, args = {} }: Reported, active: ActiveConditions
 }
 
 /** Splits the waiting entries into those that no other condition explains, and the rest. Unknown codes count as causes. */
-export function causesAndEffects<Entry extends Reported>({
+export function causesAndEffects<Entry extends ReportedDiagnostic>({
   alarms,
   waiting,
 }: Conditions<Entry>): Record<'causes' | 'effects', readonly Entry[]> {
@@ -85,20 +88,20 @@ export function causesAndEffects<Entry extends Reported>({
       Array.isArray(members) && members.length > 0 && members.every((each) => targets.has(each)),
   };
   return {
-    causes: waiting.filter((each) => !isEffect(each, active)),
-    effects: waiting.filter((each) => isEffect(each, active)),
+    causes: waiting.filter((each) => !isCausedByOtherCondition(each, active)),
+    effects: waiting.filter((each) => isCausedByOtherCondition(each, active)),
   };
 }
 
 /**
  * One short sentence for a waiting entry that `status` hides behind its cause. It says if containers get no addresses.
  */
-export function effectText({
+export function hiddenEntrySummary({
   code,
   cause,
   args = {},
   title = code,
-}: Reported & { readonly title?: string }): string {
+}: ReportedDiagnostic & { readonly title?: string }): string {
   if (code === 'space' && 'pool' in args)
     return `This host has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
   if (code === 'start' && cause === 'offline')

@@ -1,5 +1,5 @@
 /** The findings of `hedgerow doctor` about a container's packets, the installed runtimes and the kernel's modules. */
-import type { Catalogue, None, Wording } from './types.ts';
+import type { Catalogue, NoArguments, Wording } from './types.ts';
 
 type Network = { readonly network: string };
 type WithName = { readonly name: string };
@@ -25,7 +25,7 @@ export interface ContainerFindingArguments {
     /** `isSetUp` is true if the runtime got its network from `up`, and only fails to answer. */
     unusable: WithName & { readonly detail: string; readonly isSetUp?: boolean };
     'docker-chains': { readonly command: string };
-    'forward-policy': None;
+    'forward-policy': NoArguments;
     'disconnected-containers': { readonly containers: readonly string[] };
     'other-network-removed': Network & {
       readonly containers: readonly string[];
@@ -41,7 +41,7 @@ export interface ContainerFindingArguments {
   'dns-lookup': {
     failed: { readonly origin: string; readonly detail: string };
     apparmor: { readonly directory: string };
-    'strict-forward-ports': None;
+    'strict-forward-ports': NoArguments;
     unnamed: { readonly address: string };
     stale: WithName & { readonly detail: string };
     internal: WithName & { readonly server?: string };
@@ -50,7 +50,7 @@ export interface ContainerFindingArguments {
   'kernel-module': { missing: WithRemedy & { readonly module: string } };
 }
 
-const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
+const applyRemedySteps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
 
 /** The findings about containers, which the catalogue `findings` includes. */
 export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = {
@@ -58,7 +58,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     title: 'Test packets from a container network do not arrive',
     severity: 'critical',
     impact: 'Containers on that network lose the same packets.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       attach: ({ network, detail, remedy }) => ({
@@ -98,7 +98,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     title: 'A container runtime lacks its network or its firewall rules',
     severity: 'critical',
     impact: 'The runtime may be unable to start containers on Hedgerow, or to publish their ports.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       'network-removed': ({ name }) => ({
@@ -152,7 +152,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     title: 'An isolated pool is not separate from the other pools',
     severity: 'warning',
     impact: 'Containers of other pools may reach those of the isolated pool.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/pools.md#isolate-a-pool',
     messages: {
       'open-pool': ({ network, closed, open }) => ({
@@ -169,7 +169,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     title: 'The names of containers do not resolve',
     severity: 'critical',
     impact: 'Containers on this host reach others only by address.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-name-does-not-resolve',
     messages: {
       failed: ({ origin, detail }) => ({
@@ -215,7 +215,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     title: 'The kernel lacks a module',
     severity: 'critical',
     impact: 'Container interfaces, the tunnel or the firewall rules cannot be created.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       missing: ({ module, remedy }) => ({

@@ -3,14 +3,14 @@
 import { type ContainerFindingArguments, containerFindings } from './containerFindings.ts';
 import { pluralize, replaceHostAdvice } from './phrases.ts';
 import { risks } from './risks.ts';
-import type { Catalogue, None, Wording } from './types.ts';
+import type { Catalogue, NoArguments, Wording } from './types.ts';
 
 type Detail = { readonly detail: string };
 type WithRecoveryPlan = { readonly hasPlan: boolean };
 type DiskSpace = { readonly what: string; readonly path: string; readonly left: string };
 /** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
 type AgentDownArgs = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
-type Versions = { readonly version: string; readonly ownVersion: string };
+type VersionMismatchArgs = { readonly version: string; readonly ownVersion: string };
 /** `reloads` is true if the command reloads firewalld. */
 type Remedy = { readonly command: string; readonly reloads?: boolean };
 type FirewallDropArgs = Remedy & { readonly chain: string; readonly pool: string };
@@ -35,18 +35,18 @@ export interface FindingArguments extends ContainerFindingArguments {
       readonly pools: Readonly<Record<string, number>>;
     };
   };
-  version: { agent: Versions; plugin: Versions & File };
+  version: { agent: VersionMismatchArgs; plugin: VersionMismatchArgs & File };
   'pool-disabled': { disabled: { readonly pool: string } };
   'no-offline-blocks': {
-    unset: None;
-    unpinned: None;
+    unset: NoArguments;
+    unpinned: NoArguments;
     awaited: { readonly awaited: readonly string[] };
   };
-  'up-unfinished': { interrupted: None };
+  'up-unfinished': { interrupted: NoArguments };
   directory: { unusable: Detail; full: DiskSpace; 'nearly-full': DiskSpace };
   port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
   peer: {
-    isolated: None;
+    isolated: NoArguments;
     unreachable: Detail & { readonly target: string };
     'not-connected': { readonly target: string; readonly detail: string | undefined };
   };
@@ -86,7 +86,7 @@ export interface FindingArguments extends ContainerFindingArguments {
   'tunnel-open': { 'no-filter': Detail & { readonly command: string } };
   routing: {
     unreadable: Detail;
-    off: None;
+    off: NoArguments;
     'not-restarted': { readonly mode: string };
     'ufw-blocks': { readonly name: string; readonly port: number };
     'vpn-down': { readonly device: string; readonly address: string };
@@ -127,7 +127,7 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
 }
 
-const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
+const applyRemedySteps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
 const reinstallAdvice = 'reinstall it with "hedgerow install --bin-dir DIRECTORY"';
 const noContainerMessage = 'no container can start on this host';
 const noTrafficImpact = 'Containers get addresses, but may not reach those of other hosts.';
@@ -226,7 +226,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The programs on this host have different versions',
     severity: 'warning',
     impact: 'The older program lacks the fixes of the newer one.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/upgrade.md',
     messages: {
       agent: ({ version, ownVersion }) => ({
@@ -243,7 +243,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'A pool is disabled',
     severity: 'warning',
     impact: 'No host allocates new addresses from it.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       disabled: ({ pool }) => ({
@@ -258,7 +258,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     impact: 'If it boots alone, its containers wait until it reaches them.',
     risk: risks.revoke,
     riskyCauses: ['awaited'],
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       unset: () => ({
@@ -283,7 +283,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The set-up of this host is incomplete',
     severity: 'critical',
     impact: 'The service or the container networks may be missing.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       interrupted: () => ({
@@ -296,7 +296,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The state or run directory is unusable or short of space',
     severity: 'critical',
     impact: 'The agent and the plugin stop allocating when they cannot write.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       unusable: ({ detail }) => ({ message: detail }),
@@ -308,7 +308,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The agent does not have its port',
     severity: 'critical',
     impact: 'Other hosts cannot connect to this host.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
       closed: ({ address }) => ({
@@ -326,7 +326,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'A host is unreachable',
     severity: 'warning',
     impact: 'It cannot vote for this host or grant it space.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/runbooks/unreachable-peers.md',
     messages: {
       isolated: () => ({
@@ -349,7 +349,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The clocks of hosts differ by more than 30 s',
     severity: 'warning',
     impact: 'Join tokens expire too early or too late.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
       skewed: ({ offsets, isOwn }) => ({
@@ -367,7 +367,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'This host does not forward packets',
     severity: 'critical',
     impact: noTrafficImpact,
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       sysctl: ({ family, setting }) => ({
@@ -380,7 +380,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The firewall drops packets of a pool',
     severity: 'critical',
     impact: noTrafficImpact,
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       drops: ({ chain, pool, ...remedy }) => ({
@@ -402,7 +402,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'This host has dropped packets that other machines sent through it',
     severity: 'warning',
     impact: 'Those machines cannot use this host as a router. Containers are not affected.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/reference/host-networking.md#routing-for-other-machines',
     messages: {
       dropped: ({ packets, device, destination, command, reset }) => ({
@@ -415,7 +415,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'A saved nftables ruleset does not load',
     severity: 'critical',
     impact: 'The host boots without its firewall.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/host-networking.md#saved-rulesets',
     messages: {
       unloadable: ({ path, command }) => ({
@@ -428,7 +428,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The kernel differs from what the agent has set up',
     severity: 'critical',
     impact: 'Containers may not reach other hosts or outside networks.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       differs: ({ part, changes, detail }) => ({
@@ -448,7 +448,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The tunnel accepts packets from outside the cluster',
     severity: 'warning',
     impact: 'Any machine that reaches the UDP port can send packets to containers.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/host-networking.md#vxlan',
     messages: {
       'no-filter': ({ detail, command }) => ({
@@ -461,7 +461,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'Packets do not reach the containers of other hosts',
     severity: 'critical',
     impact: noTrafficImpact,
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       unreadable: ({ detail }) => ({ message: detail, remedy: 'install iproute2' }),
@@ -507,7 +507,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'A bridge does not answer for the containers of other hosts',
     severity: 'critical',
     impact: noTrafficImpact,
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       'no-proxy': ({ bridge, command }) => ({
@@ -530,7 +530,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'The CNI plugin is missing or does not run',
     severity: 'critical',
     impact: 'CNI runtimes cannot start containers on Hedgerow networks.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       missing: ({ directories }) => ({
@@ -548,7 +548,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     title: 'A CNI network is missing or invalid',
     severity: 'critical',
     impact: 'CNI runtimes cannot start containers on it.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       none: ({ directories }) => ({

@@ -3,13 +3,13 @@
  * use it without loading the diagnostics catalogue.
  */
 
-interface FullPool {
+interface FullPoolArgs {
   readonly pool: string;
   readonly hasRanges?: boolean | undefined;
 }
 
 /** Names the command that adds addresses. A wider prefix adds nothing to a pool with ranges. */
-export function addAddressesAdvice({ pool, hasRanges }: FullPool): string {
+export function addAddressesAdvice({ pool, hasRanges }: FullPoolArgs): string {
   const command = hasRanges === true ? `set ${pool} range+=FIRST-LAST` : `grow ${pool} CIDR`;
   return `add addresses with \`hedgerow pool ${command}\``;
 }

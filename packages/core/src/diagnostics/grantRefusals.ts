@@ -1,33 +1,33 @@
 /** Why a donor refuses a request for space. The text travels to the requester, which shows it under the waiting code `space`. */
-import type { Catalogue, None } from './types.ts';
+import type { Catalogue, NoArguments } from './types.ts';
 
 /** The message arguments of a donor's refusal, by its reason and cause. */
 export interface GrantRefusalArguments {
   'no-reserve': {
-    empty: None;
-    kept: None;
-    'not-a-block': None;
-    'in-use': None;
+    empty: NoArguments;
+    kept: NoArguments;
+    'not-a-block': NoArguments;
+    'in-use': NoArguments;
     cooldown: { readonly seconds: number };
-    'hold-down': None;
-    offline: None;
-    withheld: None;
-    moving: None;
-    contended: None;
-    'owner-open': None;
-    fragmented: None;
+    'hold-down': NoArguments;
+    offline: NoArguments;
+    withheld: NoArguments;
+    moving: NoArguments;
+    contended: NoArguments;
+    'owner-open': NoArguments;
+    fragmented: NoArguments;
   };
-  quota: { pool: None; partners: { readonly limit: number }; published: None };
-  'too-fast': { 'rate-limit': None };
+  quota: { pool: NoArguments; partners: { readonly limit: number }; published: NoArguments };
+  'too-fast': { 'rate-limit': NoArguments };
   'not-ready': {
-    donor: None;
-    'requester-removed': None;
-    'fence-unconfirmed': None;
-    rereading: None;
-    unaccepted: None;
-    'owner-reachable': None;
-    'no-quorum': None;
-    outdated: None;
+    donor: NoArguments;
+    'requester-removed': NoArguments;
+    'fence-unconfirmed': NoArguments;
+    rereading: NoArguments;
+    unaccepted: NoArguments;
+    'owner-reachable': NoArguments;
+    'no-quorum': NoArguments;
+    outdated: NoArguments;
   };
   'unknown-pool': { name: { readonly pool: string } };
   'rolled-back': {

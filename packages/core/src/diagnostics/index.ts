@@ -5,7 +5,7 @@
  * @module
  */
 export { type AlarmArguments, alarms } from './alarms.ts';
-export { causesAndEffects, effectText } from './causes.ts';
+export { causesAndEffects, hiddenEntrySummary } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export { endPinsCommand, replaceHostAdvice, shellSafeName, startAloneAdvice } from './phrases.ts';

@@ -54,7 +54,7 @@ export interface RecoveryContext {
   readonly reasons?: readonly string[];
 }
 
-type Wording = (
+type RenderRecoveryStep = (
   members: readonly string[],
   context: Omit<RecoveryContext, 'nameOf'> & Pick<Remedy, 'mustWait'>,
 ) => Omit<RecoveryStep, keyof Remedy>;
@@ -78,7 +78,7 @@ export function reusedNameAdvice(name: string, formerIds: readonly string[]): st
 }
 
 /** The wording of each action. */
-export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
+export const recoveryActions: Readonly<Record<RecoveryAction, RenderRecoveryStep>> = {
   'repair-connection': (members, { reasons = [] }) => ({
     summary: [
       `These hosts answer, so do not forget them while they run: ${joinNames(members)}.`,

@@ -4,7 +4,7 @@
  */
 import { forceForgetCommand, joinAsNewAdvice, joinNames, stillRunningMessage } from './phrases.ts';
 import { reusedNameAdvice } from './recoverySteps.ts';
-import type { Catalogue, None } from './types.ts';
+import type { Catalogue, NoArguments } from './types.ts';
 
 type Peer = { readonly member: string };
 type Members = { readonly members: readonly string[] };
@@ -15,11 +15,11 @@ type Detail = { readonly detail: string };
 /** The arguments of each cause of each refusal. `detail` is the message of another diagnostic. */
 export interface RefusalArguments {
   refused: {
-    self: None;
+    self: NoArguments;
     unknown: Peer;
-    ended: None;
-    starting: None;
-    quarantined: None;
+    ended: NoArguments;
+    starting: NoArguments;
+    quarantined: NoArguments;
     connected: Peer;
     'still-running': Peer & { readonly seenBy: readonly string[] };
     'no-heir': Peer & {
@@ -33,10 +33,10 @@ export interface RefusalArguments {
     'never-started': Peer;
     'no-guardians': Peer;
     'needs-force': Peer & { readonly command: string };
-    'not-signed': None;
-    behind: None;
-    'never-synchronized': None;
-    'census-running': None;
+    'not-signed': NoArguments;
+    behind: NoArguments;
+    'never-synchronized': NoArguments;
+    'census-running': NoArguments;
     'census-begun': Peer;
     'quorum-reachable': Peer;
     'census-incomplete': Members;
@@ -46,19 +46,19 @@ export interface RefusalArguments {
   /** `former` has the ids of the departed members that had the name `member`. */
   connected: { forget: Peer; successor: Peer & { readonly former: readonly string[] } };
   timeout: { forget: Timeout & Detail; leave: Timeout };
-  alone: { leave: None };
+  alone: { leave: NoArguments };
   'cannot-leave': {
     'no-recipient': Members;
     guardians: Members & LeavingNode;
     needed: Members & LeavingNode;
     migration: LeavingNode & { readonly addresses: readonly string[] };
     'hold-down': { readonly time: string };
-    'hold-down-extended': None;
+    'hold-down-extended': NoArguments;
     'not-ready': { readonly state: string };
   };
   quarantined: { leave: Detail & { readonly isForgotten: boolean } };
-  left: { start: None };
-  leaving: { rejoin: None };
+  left: { start: NoArguments };
+  leaving: { rejoin: NoArguments };
   'agent-runs': { rejoin: Detail };
   'rolled-back': { rejoin: Peer };
   'agent-down': {
@@ -66,7 +66,7 @@ export interface RefusalArguments {
     failed: Socket & Detail;
     left: Detail;
     'no-permission': Socket;
-    ended: None;
+    ended: NoArguments;
   };
 }
 

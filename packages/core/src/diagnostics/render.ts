@@ -5,14 +5,21 @@ import { type AlarmArguments, alarms } from './alarms.ts';
 import { type FindingArguments, findings } from './findings.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { type RefusalArguments, refusals } from './refusals.ts';
-import type { Advice, Catalogue, Condition, Diagnostic, Reported, Wording } from './types.ts';
+import type {
+  Advice,
+  Catalogue,
+  Condition,
+  Diagnostic,
+  ReportedDiagnostic,
+  Wording,
+} from './types.ts';
 import { cooldownAdvice, type WaitingArguments, waitingCatalogue } from './waiting.ts';
 import { type WarningArguments, warnings } from './warnings.ts';
 
 /**
  * A function that renders a diagnostic. Its type accepts only a cause of the given code, and that cause's arguments.
  */
-type Render<Codes, ExtraFields = unknown> = <
+type RenderDiagnostic<Codes, ExtraFields = unknown> = <
   Code extends keyof Codes & string,
   Cause extends keyof Codes[Code] & string,
 >(
@@ -25,10 +32,10 @@ type Render<Codes, ExtraFields = unknown> = <
  * Creates the render function of a catalogue. The arguments named in `topLevelArgs` also become top-level fields of the
  * result.
  */
-function renderer<Codes, ExtraFields>(
+function createRenderer<Codes, ExtraFields>(
   catalogue: Catalogue<Codes>,
   topLevelArgs: readonly (keyof ExtraFields & string)[] = [],
-): Render<Codes, ExtraFields> {
+): RenderDiagnostic<Codes, ExtraFields> {
   return (code, cause, typedArgs) => {
     const args = typedArgs as Diagnostic['args'];
     const message = catalogue[code].messages[cause](typedArgs);
@@ -38,18 +45,24 @@ function renderer<Codes, ExtraFields>(
 }
 
 /** An entry of any catalogue, without its messages. */
-type Entry = Advice & { readonly riskyCauses?: readonly PropertyKey[]; readonly next?: string };
+type CatalogueEntry = Advice & {
+  readonly riskyCauses?: readonly PropertyKey[];
+  readonly next?: string;
+};
 
-function findEntry(kind: 'alarm' | 'waiting', code: string): Entry | undefined {
-  const entries: Readonly<Record<string, Entry>> = kind === 'alarm' ? alarms : waitingCatalogue;
+function findEntry(kind: 'alarm' | 'waiting', code: string): CatalogueEntry | undefined {
+  const entries: Readonly<Record<string, CatalogueEntry>> =
+    kind === 'alarm' ? alarms : waitingCatalogue;
   return Object.hasOwn(entries, code) ? entries[code] : undefined;
 }
 
-function riskForCause({ risk, riskyCauses }: Entry, cause = ''): string | undefined {
+function riskForCause({ risk, riskyCauses }: CatalogueEntry, cause = ''): string | undefined {
   return riskyCauses?.includes(cause) === false ? undefined : risk;
 }
 
-function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<Codes, Condition> {
+function conditionRenderer<Codes>(
+  catalogue: Catalogue<Codes, Wording>,
+): RenderDiagnostic<Codes, Condition> {
   return (code, cause, typedArgs) => {
     const { severity, runbook, messages } = catalogue[code];
     const args = typedArgs as Diagnostic['args'];
@@ -67,10 +80,10 @@ function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<
 }
 
 /** Renders a fault that `doctor` found. */
-export const finding: Render<FindingArguments, Condition> = conditionRenderer(findings);
+export const finding: RenderDiagnostic<FindingArguments, Condition> = conditionRenderer(findings);
 
 /** Renders a warning or a piece of advice. */
-export const warning: Render<WarningArguments, Condition> = conditionRenderer(warnings);
+export const warning: RenderDiagnostic<WarningArguments, Condition> = conditionRenderer(warnings);
 
 /** A warning with its remedy, as one string. */
 export function warningText({ message, remedy }: Wording): string {
@@ -78,19 +91,19 @@ export function warningText({ message, remedy }: Wording): string {
 }
 
 /** Renders an alarm. */
-export const alarm: Render<
+export const alarm: RenderDiagnostic<
   AlarmArguments,
   { readonly member?: string; readonly records?: readonly string[] }
-> = renderer(alarms, ['member', 'records']);
+> = createRenderer(alarms, ['member', 'records']);
 
 /** Renders the diagnostic of a waiting code. */
-export const waiting: Render<
+export const waiting: RenderDiagnostic<
   WaitingArguments,
   { readonly member?: string; readonly pool?: string }
-> = renderer(waitingCatalogue, ['member', 'pool']);
+> = createRenderer(waitingCatalogue, ['member', 'pool']);
 
 /** A donor's answer to a request that it does not serve. */
-export const grantRefusal: Render<GrantRefusalArguments> = renderer(grantRefusals);
+export const grantRefusal: RenderDiagnostic<GrantRefusalArguments> = createRenderer(grantRefusals);
 
 /** The failed result of an operator's command. */
 export function refusal<
@@ -131,7 +144,7 @@ export function adviceFor(
 /** The risk to print beside an alarm, or beside the message of a waiting entry. Undefined if there is none. */
 export function riskOf(
   kind: 'alarm' | 'waiting',
-  { code, cause, args }: Reported,
+  { code, cause, args }: ReportedDiagnostic,
 ): string | undefined {
   // There is no risk to print, because no message suggests forgetting a connected member.
   if (args?.['isConnected'] === true) return undefined;
@@ -140,7 +153,7 @@ export function riskOf(
 }
 
 /** A harmless command that shows more about a waiting entry. Undefined if its message says all. */
-export function nextCommand({ code, cause }: Reported): string | undefined {
+export function nextCommand({ code, cause }: ReportedDiagnostic): string | undefined {
   if (code === 'quorum' && cause === 'unconfirmed') return undefined;
   return findEntry('waiting', code)?.next;
 }

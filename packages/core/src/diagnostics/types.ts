@@ -44,7 +44,7 @@ export interface Wording {
 }
 
 /** The arguments of a cause that has none. */
-export type None = Readonly<Record<string, never>>;
+export type NoArguments = Readonly<Record<string, never>>;
 
 /** One occurrence of a code. Programs read `code`, `cause` and `args`; `message` is for people. */
 export interface Diagnostic<Code extends string = string> {
@@ -63,4 +63,4 @@ export interface Condition<Code extends string = string> extends Diagnostic<Code
 }
 
 /** A diagnostic from an agent of any release. The earliest send neither a cause nor arguments. */
-export type Reported = Pick<Diagnostic, 'code'> & Partial<Diagnostic>;
+export type ReportedDiagnostic = Pick<Diagnostic, 'code'> & Partial<Diagnostic>;

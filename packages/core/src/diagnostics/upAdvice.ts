@@ -1,7 +1,7 @@
 /** The advice that differs on a host that `hedgerow up` has set up. Its user knows `up` and `down`, and not the agent's flags. */
 import type { AlarmArguments } from './alarms.ts';
 import { joinNames, pluralize } from './phrases.ts';
-import type { Catalogue, Reported } from './types.ts';
+import type { Catalogue, ReportedDiagnostic } from './types.ts';
 import type { WaitingArguments } from './waiting.ts';
 
 /** How such a host finds the cluster's current members. */
@@ -125,7 +125,7 @@ const adviceOverrides: AdviceOverrides<AlarmArguments & Pick<WaitingArguments, '
 };
 
 /** The fields that replace those of an alarm or a waiting entry, if any. */
-export function adviceForUp({ code, cause = '', args = {} }: Reported): {
+export function adviceForUp({ code, cause = '', args = {} }: ReportedDiagnostic): {
   readonly message?: string;
   readonly steps?: readonly string[];
 } {

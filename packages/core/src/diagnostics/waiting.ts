@@ -12,14 +12,18 @@ import {
   stillRunningMessage,
 } from './phrases.ts';
 import { risks } from './risks.ts';
-import type { Advice, Catalogue, None } from './types.ts';
+import type { Advice, Catalogue, NoArguments } from './types.ts';
 
 type Peer = { readonly member: string };
 type Members = { readonly members: readonly string[] };
 type Block = { readonly pool: string; readonly prefix: string };
 type Detail = { readonly detail: string };
-type Quorum = { readonly quorum: number; readonly guardians: number; readonly reachable: number };
-type Shortage = { readonly pool: string; readonly free: number; readonly hasRanges?: boolean };
+type QuorumArgs = {
+  readonly quorum: number;
+  readonly guardians: number;
+  readonly reachable: number;
+};
+type ShortageArgs = { readonly pool: string; readonly free: number; readonly hasRanges?: boolean };
 
 /** Whether a node that has lost its quorum still allocates addresses. */
 export type Allocation =
@@ -32,7 +36,7 @@ export type Allocation =
   | 'no-containers'
   | 'quarantined';
 
-type Request = Shortage & {
+type SpaceRequestArgs = ShortageArgs & {
   /** The donor whose answer is outstanding. */
   readonly asking?: string;
   readonly donors: 'reachable' | 'unreachable' | 'none';
@@ -45,7 +49,7 @@ type Request = Shortage & {
  * What the pool's owners reported about their free addresses. `isRestricted`: the container's network excludes
  * addresses, which were not counted.
  */
-type SurveyedShortage = Shortage & { readonly isRestricted: boolean };
+type SurveyedShortage = ShortageArgs & { readonly isRestricted: boolean };
 
 type RouteArguments = {
   prefix: Detail & { readonly prefix: string };
@@ -55,47 +59,47 @@ type RouteArguments = {
 /** The arguments of each cause of each waiting code. `detail` is the text of a lower layer, or of another node. */
 export interface WaitingArguments {
   start: {
-    'first-write': None;
-    listening: None;
-    'no-quorum': None;
+    'first-write': NoArguments;
+    listening: NoArguments;
+    'no-quorum': NoArguments;
     'earlier-start': { readonly waitMs: number };
-    'write-refused': None;
-    'guardians-lost': Members & Omit<Quorum, 'reachable'>;
+    'write-refused': NoArguments;
+    'guardians-lost': Members & Omit<QuorumArgs, 'reachable'>;
     doubted: Members;
     confirmation: Members & WithRemovalAdvice;
     copied: Members;
-    'no-hello': None;
-    behind: None;
-    suspended: None;
-    offline: None;
+    'no-hello': NoArguments;
+    behind: NoArguments;
+    suspended: NoArguments;
+    offline: NoArguments;
     'offline-expired': { readonly time: string };
     'offline-clock': { readonly time: string };
   };
-  storage: { retrying: None };
+  storage: { retrying: NoArguments };
   /** `limitMs`: how long a node allocates after it last confirmed its blocks. */
   quorum: {
     unconfirmed: Members;
-    unreachable: Quorum & { readonly allocation: Allocation; readonly limitMs: number };
+    unreachable: QuorumArgs & { readonly allocation: Allocation; readonly limitMs: number };
   };
   names: {
     'no-quorum': Members;
     census: Members;
     lost: Members;
-    unverified: None;
+    unverified: NoArguments;
     storage: Detail;
-    leaving: None;
+    leaving: NoArguments;
   };
   guardians: { unreachable: Members; connecting: Members };
   connection: {
     failed: Detail & { readonly target: string; readonly fault: string };
-    'all-moved': None;
+    'all-moved': NoArguments;
   };
   words: { 'no-announcement': Members };
   space: {
-    requesting: Request;
-    'no-quorum': Shortage;
-    storage: Shortage;
-    migration: Shortage;
+    requesting: SpaceRequestArgs;
+    'no-quorum': ShortageArgs;
+    storage: ShortageArgs;
+    migration: ShortageArgs;
     full: SurveyedShortage;
     stranded: SurveyedShortage & Members & { readonly stranded: number; readonly held: number };
     /** `minutes`: until the first block on this node leaves its hold-down. `heldFor`: the forgotten member. */
@@ -106,7 +110,7 @@ export interface WaitingArguments {
         readonly heldFor?: string;
       };
     /** The forgotten member `pinnedBy` pins this many blocks of the pool. */
-    pinned: Shortage & KeyRequirement & { readonly pinnedBy: string; readonly blocks: number };
+    pinned: ShortageArgs & KeyRequirement & { readonly pinnedBy: string; readonly blocks: number };
     cooldown: SurveyedShortage & Members & { readonly cooling: number; readonly seconds: number };
     'owners-unreachable': SurveyedShortage & Members & WithRemovalAdvice;
   };
@@ -127,8 +131,8 @@ export interface WaitingArguments {
   };
   handover: { promised: Peer & Block; borrowed: Block };
   forget: {
-    'no-quorum': Peer & Quorum;
-    'no-own-quorum': Peer & Quorum;
+    'no-quorum': Peer & QuorumArgs;
+    'no-own-quorum': Peer & QuorumArgs;
     'still-running': Peer & { readonly seenBy: readonly string[]; readonly waitMs: number };
     'contact-unknown': Peer;
     voting: Peer;
@@ -138,8 +142,8 @@ export interface WaitingArguments {
     containers: { readonly blocks: number };
     'hold-down': { readonly blocks: number };
     migration: { readonly addresses: number };
-    handover: None;
-    'no-recipient': None;
+    handover: NoArguments;
+    'no-recipient': NoArguments;
     needed: Peer;
     unreachable: Peer;
     stranded: Peer;
@@ -150,7 +154,7 @@ export interface WaitingArguments {
     unwritable: Detail;
     unsafe: Detail & { readonly path: string };
     absent: { readonly pool: string };
-    'records-lost': None;
+    'records-lost': NoArguments;
     'old-boot': Detail & { readonly path: string };
   };
   migration: { 'cannot-observe': Detail };
@@ -184,7 +188,7 @@ type KeyRequirement = { readonly needsKey?: boolean };
 const forgetIfOffAdvice =
   'If a host is permanently off, run `hedgerow forget` as `hedgerow doctor` advises';
 
-const allocationTexts: Readonly<Record<Allocation, (limit: string) => string>> = {
+const allocationStatusTexts: Readonly<Record<Allocation, (limit: string) => string>> = {
   continues: () => ' It still allocates from its open blocks.',
   expires: (limit) =>
     ` It allocates from its open blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
@@ -197,11 +201,11 @@ const allocationTexts: Readonly<Record<Allocation, (limit: string) => string>> =
   quarantined: () => '',
 };
 
-function shortageText({ free }: Shortage): string {
+function shortageText({ free }: ShortageArgs): string {
   return free === 0 ? 'no free address on this host' : 'few free addresses on this host';
 }
 
-function requestText(args: Request): string {
+function spaceRequestText(args: SpaceRequestArgs): string {
   const { asking, donors, partnerLimit, answers } = args;
   const facts = [
     shortageText(args),
@@ -229,13 +233,16 @@ function freeAddressesText(count: number): string {
   return count === 1 ? '1 free address is' : `${count} free addresses are`;
 }
 
-function strandedText(args: WaitingArguments['space']['stranded']): string {
+function strandedAddressesText(args: WaitingArguments['space']['stranded']): string {
   const { members, stranded, held } = args;
   const firstRemedy = stranded > 0 ? 'Start the container there' : 'Stop containers here';
   return `${freeAddressesText(stranded + held)} on ${joinNames(members)}, and cannot move to this host. ${firstRemedy}, or ${addAddressesAdvice(args)}`;
 }
 
-function ownersText({ members, removal = forgetIfOffAdvice }: Members & WithRemovalAdvice): string {
+function unreachableOwnersText({
+  members,
+  removal = forgetIfOffAdvice,
+}: Members & WithRemovalAdvice): string {
   const cause = `the rest of the pool belongs to ${joinNames(members)}, which this host cannot reach`;
   return `${cause}. Start ${members.length > 1 ? 'them' : members[0]}. ${removal}`;
 }
@@ -344,7 +351,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
-        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocationTexts[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as unreachable`,
+        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocationStatusTexts[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as unreachable`,
       unconfirmed: ({ members }) =>
         `no quorum: the machine id of ${joinNames(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskAdvice(members)}`,
     },
@@ -439,16 +446,16 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     riskyCauses: ['pinned', 'hold-down', 'owners-unreachable'],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
-      requesting: requestText,
+      requesting: spaceRequestText,
       full: (args) =>
         `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddressesAdvice(args)}`,
-      stranded: strandedText,
+      stranded: strandedAddressesText,
       pinned: (args) =>
         `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\`; a later boot would duplicate addresses. Otherwise ${addAddressesAdvice(args)}`,
       'hold-down': holdDownText,
       cooldown: ({ pool, cooling, members, seconds }) =>
         `no address is available yet: ${freeAddressesText(cooling)} in cooldown on ${joinNames(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
-      'owners-unreachable': ownersText,
+      'owners-unreachable': unreachableOwnersText,
       'no-quorum': ({ free }) =>
         `the open blocks of this host are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
       migration: (args) =>

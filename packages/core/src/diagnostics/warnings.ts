@@ -5,16 +5,16 @@
 
 import { confirmDiskAdvice, joinNames, startAloneAdvice } from './phrases.ts';
 import { risks } from './risks.ts';
-import type { Catalogue, None, Wording } from './types.ts';
+import type { Catalogue, NoArguments, Wording } from './types.ts';
 
 type PoolPrefix = { readonly pool: string; readonly prefix: string };
-type Network = PoolPrefix & { readonly network: string; readonly device: string };
+type NetworkOverlapArgs = PoolPrefix & { readonly network: string; readonly device: string };
 /** `removal`: the command that deletes the bridge. */
-type Bridge = Network & { readonly removal: string };
-type Machine = { readonly mac: string; readonly device: string };
+type BridgeOverlapArgs = NetworkOverlapArgs & { readonly removal: string };
+type ForeignMachine = { readonly mac: string; readonly device: string };
 type AffectedVms = { readonly pool: string; readonly pod: string; readonly others: number };
 /** `member` and `name` identify a member that could become an operator. `sponsors` holds names, the operator's included. */
-type Promotion = {
+type OperatorPromotionArgs = {
   readonly member: string;
   readonly name: string;
   readonly sponsors: readonly string[];
@@ -45,10 +45,10 @@ type ServiceCopies = {
 /** The arguments of each cause of each warning. */
 export interface WarningArguments {
   overlap: {
-    network: Network & { readonly hasRanges: boolean };
-    docker: Network;
-    bridge: Bridge;
-    'kept-bridge': Bridge & { readonly address: string };
+    network: NetworkOverlapArgs & { readonly hasRanges: boolean };
+    docker: NetworkOverlapArgs;
+    bridge: BridgeOverlapArgs;
+    'kept-bridge': BridgeOverlapArgs & { readonly address: string };
     route: PoolPrefix & {
       readonly network: string;
       readonly gateway: string | undefined;
@@ -61,9 +61,9 @@ export interface WarningArguments {
   foreign: {
     machines: {
       readonly pool: string;
-      readonly machines: readonly (Machine & { readonly address: string })[];
+      readonly machines: readonly (ForeignMachine & { readonly address: string })[];
     };
-    proxy: Machine & { readonly pool: string };
+    proxy: ForeignMachine & { readonly pool: string };
   };
   'vm-migration': {
     'long-name': AffectedVms;
@@ -77,11 +77,11 @@ export interface WarningArguments {
     'event-loop': { readonly longestMs: number };
   };
   'state-removed': { database: { readonly path: string } };
-  'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': None };
+  'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': NoArguments };
   'peer-unconfirmed': { 'machine-changed': { readonly members: readonly string[] } };
-  'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
-  'no-operator': { 'none-left': Promotion };
-  'one-operator': { only: Promotion & { readonly operator: string } };
+  'forget-paused': { 'cut-off': NoArguments; storage: { readonly detail: string } };
+  'no-operator': { 'none-left': OperatorPromotionArgs };
+  'one-operator': { only: OperatorPromotionArgs & { readonly operator: string } };
   'dns-incomplete': {
     members: { readonly count: number; readonly limit: number };
     names: { readonly count: number; readonly limit: number };
@@ -105,7 +105,7 @@ export interface WarningArguments {
   };
   'dns-copies': { volume: ServiceCopies; stopped: ServiceCopies; unreachable: ServiceCopies };
   'server-down': { start: { readonly option: string; readonly detail: string } };
-  'few-keys': { one: None; two: None };
+  'few-keys': { one: NoArguments; two: NoArguments };
 }
 
 /** The codes that concern the cluster's membership. All others concern one host. */
@@ -122,16 +122,16 @@ export function promotionCommand(member: string): string {
 }
 
 /** The most addresses in one suggested command. */
-const maxExcluded = 8;
+const maxSuggestedExclusions = 8;
 
-const steps = ['Apply the remedy that `hedgerow doctor` prints.'];
+const applyRemedySteps = ['Apply the remedy that `hedgerow doctor` prints.'];
 const noAdmissionText = 'no host may admit hosts or forget hosts, and no token works';
 
-function overlapText({ pool, prefix, network, device }: Network): string {
+function overlapText({ pool, prefix, network, device }: NetworkOverlapArgs): string {
   return `pool ${pool} (${prefix}) overlaps ${network}, the network of ${device} on this host`;
 }
 
-function overlapImpactText(args: Network): string {
+function overlapImpactText(args: NetworkOverlapArgs): string {
   return `${overlapText(args)}: containers could get addresses that are in use there, and this host installs no routes between hosts inside that network`;
 }
 
@@ -150,7 +150,7 @@ function shortNamesText(all: readonly string[]): string {
   return `the short ${all.length === 1 ? 'name' : 'names'} ${joinNames(all.map((name) => `"${name}"`))}`;
 }
 
-function fullName({ example = 'SERVICE.PROJECT' }: NameConflict): string {
+function qualifiedServiceName({ example = 'SERVICE.PROJECT' }: NameConflict): string {
   return `${example}.hedgerow.internal`;
 }
 
@@ -160,11 +160,11 @@ function claimExpiryText({ projects }: NameConflict): string {
     : '';
 }
 
-function promotionAdvice({ member, name }: Promotion): string {
+function promotionAdvice({ member, name }: OperatorPromotionArgs): string {
   return `To make ${name} an operator, run "${promotionCommand(member)}"`;
 }
 
-function noOperatorImpact({ sponsors }: Promotion): string {
+function noOperatorImpact({ sponsors }: OperatorPromotionArgs): string {
   if (sponsors.length === 0) return noAdmissionText;
   const sponsorSuffix = sponsors.length === 1 ? `, and only ${sponsors[0]} may admit hosts` : '';
   return `no host may forget hosts${sponsorSuffix}`;
@@ -176,7 +176,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'A pool overlaps a network of this host',
     severity: 'warning',
     impact: 'Containers may get addresses of other machines, or be unreachable.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.deleteBridge,
     riskyCauses: ['bridge', 'kept-bridge'],
     runbook: 'docs/how-to/pools.md#a-pool-that-overlaps-a-host-network',
@@ -220,7 +220,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'Another cluster left routes on this host',
     severity: 'warning',
     impact: 'Packets to those prefixes go to hosts of that cluster.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.flushRoutes,
     runbook: 'docs/how-to/troubleshooting.md#the-wrong-container-answers',
     messages: {
@@ -234,14 +234,16 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'Other machines answer for addresses of a pool',
     severity: 'warning',
     impact: 'This host does not allocate the addresses of the machines that it detects.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.release,
     riskyCauses: ['machines'],
     runbook: 'docs/how-to/host-networking.md#other-machines-on-the-lan',
     messages: {
       machines: ({ pool, machines }) => {
         const list = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
-        const changes = machines.slice(0, maxExcluded).map(({ address }) => `exclude+=${address}`);
+        const changes = machines
+          .slice(0, maxSuggestedExclusions)
+          .map(({ address }) => `exclude+=${address}`);
         return {
           message: `pool ${pool} has addresses that other machines use: ${joinNames(list)}. This host does not allocate them`,
           remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all hosts, run: hedgerow pool set ${pool} ${changes.join(' ')}`,
@@ -257,7 +259,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'A VM cannot migrate safely',
     severity: 'warning',
     impact: 'After a live migration, another pod could get the address of the guest.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/pools.md#keep-a-vms-address-when-it-moves',
     messages: {
       'long-name': (args) => ({
@@ -279,7 +281,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: "No pool serves this host's zone",
     severity: 'warning',
     impact: 'No container gets an address on this host.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/pools.md#give-each-rack-its-own-pool',
     messages: {
       zone: ({ detail }) => ({
@@ -295,7 +297,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact:
       'The host stops opening blocks when the space that its database has reserved is used up.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/runbooks/storage-failure.md#the-disk-is-full',
     messages: {
       state: ({ path }) => ({
@@ -308,7 +310,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The disk or the event loop of this host is slow',
     severity: 'warning',
     impact: 'Writes that need this host are slow, and other hosts may report it as unreachable.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/runbooks/storage-failure.md#the-node-is-slow',
     messages: {
       disk: ({ path, longestMs }) => ({
@@ -325,7 +327,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The state database was deleted',
     severity: 'warning',
     impact: 'The host loses its membership when its agent stops.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.leave,
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
@@ -340,7 +342,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact:
       'The host may have forgotten votes and allocations. It withholds votes until the other hosts confirm it, if there are any.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.alone,
     runbook: 'docs/runbooks/restored-disk.md#the-node-waits-for-its-peers',
     messages: {
@@ -361,7 +363,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'Another host waits for an operator to confirm its disk',
     severity: 'warning',
     impact: 'That host allocates no new addresses, and does not vote.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.adopt,
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
@@ -375,7 +377,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'Dead hosts are not forgotten automatically',
     severity: 'warning',
     impact: 'Unreachable hosts keep their address space.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.forget,
     riskyCauses: ['cut-off'],
     runbook: 'docs/how-to/membership.md#forget-dead-members-automatically',
@@ -392,7 +394,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The cluster has no operator',
     severity: 'warning',
     impact: 'Forgetting a host needs an authority key.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/membership.md#operators',
     messages: {
       'none-left': (args) => ({
@@ -405,7 +407,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The cluster has only one operator',
     severity: 'info',
     impact: 'If it is lost, appointing another needs an authority key.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/membership.md#operators',
     messages: {
       only: (args) => ({
@@ -419,7 +421,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact:
       'The agent still allocates addresses. Without the server of --http, health checks fail too.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/monitoring.md#metrics-and-alerts',
     messages: {
       start: ({ option, detail }) => ({
@@ -432,7 +434,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'Some containers have no name in DNS',
     severity: 'warning',
     impact: 'Other containers reach them only by address.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/names.md#limits',
     messages: {
       members: ({ count, limit }) => ({
@@ -461,16 +463,16 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'A short name has more than one meaning',
     severity: 'warning',
     impact: 'Clients that use the short name get no answer, or reach the wrong container.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/names.md#short-names',
     messages: {
       shared: (args) => ({
         message: `Hedgerow does not resolve ${shortNamesText(args.names)}, claimed by ${args.projects.map(describeProject).join(' and ')}, and Docker may answer plain "${args.names[0]}" with the wrong project's container`,
-        remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them${claimExpiryText(args)}`,
+        remedy: `Use full names, such as ${qualifiedServiceName(args)}. "hedgerow names" lists them${claimExpiryText(args)}`,
       }),
       passed: (args) => ({
         message: `${shortNamesText(args.names)} passed from ${args.projects.map(describeProject).join(' to ')}`,
-        remedy: `Stop any client of the former, and use full names, such as ${fullName(args)}. This warning ends within two days`,
+        remedy: `Stop any client of the former, and use full names, such as ${qualifiedServiceName(args)}. This warning ends within two days`,
       }),
       hidden: ({ name, client, container }) => ({
         message: `in ${client}, "${name}" may lead to ${name}.hedgerow.internal, and not to ${container} on its own network`,
@@ -489,7 +491,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'A service with a writable volume runs on several hosts',
     severity: 'warning',
     impact: 'Clients on different hosts may write to different copies of the data.',
-    steps,
+    steps: applyRemedySteps,
     risk: risks.forget,
     riskyCauses: ['unreachable'],
     runbook: 'docs/how-to/names.md#one-service-on-several-hosts',
@@ -512,7 +514,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The cluster has fewer than three authority keys',
     severity: 'info',
     impact: 'A lost key cannot be replaced.',
-    steps,
+    steps: applyRemedySteps,
     runbook: 'docs/how-to/membership.md#authority-keys',
     messages: {
       one: () => ({

@@ -26,10 +26,10 @@ const entryTag = 'hedgerow/membership-entry/1';
 const signingTag = utf8('hedgerow/membership-signature/1\n');
 
 /** An entry before it is signed. */
-type Unsigned = Pick<ClusterEntry, 'type' | 'body'>;
+type UnsignedClusterEntry = Pick<ClusterEntry, 'type' | 'body'>;
 
 /** Deterministic bytes of a body, which begin with its type. */
-function canonicalBytes({ type, body }: Unsigned): Uint8Array {
+function canonicalBytes({ type, body }: UnsignedClusterEntry): Uint8Array {
   const { network, sequence } = body;
   if ('authorities' in body) return encode([type, network, sequence, body.authorities]);
   if ('properties' in body) return encode([type, network, sequence, body.pool, body.properties]);
@@ -44,7 +44,7 @@ function canonicalBytes({ type, body }: Unsigned): Uint8Array {
 }
 
 /** The bytes that the writer signs. */
-function signingBytes(entry: Unsigned): Uint8Array {
+function signingBytes(entry: UnsignedClusterEntry): Uint8Array {
   return concat(signingTag, canonicalBytes(entry));
 }
 
@@ -53,7 +53,7 @@ export function membershipEntryId(entry: ClusterEntry): RecordId {
   return sha256Hex(encode([entryTag, canonicalBytes(entry), entry.writer]));
 }
 
-function signEntry<const Entry extends Unsigned>(
+function signEntry<const Entry extends UnsignedClusterEntry>(
   signer: Signer,
   entry: Entry,
 ): Entry & Pick<ClusterEntry, 'writer' | 'signature'> {

@@ -6,8 +6,8 @@ import {
   idShape,
   isCount,
   isListOf,
-  isRecord,
-  matches,
+  isNonArrayObject,
+  isStringMatching,
   memberShape,
   networkShape,
   type Problem,
@@ -37,22 +37,22 @@ export function membershipProblem(type: unknown, body: unknown): Problem {
   const keys =
     typeof type === 'string' && Object.hasOwn(keysByType, type) ? keysByType[type] : undefined;
   if (keys === undefined) return 'the entry is of no known type';
-  const hasAddresses = type === 'admission' && isRecord(body) && 'nodeAddresses' in body;
-  const isGrowth = type === 'addition' && isRecord(body) && 'grows' in body;
-  if (!isRecord(body) || !hasExactKeys(body, keys, hasAddresses || isGrowth ? 1 : 0)) {
+  const hasAddresses = type === 'admission' && isNonArrayObject(body) && 'nodeAddresses' in body;
+  const isGrowth = type === 'addition' && isNonArrayObject(body) && 'grows' in body;
+  if (!isNonArrayObject(body) || !hasExactKeys(body, keys, hasAddresses || isGrowth ? 1 : 0)) {
     return `the body of an entry of type ${type} has missing or unknown fields`;
   }
-  if (!matches(body.network, networkShape)) return 'the network is not a network id';
+  if (!isStringMatching(body.network, networkShape)) return 'the network is not a network id';
   if (!isCount(body.sequence)) return 'the sequence is not a whole number from 1 to 2^48';
   if (type === 'authorities') return authoritiesProblem(body.authorities);
   if (isGrowth && !isCanonicalPrefix(body.grows)) return 'the former prefix is not canonical';
   if (type === 'addition') return poolDefinitionProblem(body.pool);
   if (type === 'properties') return propertiesProblem(body.pool, body.properties);
   if (type === 'ruling') return resolutionProblem(body.stands, body.yields);
-  if (!matches(body.member, memberShape)) return 'the member is not a member id';
+  if (!isStringMatching(body.member, memberShape)) return 'the member is not a member id';
   if (type === 'revocation') return undefined;
   if (!roles.includes(body.role)) return 'the role is none of member, sponsor and operator';
-  if (!matches(body.salt, saltShape)) return 'the salt does not have 32 hex digits';
+  if (!isStringMatching(body.salt, saltShape)) return 'the salt does not have 32 hex digits';
   if (hasAddresses && !isListOf(body.nodeAddresses, maxNodeAddresses, isCanonicalAddress)) {
     return `the node addresses are not a list of at most ${maxNodeAddresses} canonical addresses`;
   }

@@ -21,7 +21,7 @@ export interface DrainOrder extends DrainLists, Order {
  * Returns an order's `draining` list, in which each cordoned member stands twice. Release 0.5.0 rejects an order with
  * another field, but verifies, follows and forwards this one. Repetitions that exceed the list's limit are left out.
  */
-export function withCordons(
+export function encodeDrainingList(
   draining: readonly MemberId[],
   cordoned: readonly MemberId[],
 ): readonly MemberId[] {
@@ -34,14 +34,21 @@ export function cordonedMembers({ draining }: DrainLists): readonly MemberId[] {
   return draining.filter((member, at) => member === draining[at - 1]);
 }
 
-type Body = Omit<DrainOrder, keyof Order>;
+type DrainOrderBody = Omit<DrainOrder, keyof Order>;
 
-function signingBytes(network: NetworkId, { sequence, draining, deleted }: Body): Uint8Array {
+function signingBytes(
+  network: NetworkId,
+  { sequence, draining, deleted }: DrainOrderBody,
+): Uint8Array {
   return encode(['hedgerow/drain-order/1', network, sequence, draining, deleted]);
 }
 
 /** Signs a drain order. Members follow it only if the signer is an operator or an authority. */
-export function signDrainOrder(network: NetworkId, signer: Signer, body: Body): DrainOrder {
+export function signDrainOrder(
+  network: NetworkId,
+  signer: Signer,
+  body: DrainOrderBody,
+): DrainOrder {
   return { ...body, by: signer.member, signature: signer.sign(signingBytes(network, body)) };
 }
 

@@ -11,8 +11,8 @@ import {
   idShape,
   isCount,
   isListOf,
-  isRecord,
-  matches,
+  isNonArrayObject,
+  isStringMatching,
   memberShape,
   networkShape,
   type Problem,
@@ -28,7 +28,7 @@ export const maxCertificateBytes: number = 16 * 1024;
 /** Most node addresses, and most addresses to dial, in one announcement. */
 export const maxAnnounced = 64;
 
-const kinds: Readonly<Record<RecordKind, { readonly root: boolean }>> = {
+const recordKinds: Readonly<Record<RecordKind, { readonly root: boolean }>> = {
   genesis: { root: true },
   pool: { root: false },
   grant: { root: false },
@@ -40,7 +40,7 @@ const kinds: Readonly<Record<RecordKind, { readonly root: boolean }>> = {
 const nameShape = /^[!-~]{0,253}$/;
 const storeShape = /^[!-~]{1,64}$/;
 const zoneShape = /^[!-~]{0,63}$/;
-const dialShape = /^[!-~]{1,256}$/;
+const dialAddressShape = /^[!-~]{1,256}$/;
 /** 32 bytes in canonical base64. `wg` refuses any other text, and with it the changes to all other peers. */
 const tunnelKeyShape = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 
@@ -71,17 +71,17 @@ export function checkEntry(value: unknown): Result<SignedEntry, Refusal<'malform
 }
 
 function entryProblem(value: unknown): Problem {
-  if (!isRecord(value)) return 'an entry is not a map';
+  if (!isNonArrayObject(value)) return 'an entry is not a map';
   const hasCertificate = value.type === 'ownership' && Object.hasOwn(value, 'certificate');
   if (!hasExactKeys(value, entryKeys, hasCertificate ? 1 : 0)) {
     return 'an entry has missing or unknown fields';
   }
-  if (!matches(value.writer, memberShape)) return 'the writer is not a member id';
+  if (!isStringMatching(value.writer, memberShape)) return 'the writer is not a member id';
   if (!(value.signature instanceof Uint8Array) || value.signature.length !== signatureLength) {
     return `a signature does not have ${signatureLength} bytes`;
   }
-  if (value.type === 'member') return memberProblem(value.body, value.writer);
-  if (value.type === 'register') return registerProblem(value.body);
+  if (value.type === 'member') return announcementProblem(value.body, value.writer);
+  if (value.type === 'register') return registerProofProblem(value.body);
   if (value.type !== 'ownership') return membershipProblem(value.type, value.body);
   return (
     recordProblem(value.body) ??
@@ -90,21 +90,24 @@ function entryProblem(value: unknown): Problem {
 }
 
 function recordProblem(body: unknown): Problem {
-  const addsPool = isRecord(body) && body.kind === 'pool';
-  if (!isRecord(body) || !hasExactKeys(body, addsPool ? [...recordKeys, 'adds'] : recordKeys, 0)) {
+  const addsPool = isNonArrayObject(body) && body.kind === 'pool';
+  if (
+    !isNonArrayObject(body) ||
+    !hasExactKeys(body, addsPool ? [...recordKeys, 'adds'] : recordKeys, 0)
+  ) {
     return 'the body of a record has missing or unknown fields';
   }
-  if (!matches(body.network, networkShape)) return 'the network is not a network id';
-  if (!matches(body.pool, poolShape)) return 'the pool is not the name of a pool';
+  if (!isStringMatching(body.network, networkShape)) return 'the network is not a network id';
+  if (!isStringMatching(body.pool, poolShape)) return 'the pool is not the name of a pool';
   if (!isCount(body.version)) return `the version is not a whole number from 1 to 2^48`;
-  if (!matches(body.owner, memberShape)) return 'the owner is not a member id';
+  if (!isStringMatching(body.owner, memberShape)) return 'the owner is not a member id';
   if (!isCanonicalPrefix(body.prefix)) return 'the prefix is not a canonical CIDR prefix';
-  if (typeof body.kind !== 'string' || !Object.hasOwn(kinds, body.kind)) {
+  if (typeof body.kind !== 'string' || !Object.hasOwn(recordKinds, body.kind)) {
     return 'the record is of no known kind';
   }
-  if (addsPool && !matches(body.adds, idShape))
+  if (addsPool && !isStringMatching(body.adds, idShape))
     return 'the pool that it adds is not named by an id';
-  return predecessorsProblem(body.predecessors, kinds[body.kind as RecordKind].root);
+  return predecessorsProblem(body.predecessors, recordKinds[body.kind as RecordKind].root);
 }
 
 function predecessorsProblem(ids: unknown, root: boolean): Problem {
@@ -115,7 +118,7 @@ function predecessorsProblem(ids: unknown, root: boolean): Problem {
   if (ids.length > maxPredecessors) return `a record has over ${maxPredecessors} predecessors`;
   let last = '';
   for (const id of ids as readonly unknown[]) {
-    if (!matches(id, idShape)) return 'a predecessor is not a record id';
+    if (!isStringMatching(id, idShape)) return 'a predecessor is not a record id';
     if (id <= last) return 'the predecessors are not sorted or repeat';
     last = id;
   }
@@ -129,46 +132,46 @@ function certificateProblem(certificate: unknown): Problem {
   return `the certificate is not a string of at most ${maxCertificateBytes} bytes`;
 }
 
-function registerProblem(body: unknown): Problem {
-  if (!isRecord(body) || !hasExactKeys(body, registerKeys, 0)) {
+function registerProofProblem(body: unknown): Problem {
+  if (!isNonArrayObject(body) || !hasExactKeys(body, registerKeys, 0)) {
     return 'the body of a proof about a register has missing or unknown fields';
   }
-  if (!matches(body.network, networkShape)) return 'the network is not a network id';
-  if (!matches(body.owner, memberShape)) return 'the owner is not a member id';
+  if (!isStringMatching(body.network, networkShape)) return 'the network is not a network id';
+  if (!isStringMatching(body.owner, memberShape)) return 'the owner is not a member id';
   return certificateProblem(body.certificate);
 }
 
-function memberProblem(body: unknown, writer: string): Problem {
-  const hasPools = isRecord(body) && Object.hasOwn(body, 'inPools');
-  const hasDurable = isRecord(body) && Object.hasOwn(body, 'durable');
-  const hasTunnelKey = isRecord(body) && Object.hasOwn(body, 'tunnelKey');
-  const optionalCount = Number(hasPools) + Number(hasDurable) + Number(hasTunnelKey);
-  if (!isRecord(body) || !hasExactKeys(body, memberKeys, optionalCount)) {
+function announcementProblem(body: unknown, writer: string): Problem {
+  const hasPools = isNonArrayObject(body) && Object.hasOwn(body, 'inPools');
+  const hasDurableSummary = isNonArrayObject(body) && Object.hasOwn(body, 'durable');
+  const hasTunnelKey = isNonArrayObject(body) && Object.hasOwn(body, 'tunnelKey');
+  const optionalCount = Number(hasPools) + Number(hasDurableSummary) + Number(hasTunnelKey);
+  if (!isNonArrayObject(body) || !hasExactKeys(body, memberKeys, optionalCount)) {
     return 'the body of an announcement has missing or unknown fields';
   }
-  if (!matches(body.network, networkShape)) return 'the network is not a network id';
+  if (!isStringMatching(body.network, networkShape)) return 'the network is not a network id';
   if (body.member !== writer) return 'the announcement was written by another member';
   if (!isCount(body.sequence)) return 'the sequence is not a whole number from 1 to 2^48';
-  if (!matches(body.name, nameShape)) return 'the name of a member is not a host name';
-  if (!matches(body.zone, zoneShape)) return 'the zone of a member is not a short word';
-  if (!matches(body.store, storeShape)) return 'the store of a member is not a store id';
+  if (!isStringMatching(body.name, nameShape)) return 'the name of a member is not a host name';
+  if (!isStringMatching(body.zone, zoneShape)) return 'the zone of a member is not a short word';
+  if (!isStringMatching(body.store, storeShape)) return 'the store of a member is not a store id';
   if (!isListOf(body.nodeAddresses, maxAnnounced, isCanonicalAddress)) {
     return `the node addresses are not a list of at most ${maxAnnounced} canonical addresses`;
   }
-  if (!isListOf(body.dial, maxAnnounced, (text) => dialShape.test(text))) {
+  if (!isListOf(body.dial, maxAnnounced, (text) => dialAddressShape.test(text))) {
     return `the addresses to dial are not a list of at most ${maxAnnounced} multiaddrs`;
   }
   if (hasPools && !isHostPrefixes(body.inPools)) {
     return `the addresses in pools are not at most ${maxHostPrefixes} prefixes, merged and sorted, of at most ${maxHostAddresses} addresses`;
   }
-  if (hasTunnelKey && !matches(body.tunnelKey, tunnelKeyShape))
+  if (hasTunnelKey && !isStringMatching(body.tunnelKey, tunnelKeyShape))
     return 'the tunnel key of a member is not 32 bytes in base64';
-  return hasDurable ? durableProblem(body.durable) : undefined;
+  return hasDurableSummary ? durableSummaryProblem(body.durable) : undefined;
 }
 
-function durableProblem(durable: unknown): Problem {
+function durableSummaryProblem(durable: unknown): Problem {
   const isValid =
-    isRecord(durable) &&
+    isNonArrayObject(durable) &&
     hasExactKeys(durable, ['count', 'serial'], Number(durable.isInheritable === true)) &&
     (durable.count === 0 || isCount(durable.count)) &&
     isCount(durable.serial);

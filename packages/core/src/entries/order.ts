@@ -35,7 +35,10 @@ export interface OrderTrust {
 
 /** Signs the order to forget `owner`. Guardians accept it only from an authority or an operator. */
 export function signOrder(network: NetworkId, signer: Signer, owner: MemberId): Order {
-  return { by: signer.member, signature: signer.sign(orderBytes(forgetTag, network, owner)) };
+  return {
+    by: signer.member,
+    signature: signer.sign(orderSigningBytes(forgetTag, network, owner)),
+  };
 }
 
 /** True if a current authority or operator signed this order to forget `owner`. */
@@ -46,12 +49,15 @@ export function isOrdered(
   order: Order | undefined,
 ): boolean {
   if (order === undefined || !admissions.mayOrder(order.by)) return false;
-  return verify(order.by, orderBytes(forgetTag, network, owner), order.signature);
+  return verify(order.by, orderSigningBytes(forgetTag, network, owner), order.signature);
 }
 
 /** Signs the order for `member` to leave. It needs no expiry, because a member that has left never returns. */
 export function signLeaveOrder(network: NetworkId, signer: Signer, member: MemberId): Order {
-  return { by: signer.member, signature: signer.sign(orderBytes(leaveTag, network, member)) };
+  return {
+    by: signer.member,
+    signature: signer.sign(orderSigningBytes(leaveTag, network, member)),
+  };
 }
 
 /** True if a current authority or operator signed this order for `member` to leave. */
@@ -61,10 +67,12 @@ export function isLeaveOrdered(
   member: MemberId,
   { by, signature }: Order,
 ): boolean {
-  return admissions.mayOrder(by) && verify(by, orderBytes(leaveTag, network, member), signature);
+  return (
+    admissions.mayOrder(by) && verify(by, orderSigningBytes(leaveTag, network, member), signature)
+  );
 }
 
-function orderBytes(tag: Uint8Array, network: NetworkId, member: MemberId): Uint8Array {
+function orderSigningBytes(tag: Uint8Array, network: NetworkId, member: MemberId): Uint8Array {
   return concat(tag, encode([network, member]));
 }
 

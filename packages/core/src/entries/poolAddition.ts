@@ -10,18 +10,19 @@ import { decodeEntry } from './entryCodec.ts';
 import type { AdditionBody, RecordBody, SignedAddition, SignedRecord } from './types.ts';
 
 /** Cache of decoded requests by certificate. Records are immutable, and examined repeatedly. */
-const additionCache = new WeakMap<Uint8Array, SignedAddition | undefined>();
+const poolAdditionCache = new WeakMap<Uint8Array, SignedAddition | undefined>();
 
 /** The pool request that a record carries out. Undefined if it has none, or an invalid one. */
 export function additionIn({ body, certificate }: SignedRecord): SignedAddition | undefined {
   if (body.kind !== 'pool' || certificate === undefined) return undefined;
-  if (!additionCache.has(certificate)) additionCache.set(certificate, decodeAddition(certificate));
-  const addition = additionCache.get(certificate);
+  if (!poolAdditionCache.has(certificate))
+    poolAdditionCache.set(certificate, decodePoolAddition(certificate));
+  const addition = poolAdditionCache.get(certificate);
   if (addition === undefined || addition.body.network !== body.network) return undefined;
   return membershipEntryId(addition) === body.adds ? addition : undefined;
 }
 
-function decodeAddition(certificate: Uint8Array): SignedAddition | undefined {
+function decodePoolAddition(certificate: Uint8Array): SignedAddition | undefined {
   const entry = decodeEntry(certificate);
   if (!entry.ok || entry.value.type !== 'addition') return undefined;
   const { pool, grows } = entry.value.body;

@@ -2,15 +2,15 @@
 
 import { isIntegerBetween } from '../pool/bounds.ts';
 import { isCanonicalPrefix, poolProperties } from '../pool/table.ts';
-import { isRecord, matches, type Problem } from './shapeFields.ts';
+import { isNonArrayObject, isStringMatching, type Problem } from './shapeFields.ts';
 
 /** A valid pool name. It must match the rule in `checkPools`. */
 export const poolShape: RegExp = /^[a-z0-9-]{1,63}$/;
 
 /** Validates the pool name and the properties in an entry's body. Returns the problem, if any. */
 export function propertiesProblem(pool: unknown, properties: unknown): Problem {
-  if (!matches(pool, poolShape)) return 'the pool is not the name of a pool';
-  if (!isRecord(properties)) return 'the properties are not a map';
+  if (!isStringMatching(pool, poolShape)) return 'the pool is not the name of a pool';
+  if (!isNonArrayObject(properties)) return 'the properties are not a map';
   const entries = Object.entries(properties);
   if (entries.length === 0) return 'it names no property';
   for (const [name, value] of entries) {
@@ -28,7 +28,7 @@ export function propertiesProblem(pool: unknown, properties: unknown): Problem {
  * values are consistent.
  */
 export function poolDefinitionProblem(pool: unknown): Problem {
-  if (!isRecord(pool)) return 'the pool is not a map';
+  if (!isNonArrayObject(pool)) return 'the pool is not a map';
   const { name, prefix, blockLength, subnet, durable, ownsExcluded, ...properties } = pool;
   if (!isCanonicalPrefix(prefix)) return 'the prefix of the pool is not a canonical CIDR prefix';
   if (!isIntegerBetween(blockLength, 1, 128))

@@ -4,7 +4,7 @@ import { isIntegerBetween } from '../pool/bounds.ts';
 export const maxVersion: number = 2 ** 48;
 
 /** An object whose fields are not validated yet. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type UncheckedFields = Readonly<Record<string, unknown>>;
 
 /** What is wrong with a value, or undefined. */
 export type Problem = string | undefined;
@@ -13,12 +13,12 @@ export const networkShape: RegExp = /^sha256:[0-9a-f]{64}$/;
 export const idShape: RegExp = /^[0-9a-f]{64}$/;
 export const memberShape: RegExp = /^[A-Za-z0-9._-]{1,128}$/;
 
-export function isRecord(value: unknown): value is Fields {
+export function isNonArrayObject(value: unknown): value is UncheckedFields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export function hasExactKeys(
-  fields: Fields,
+  fields: UncheckedFields,
   keys: readonly string[],
   optionalCount: number,
 ): boolean {
@@ -26,7 +26,7 @@ export function hasExactKeys(
   return keys.every((key) => Object.hasOwn(fields, key));
 }
 
-export function matches(value: unknown, shape: RegExp): value is string {
+export function isStringMatching(value: unknown, shape: RegExp): value is string {
   return typeof value === 'string' && shape.test(value);
 }
 

@@ -4,7 +4,7 @@ import type { Prefix } from '../address/types.ts';
 import { recordId } from '../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
-import type { Changed } from './changes.ts';
+import type { ChangeResult } from './changes.ts';
 import { addHolding } from './durableTransfer.ts';
 import { openIfEarmarked } from './earmarks.ts';
 import { overlapping } from './holdings.ts';
@@ -19,7 +19,7 @@ export function acceptRecord(
   { body }: SignedRecord,
   isHeldDown: boolean | undefined,
   grantFields: Earmarked & DurableFields = {},
-): Changed {
+): ChangeResult {
   if (body.owner !== estate.member) {
     return refuse('not-owner', `the grant is for ${body.owner}, not for this member`);
   }

@@ -12,7 +12,7 @@ import { recordId } from '../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { acceptRecord } from './acceptRecord.ts';
-import type { Census, Changed } from './changes.ts';
+import type { Census, ChangeResult } from './changes.ts';
 import { countersAfterAccept } from './floor.ts';
 import type { Estate } from './types.ts';
 
@@ -22,14 +22,14 @@ export function isShut({ shut }: Estate, member: MemberId): boolean {
 }
 
 /** Bars all further grants to and from a force-forgotten member. Grants in flight to it count as accepted. */
-export function applyBar(estate: Estate, { member }: Census & { kind: 'shut' }): Changed {
+export function applyBar(estate: Estate, { member }: Census & { kind: 'shut' }): ChangeResult {
   if (isShut(estate, member)) return refuse('nothing', `${member} is already fenced`);
   if (member === estate.member) return refuse('not-owner', 'a member cannot fence itself');
   const grantedRecords = estate.outbox
     .filter(({ to }) => to === member)
     .map(({ record }) => record);
   return ok({
-    ...withUnpublished(estate, grantedRecords),
+    ...withUnpublishedRecords(estate, grantedRecords),
     outbox: estate.outbox.filter(({ to }) => to !== member),
     shut: [...(estate.shut ?? []), member].sort(),
   });
@@ -39,11 +39,11 @@ export function applyBar(estate: Estate, { member }: Census & { kind: 'shut' }):
 export function applyInherit(
   estate: Estate,
   { from, counter, records, rest }: Census & { kind: 'inherit' },
-): Changed {
+): ChangeResult {
   if (!isShut(estate, from)) return refuse('shut', `${from} was not force-forgotten`);
-  const last = estate.in[from] ?? 0;
-  if (counter !== last + 1 || records.length === 0) {
-    return refuse('counter', `inheritance ${counter} from ${from} does not follow ${last}`);
+  const lastCounter = estate.in[from] ?? 0;
+  if (counter !== lastCounter + 1 || records.length === 0) {
+    return refuse('counter', `inheritance ${counter} from ${from} does not follow ${lastCounter}`);
   }
   let next = estate;
   for (const record of records) {
@@ -53,22 +53,22 @@ export function applyInherit(
     next = result.value;
   }
   return ok({
-    ...withUnpublished(next, records),
-    ...countersAfterAccept(estate, from, last + records.length, {}),
+    ...withUnpublishedRecords(next, records),
+    ...countersAfterAccept(estate, from, lastCounter + records.length, {}),
   });
 }
 
 /** Adds records to `unpublished`, where they stay until the replicated set has them. */
-export function withUnpublished(estate: Estate, records: readonly SignedRecord[]): Estate {
+export function withUnpublishedRecords(estate: Estate, records: readonly SignedRecord[]): Estate {
   if (records.length === 0) return estate;
   return { ...estate, unpublished: [...(estate.unpublished ?? []), ...records] };
 }
 
 /** Removes records from `unpublished` once the replicated set has them. */
-export function applyPublished(
+export function applyRecordsPublished(
   estate: Estate,
   { records }: Census & { kind: 'published' },
-): Changed {
+): ChangeResult {
   const { unpublished = [], ...rest } = estate;
   const remaining = unpublished.filter(({ body }) => !records.includes(recordId(body)));
   if (remaining.length === unpublished.length)

@@ -13,11 +13,17 @@ import { addedRoots } from '../entries/poolAddition.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { acceptRecord } from './acceptRecord.ts';
-import { applyBar, applyInherit, applyPublished, isShut, withUnpublished } from './census.ts';
-import type { Change, Changed, Pooling } from './changes.ts';
+import {
+  applyBar,
+  applyInherit,
+  applyRecordsPublished,
+  isShut,
+  withUnpublishedRecords,
+} from './census.ts';
+import type { AddPoolChange, Change, ChangeResult } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
-import { applyDurable } from './durable.ts';
-import { durableFieldsOf, nextDurableSerial, openIfBound } from './durableTransfer.ts';
+import { applyDurableChange } from './durable.ts';
+import { durableFieldsOf, nextDurableSerial, openIfHasBindings } from './durableTransfer.ts';
 import { applyEarmark, earmarkOf, isSameTarget, openIfEarmarked } from './earmarks.ts';
 import { applyDropCounter, countersAfterAccept, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, ofUse, overlapping, splitHolding, without } from './holdings.ts';
@@ -25,7 +31,7 @@ import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
 /** The estate after the change, or why the change does not apply. */
-export function applyChange(estate: Estate, change: Change): Changed {
+export function applyChange(estate: Estate, change: Change): ChangeResult {
   if (estate.sealed && !isAllowedWhenSealed(change)) {
     return refuse('sealed', `the estate of ${estate.member} was sealed by a forget: it ended`);
   }
@@ -33,16 +39,16 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'boot':
       return ok({ ...estate, bootNonce: change.bootNonce });
     case 'commit':
-      return changeUse(estate, change.pool, change.block, 'reserve', 'committed');
+      return changeBlockUse(estate, change.pool, change.block, 'reserve', 'committed');
     case 'release':
-      return changeUse(estate, change.pool, change.block, 'committed', 'reserve');
+      return changeBlockUse(estate, change.pool, change.block, 'committed', 'reserve');
     case 'promise':
     case 'cancelPromise':
       return applyEarmark(estate, change);
     case 'bindDurable':
     case 'nameDurable':
     case 'unbindDurable':
-      return applyDurable(estate, change);
+      return applyDurableChange(estate, change);
     case 'yield':
       return applyYield(estate, change.pool, change.prefix);
     case 'grant':
@@ -61,7 +67,7 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'takeBack':
       return applyTakeBack(estate, change);
     case 'rested':
-      return changeUse(estate, change.pool, change.prefix, 'resting', 'reserve');
+      return changeBlockUse(estate, change.pool, change.prefix, 'resting', 'reserve');
     case 'prune':
       return applyPrune(estate, change);
     case 'dropCounter':
@@ -71,7 +77,7 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'inherit':
       return applyInherit(estate, change);
     case 'published':
-      return applyPublished(estate, change);
+      return applyRecordsPublished(estate, change);
   }
 }
 
@@ -86,7 +92,13 @@ function isAllowedWhenSealed({ kind }: Change): boolean {
   return allowedWhenSealed.includes(kind);
 }
 
-function changeUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use): Changed {
+function changeBlockUse(
+  estate: Estate,
+  pool: string,
+  block: Cidr,
+  from: Use,
+  to: Use,
+): ChangeResult {
   const prefix = prefixOf(block);
   const holding = containing(ofUse(estate.holdings, pool, from), pool, prefix);
   if (holding === undefined) {
@@ -99,23 +111,26 @@ function changeUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use
   if (holding.durableKeys !== undefined && !endsHoldDown)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
   const part = openIfEarmarked(estate, { ...holding, prefix: block, use: to });
-  return ok({ ...estate, holdings: splitHolding(estate.holdings, holding, openIfBound(part)) });
+  return ok({
+    ...estate,
+    holdings: splitHolding(estate.holdings, holding, openIfHasBindings(part)),
+  });
 }
 
-function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {
+function applyYield(estate: Estate, pool: string, prefix: Cidr): ChangeResult {
   if (overlapping(estate.holdings, pool, prefixOf(prefix)).length === 0) {
     return refuse('nothing', `the estate contains no part of ${prefix}`);
   }
   return ok({ ...estate, holdings: without(estate.holdings, pool, prefixOf(prefix)) });
 }
 
-function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed {
+function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): ChangeResult {
   const { to, counter, record } = change;
   if (isShut(estate, to))
     return refuse('shut', `${to} was force-forgotten and cannot receive grants`);
-  const last = estate.out[to] ?? 0;
-  if (counter !== last + 1) {
-    return refuse('counter', `grant ${counter} to ${to} does not follow ${last}`);
+  const lastCounter = estate.out[to] ?? 0;
+  if (counter !== lastCounter + 1) {
+    return refuse('counter', `grant ${counter} to ${to} does not follow ${lastCounter}`);
   }
   const { pool } = record.body;
   const prefix = prefixOf(record.body.prefix);
@@ -163,7 +178,7 @@ function coversPrefix(parts: readonly Holding[], cidr: Cidr): boolean {
   return covered === sizeOf(prefix);
 }
 
-function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Changed {
+function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): ChangeResult {
   const { from, counter, record } = change;
   if (isShut(estate, from)) {
     return refuse('shut', `${from} was force-forgotten: its grants are not accepted`);
@@ -184,10 +199,13 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   // Keep a reclaim record and its certificate in the estate until they are published. After a crash, the guardians that
   // voted for the reclaim may no longer be available to certify it again.
   const isCertified = record.body.kind === 'reclaim' && record.certificate !== undefined;
-  return ok(isCertified ? withUnpublished(next, [record]) : next);
+  return ok(isCertified ? withUnpublishedRecords(next, [record]) : next);
 }
 
-function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledged' }): Changed {
+function applyAcknowledged(
+  estate: Estate,
+  change: Change & { kind: 'acknowledged' },
+): ChangeResult {
   const outbox = estate.outbox.filter(
     (entry) => entry.to !== change.to || entry.counter > change.counter,
   );
@@ -202,7 +220,7 @@ function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledge
  * a new record that names the pool, so no two additions can follow from the same record. The proposer must check which
  * key requested the pool, and that the pool overlaps no other.
  */
-function applyAddPool(estate: Estate, { record }: Pooling): Changed {
+function applyAddPool(estate: Estate, { record }: AddPoolChange): ChangeResult {
   const { body } = record;
   const { pool, prefix, version, owner } = body;
   const keystoneHolding = estate.holdings.find(
@@ -235,7 +253,7 @@ function applyAddPool(estate: Estate, { record }: Pooling): Changed {
     { ...keystoneHolding, version, record: recordId(body) },
     ...roots,
   ]);
-  return ok({ ...withUnpublished(estate, [record]), holdings });
+  return ok({ ...withUnpublishedRecords(estate, [record]), holdings });
 }
 
 function holdingOf(body: RecordBody): Holding {

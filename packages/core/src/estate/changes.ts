@@ -45,15 +45,15 @@ export type Change =
   | { readonly kind: 'yield'; readonly pool: string; readonly prefix: Cidr }
   /** Records that the member `to` has accepted every grant up to `counter`. */
   | { readonly kind: 'acknowledged'; readonly to: MemberId; readonly counter: number }
-  | Promising
+  | EarmarkChange
   | DurableChange
-  | Pooling
-  | Coalescing
+  | AddPoolChange
+  | CoalesceChange
   | Recovery
   | Census;
 
 /** Earmarks a committed block for the target of a handover, or cancels that earmark. */
-export interface Promising {
+export interface EarmarkChange {
   readonly kind: 'promise' | 'cancelPromise';
   readonly pool: string;
   readonly block: Cidr;
@@ -83,7 +83,7 @@ export interface DurableChange extends DurableBinding {
 }
 
 /** Adds or grows a pool, by a record of kind `pool` for the holding that contains the keystone. */
-export interface Pooling {
+export interface AddPoolChange {
   readonly kind: 'addPool';
   readonly record: SignedRecord;
 }
@@ -92,7 +92,7 @@ export interface Pooling {
  * Replaces the records of the holdings that fill a prefix with one `coalesce` record. Guardians of release 0.1.1 cannot
  * read this change.
  */
-export interface Coalescing {
+export interface CoalesceChange {
   readonly kind: 'coalesce';
   readonly record: SignedRecord;
 }
@@ -111,7 +111,7 @@ export type ChangeRefusal = Refusal<
 >;
 
 /** The estate after a change, or the reason why the change was refused. */
-export type Changed = Result<Estate, ChangeRefusal>;
+export type ChangeResult = Result<Estate, ChangeRefusal>;
 
 /** A grant's record, with its recipient and its sequence number among the grants to that recipient. */
 export interface NumberedGrant {

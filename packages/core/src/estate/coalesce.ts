@@ -12,8 +12,8 @@ import { maxPredecessors } from '../entries/entryShape.ts';
 import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
-import { withUnpublished } from './census.ts';
-import type { Changed, Coalescing } from './changes.ts';
+import { withUnpublishedRecords } from './census.ts';
+import type { ChangeResult, CoalesceChange } from './changes.ts';
 import { groupBy, mergedPrefixes, normalise, overlapping } from './holdings.ts';
 import { grantBody } from './pick.ts';
 import type { Estate, Holding } from './types.ts';
@@ -31,8 +31,8 @@ const maxUncoalescedPieces = 2;
 export function coalesceBodies(estate: Estate, network: NetworkId): readonly RecordBody[] {
   const usable = estate.holdings.filter(({ use }) => use !== 'resting');
   return [...groupBy(usable, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
-    [...groupByAggregate(holdings)]
-      .flatMap(([prefix, parts]) => findFragmented(prefix, parts))
+    [...groupByMergedPrefix(holdings)]
+      .flatMap(([prefix, parts]) => findCoalescablePrefixes(prefix, parts))
       .map(([prefix, parts]): RecordBody => {
         const subEstate = { ...estate, holdings: parts };
         const body = grantBody(subEstate, network, pool, formatPrefix(prefix), estate.member);
@@ -48,7 +48,7 @@ type FilledPrefix = readonly [Prefix, readonly Holding[]];
  * Yields the largest prefixes that the holdings of one pool fill, each with its holdings. Prefixes and holdings are
  * both in address order, so one pass suffices.
  */
-function* groupByAggregate(holdings: readonly Holding[]): Generator<FilledPrefix, void> {
+function* groupByMergedPrefix(holdings: readonly Holding[]): Generator<FilledPrefix, void> {
   let end = 0;
   for (const prefix of mergedPrefixes(holdings)) {
     const start = end;
@@ -61,19 +61,24 @@ function* groupByAggregate(holdings: readonly Holding[]): Generator<FilledPrefix
  * Returns the largest parts of a prefix that are worth coalescing, and whose records are few enough to be the
  * predecessors of one new record.
  */
-function findFragmented(prefix: Prefix, parts: readonly Holding[]): readonly FilledPrefix[] {
+function findCoalescablePrefixes(
+  prefix: Prefix,
+  parts: readonly Holding[],
+): readonly FilledPrefix[] {
   if (parts.length <= maxUncoalescedPieces) return [];
   const byRecord = groupBy(parts, ({ record }) => record);
   if (byRecord.size > maxPredecessors) {
     const partsWithin = (half: Prefix): Holding[] => parts.filter((part) => isInside(part, half));
-    return (halves(prefix) ?? []).flatMap((half) => findFragmented(half, partsWithin(half)));
+    return (halves(prefix) ?? []).flatMap((half) =>
+      findCoalescablePrefixes(half, partsWithin(half)),
+    );
   }
   const pieces = byRecord.size === 1 ? 1 : [...byRecord.values()].flatMap(mergedPrefixes).length;
   return pieces > maxUncoalescedPieces ? [[prefix, parts]] : [];
 }
 
 /** Gives the holdings in a prefix their new record, which stays in the estate until it is published. */
-export function applyCoalesce(estate: Estate, { record }: Coalescing): Changed {
+export function applyCoalesce(estate: Estate, { record }: CoalesceChange): ChangeResult {
   const { body } = record;
   const { network, pool, prefix, version } = body;
   const parts = overlapping(estate.holdings, pool, prefixOf(prefix));
@@ -90,7 +95,7 @@ export function applyCoalesce(estate: Estate, { record }: Coalescing): Changed {
   const holdings = estate.holdings.map((each) =>
     replaced.has(each) ? { ...each, version, record: id } : each,
   );
-  return ok({ ...withUnpublished(estate, [record]), holdings: normalise(holdings) });
+  return ok({ ...withUnpublishedRecords(estate, [record]), holdings: normalise(holdings) });
 }
 
 function isInside({ prefix }: Holding, outer: Prefix): boolean {

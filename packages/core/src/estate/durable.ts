@@ -9,11 +9,11 @@ import { prefixOf, sizeOf } from '../address/index.ts';
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import { getOrCompute } from '../memoized.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import type { Changed, ChangeRefusal, DurableBinding, DurableChange } from './changes.ts';
+import type { ChangeRefusal, ChangeResult, DurableBinding, DurableChange } from './changes.ts';
 import type { DurableFields, Estate, Holding } from './types.ts';
 
 /** The most durable addresses of one member. */
-export const maxDurable = 16_384;
+export const maxDurableAddresses = 16_384;
 
 /** A name's key: 60 bits of its SHA-256, in 12 characters. */
 export function durableKey(name: string): string {
@@ -53,36 +53,36 @@ export function namesOf({ durableNames }: DurableFields): readonly string[] {
   return names.map((name) => name.replace(/%25|%20|%EF%BB%BF/g, decodeURIComponent));
 }
 
-const bindingCounts = new WeakMap<DurableFields, number>();
-const byteSizes = new WeakMap<DurableFields, number>();
+const bindingCountCache = new WeakMap<DurableFields, number>();
+const durableBytesCache = new WeakMap<DurableFields, number>();
 
 /** How many durable addresses these holdings or transfers have. */
 export function countBindings(blocks: readonly DurableFields[]): number {
   let sum = 0;
   for (const block of blocks)
-    sum += getOrCompute(bindingCounts, block, () => bindingEntries(block).length);
+    sum += getOrCompute(bindingCountCache, block, () => bindingEntries(block).length);
   return sum;
 }
 
 /** How many durable addresses a member has. */
-export function durableCount({ holdings, durableSerial }: Estate): number {
+export function durableAddressCount({ holdings, durableSerial }: Estate): number {
   return durableSerial === undefined ? 0 : countBindings(holdings);
 }
 
 /** The approximate sizes of an encoded holding, and of one entry in `durableKeys`. */
-const holdingBytes = 192;
-const bindingBytes = 16;
+const approxHoldingBytes = 192;
+const approxBindingBytes = 16;
 
 /** The size of these holdings with their durable addresses and names, in units of one plain holding. */
 export function holdingsWeight(blocks: readonly DurableFields[]): number {
   let bytes = 0;
   for (const block of blocks)
-    if (block.durableKeys) bytes += getOrCompute(byteSizes, block, durableBytes);
-  return blocks.length + bytes / holdingBytes;
+    if (block.durableKeys) bytes += getOrCompute(durableBytesCache, block, durableBytes);
+  return blocks.length + bytes / approxHoldingBytes;
 }
 
 function durableBytes(block: DurableFields): number {
-  return countBindings([block]) * bindingBytes + utf8(block.durableNames ?? '').length;
+  return countBindings([block]) * approxBindingBytes + utf8(block.durableNames ?? '').length;
 }
 
 /** Returns an estate's size, where each holding counts as 1, and durable addresses and names add to that. */
@@ -91,7 +91,7 @@ export function estateWeight({ holdings, durableSerial }: Estate): number {
 }
 
 /**
- * An estate of this size (see `estateWeight`) stores no more durable names, so that `maxDurable` addresses still fit.
+ * An estate of this size (see `estateWeight`) stores no more durable names, so that `maxDurableAddresses` addresses still fit.
  * Guardians apply this limit too, so changing it or the weights needs a feature level.
  */
 export const maxWeightWithNames = 2048;
@@ -101,7 +101,7 @@ export const maxWeightWithNames = 2048;
  * to change, `not-committed` if the address is not in an open block, and `overlap` if another name has the address, or
  * the name already has an address in a block with `durableNames`.
  */
-export function applyDurable(estate: Estate, change: DurableChange): Changed {
+export function applyDurableChange(estate: Estate, change: DurableChange): ChangeResult {
   const { kind, pool, block, offset } = change;
   const holding = estate.holdings.find((each) => each.prefix === block && each.pool === pool);
   const isOpen = holding?.use === 'committed' && holding.promisedTo === undefined;
@@ -128,16 +128,16 @@ function changedHolding(
   const storedNames = holding.durableNames?.split(' ') ?? [];
   const names = oldEntries.map((_, index) => storedNames[index] ?? '');
   if (kind === 'unbindDurable')
-    return ok(withEntries(holding, oldEntries.toSpliced(at, 1), names.toSpliced(at, 1)));
+    return ok(withBindingEntries(holding, oldEntries.toSpliced(at, 1), names.toSpliced(at, 1)));
   const name = durableName && estateWeight(estate) < maxWeightWithNames ? durableName : '';
   if (kind === 'nameDurable') {
     if (name === '' || names[at] === name) return refuse('nothing', 'there is no name to store');
-    return ok(withEntries(holding, oldEntries, names.with(at, name)));
+    return ok(withBindingEntries(holding, oldEntries, names.with(at, name)));
   }
   if (oldEntries.some((each) => each.endsWith(`:${offset}`)))
     return refuse('overlap', 'another name has the address');
-  if (hasKey(estate, pool, key)) return refuse('overlap', 'the name has another address');
-  return ok(withEntries(holding, [...oldEntries, entry], [...names, name]));
+  if (hasDurableKey(estate, pool, key)) return refuse('overlap', 'the name has another address');
+  return ok(withBindingEntries(holding, [...oldEntries, entry], [...names, name]));
 }
 
 /**
@@ -145,7 +145,7 @@ function changedHolding(
  * as inherited ones, are searched. Guardians of feature level 3 lack this check, and must reach the same result for
  * estates without that field.
  */
-function hasKey({ holdings }: Estate, pool: string, key: string): boolean {
+function hasDurableKey({ holdings }: Estate, pool: string, key: string): boolean {
   return holdings.some(
     (each) =>
       each.durableNames !== undefined &&
@@ -154,7 +154,7 @@ function hasKey({ holdings }: Estate, pool: string, key: string): boolean {
   );
 }
 
-function withEntries(
+function withBindingEntries(
   { durableKeys: _, durableNames, ...bareHolding }: Holding,
   entries: readonly string[],
   names: readonly string[],

@@ -24,14 +24,14 @@ export function nextDurableSerial(
 }
 
 /** Commits a holding that has durable addresses and would otherwise be reserve. */
-export function openIfBound(holding: Holding): Holding {
+export function openIfHasBindings(holding: Holding): Holding {
   const mustOpen = holding.durableKeys !== undefined && holding.use === 'reserve';
   return mustOpen ? { ...holding, use: 'committed' } : holding;
 }
 
 /** Adds a holding that was accepted or taken back, with any durable addresses that it has. */
 export function addHolding(estate: Estate, holding: Holding): Estate {
-  const newHolding = openIfBound(withUniqueKeys(estate, holding));
+  const newHolding = openIfHasBindings(withUniqueKeys(estate, holding));
   const holdings = normalise([...estate.holdings, newHolding]);
   return { ...estate, holdings, ...nextDurableSerial(estate, holding) };
 }

@@ -5,7 +5,7 @@
  * follows the address to an heir, and ends when the target accepts the address, as a committed block.
  */
 import { ok, refuse } from '../result.ts';
-import type { Changed, Promising } from './changes.ts';
+import type { ChangeResult, EarmarkChange } from './changes.ts';
 import { normalise } from './holdings.ts';
 import type { Earmarked, Estate, HandoverTarget, Holding } from './types.ts';
 
@@ -30,16 +30,16 @@ export function openIfEarmarked({ member }: Estate, holding: Holding): Holding {
 }
 
 /** Earmarks a block for a handover's target, or cancels that. A block has at most one target. */
-export function applyEarmark(estate: Estate, change: Promising): Changed {
+export function applyEarmark(estate: Estate, change: EarmarkChange): ChangeResult {
   const { kind, pool, block, promisedTo, rest } = change;
   const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === block);
-  const isNew = kind === 'promise';
-  if (holding === undefined || (isNew && holding.use !== 'committed'))
+  const isNewEarmark = kind === 'promise';
+  if (holding === undefined || (isNewEarmark && holding.use !== 'committed'))
     return refuse('not-committed', `${block} of pool ${pool} is not committed here`);
-  if (!isSameTarget(holding.promisedTo, isNew ? undefined : promisedTo))
+  if (!isSameTarget(holding.promisedTo, isNewEarmark ? undefined : promisedTo))
     return refuse('nothing', `${block} of pool ${pool} has another promise, or none`);
   const { promisedTo: _, ...bareHolding } = holding;
-  const next: Holding = isNew
+  const next: Holding = isNewEarmark
     ? { ...bareHolding, promisedTo }
     : { ...bareHolding, use: rest ? 'resting' : bareHolding.use };
   const holdings = estate.holdings.map((each) => (each === holding ? next : each));

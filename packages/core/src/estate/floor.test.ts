@@ -156,27 +156,33 @@ function keyOf({ estates, sent }: World): string {
 it.each([
   { members: 'ab', grants: 5 },
   { members: 'abc', grants: 3 },
-])('no two estates hold the same block in any interleaving of $grants grants among the members $members', (bounds) => {
-  const estates = [...bounds.members].map((each, at) =>
-    at ? firstEstate(each, []) : owning(each),
-  );
-  const open: World[] = [{ estates, sent: [] }];
-  const seen = new Set<string>();
-  for (let world = open.pop(); world !== undefined; world = open.pop()) {
-    const holders = world.estates.filter(({ holdings }) => holdings.length > 0);
-    if (holders.length > 1) expect.fail(`two holders in ${keyOf(world)}`);
-    for (const [at, estate] of world.estates.entries()) {
-      for (const change of changesOf(world, estate, bounds.grants)) {
-        const changed = applyChange(estate, change);
-        if (!changed.ok) continue;
-        const written = change.kind === 'grant' ? changed.value.outbox.slice(-1) : [];
-        const sent = [...world.sent, ...written.map((each) => ({ ...each, from: estate.member }))];
-        const next = { estates: world.estates.with(at, changed.value), sent };
-        const key = keyOf(next);
-        if (!seen.has(key)) open.push(next);
-        seen.add(key);
+])(
+  'no two estates hold the same block in any interleaving of $grants grants among the members $members',
+  (bounds) => {
+    const estates = [...bounds.members].map((each, at) =>
+      at ? firstEstate(each, []) : owning(each),
+    );
+    const open: World[] = [{ estates, sent: [] }];
+    const seen = new Set<string>();
+    for (let world = open.pop(); world !== undefined; world = open.pop()) {
+      const holders = world.estates.filter(({ holdings }) => holdings.length > 0);
+      if (holders.length > 1) expect.fail(`two holders in ${keyOf(world)}`);
+      for (const [at, estate] of world.estates.entries()) {
+        for (const change of changesOf(world, estate, bounds.grants)) {
+          const changed = applyChange(estate, change);
+          if (!changed.ok) continue;
+          const written = change.kind === 'grant' ? changed.value.outbox.slice(-1) : [];
+          const sent = [
+            ...world.sent,
+            ...written.map((each) => ({ ...each, from: estate.member })),
+          ];
+          const next = { estates: world.estates.with(at, changed.value), sent };
+          const key = keyOf(next);
+          if (!seen.has(key)) open.push(next);
+          seen.add(key);
+        }
       }
     }
-  }
-  expect(seen.size).toBeGreaterThan(1_000);
-});
+    expect(seen.size).toBeGreaterThan(1_000);
+  },
+);

@@ -11,7 +11,7 @@
  */
 import type { MemberId } from '../crypto/types.ts';
 import { ok, refuse } from '../result.ts';
-import type { Changed, Recovery } from './changes.ts';
+import type { ChangeResult, Recovery } from './changes.ts';
 import type { Estate, Stamped } from './types.ts';
 
 /** The fields of an estate that record which grants it has accepted. */
@@ -59,7 +59,7 @@ export function countersAfterAccept(
 export function applyDropCounter(
   estate: Estate,
   { member }: Recovery & { kind: 'dropCounter' },
-): Changed {
+): ChangeResult {
   if (estate.in[member] === undefined) return refuse('nothing', `no counter for ${member}`);
   const floor = Math.max(estate.floor ?? 0, lastGeneration(estate, member) + 1);
   const { generations: before = {}, ...rest } = estate;

@@ -63,7 +63,7 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
 }
 
 /** Results of `splitHolding`, which are known to be sorted and merged. */
-const normalised = new WeakSet<readonly Holding[]>();
+const knownNormalisedLists = new WeakSet<readonly Holding[]>();
 
 /**
  * Returns the holdings with `part` split off from the holding `whole`. An open block never merges with its neighbours,
@@ -76,11 +76,11 @@ export function splitHolding(
 ): readonly Holding[] {
   const splitOffPart = (from: readonly Holding[]): readonly Holding[] =>
     normalise([...without(from, part.pool, prefixOf(part.prefix)), part]);
-  const canSplice = part.use === 'committed' && normalised.has(holdings);
+  const canSplice = part.use === 'committed' && knownNormalisedLists.has(holdings);
   const result = canSplice
     ? holdings.toSpliced(holdings.indexOf(whole), 1, ...splitOffPart([whole]))
     : splitOffPart(holdings);
-  normalised.add(result);
+  knownNormalisedLists.add(result);
   return result;
 }
 

@@ -23,19 +23,23 @@ import type { Pool } from '../pool/types.ts';
 import { exactReserveBlocks, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
 
-/** Cache of `reserveAggregates`, by holdings and pool. Holdings are immutable, and queried at every step. */
-const aggregateCache = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>();
+/** Cache of `mergedReservePrefixes`, by holdings and pool. Holdings are immutable, and queried at every step. */
+const mergedReserveCache = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>();
 
 /** A pool's reserve, merged into the largest possible prefixes regardless of records. */
-function reserveAggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
-  const byPool = getOrCompute(aggregateCache, holdings, () => new Map<string, readonly Prefix[]>());
+function mergedReservePrefixes({ holdings }: Estate, pool: string): readonly Prefix[] {
+  const byPool = getOrCompute(
+    mergedReserveCache,
+    holdings,
+    () => new Map<string, readonly Prefix[]>(),
+  );
   return getOrCompute(byPool, pool, () =>
     mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix))),
   );
 }
 
 /** Returns the smallest prefix that can hold a prefix of this length. If none can, returns the largest. */
-function bestFit(prefixes: readonly Prefix[], length: number): Prefix | undefined {
+function bestFitPrefix(prefixes: readonly Prefix[], length: number): Prefix | undefined {
   let best: Prefix | undefined;
   for (const prefix of prefixes) {
     if (best === undefined) best = prefix;
@@ -46,13 +50,13 @@ function bestFit(prefixes: readonly Prefix[], length: number): Prefix | undefine
 }
 
 /** The last sub-prefix of this length, or the prefix itself when it is that small. */
-function lastPart(prefix: Prefix, length: number): Prefix {
+function lastSubPrefix(prefix: Prefix, length: number): Prefix {
   let part = prefix;
   while (part.length < length) part = (halves(part) as readonly [Prefix, Prefix])[1];
   return part;
 }
 
-function firstPart(prefix: Prefix, length: number): Prefix {
+function firstSubPrefix(prefix: Prefix, length: number): Prefix {
   return { family: prefix.family, value: prefix.value, length };
 }
 
@@ -72,11 +76,11 @@ export function pickGrant(
   const maxBlocks = spare < blocks / 2n ? spare : blocks / 2n;
   const minLength = pool.blockLength - floorLog2(maxBlocks);
   const wantedLength = Math.max(Math.min(length, pool.blockLength), minLength);
-  const source = bestFit(reserveAggregates(estate, pool.name), wantedLength);
+  const source = bestFitPrefix(mergedReservePrefixes(estate, pool.name), wantedLength);
   if (source === undefined) return undefined;
-  let picked = lastPart(source, Math.max(wantedLength, source.length));
+  let picked = lastSubPrefix(source, Math.max(wantedLength, source.length));
   while (predecessorsOf(estate, pool.name, picked).length > maxPredecessors) {
-    picked = lastPart(picked, picked.length + 1);
+    picked = lastSubPrefix(picked, picked.length + 1);
   }
   return formatPrefix(picked);
 }
@@ -88,8 +92,8 @@ function floorLog2(value: bigint): number {
 
 /** The next block to open: the first of the smallest reserve prefix, so that large ones stay whole. */
 export function pickCommit(estate: Estate, pool: Pool): Cidr | undefined {
-  const source = bestFit(reserveAggregates(estate, pool.name), pool.blockLength);
-  return source === undefined ? undefined : formatPrefix(firstPart(source, pool.blockLength));
+  const source = bestFitPrefix(mergedReservePrefixes(estate, pool.name), pool.blockLength);
+  return source === undefined ? undefined : formatPrefix(firstSubPrefix(source, pool.blockLength));
 }
 
 /**
@@ -102,7 +106,7 @@ export function pickOutside(
   excluded: readonly Prefix[],
   isUsable: (block: Prefix) => boolean,
 ): Cidr | undefined {
-  const candidates = reserveAggregates(estate, pool.name).filter(
+  const candidates = mergedReservePrefixes(estate, pool.name).filter(
     ({ length }) => length <= pool.blockLength,
   );
   for (const prefix of candidates.toSorted((a, b) => b.length - a.length)) {
@@ -120,7 +124,7 @@ function firstUsableBlock(
 ): Prefix | undefined {
   const exclusions = excluded.filter((one) => overlaps(one, prefix));
   if (exclusions.some((one) => covers(one, prefix))) return undefined;
-  const first = firstPart(prefix, length);
+  const first = firstSubPrefix(prefix, length);
   if (isUsable(first)) return first;
   if (prefix.length >= length) return undefined;
   const [low, high] = halves(prefix) as readonly [Prefix, Prefix];
@@ -138,12 +142,14 @@ export function wholeReserve(estate: Estate, pool: string): readonly Cidr[] {
     if (predecessorsOf(estate, pool, prefix).length <= maxPredecessors) return [prefix];
     return (halves(prefix) ?? []).flatMap(splitToLimit);
   };
-  return reserveAggregates(estate, pool).flatMap(splitToLimit).map(formatPrefix);
+  return mergedReservePrefixes(estate, pool).flatMap(splitToLimit).map(formatPrefix);
 }
 
 /** Returns the block in CIDR notation if it lies wholly in the reserve, and undefined otherwise. */
 export function reservedBlock(estate: Estate, pool: Pool, block: Prefix): Cidr | undefined {
-  const isInReserve = reserveAggregates(estate, pool.name).some((prefix) => covers(prefix, block));
+  const isInReserve = mergedReservePrefixes(estate, pool.name).some((prefix) =>
+    covers(prefix, block),
+  );
   return isInReserve ? formatPrefix(block) : undefined;
 }
 

@@ -13,8 +13,8 @@ import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
-import type { Changed, NumberedGrant, Recovery } from './changes.ts';
-import { durableCount, isReleaseConfirmed } from './durable.ts';
+import type { ChangeResult, NumberedGrant, Recovery } from './changes.ts';
+import { durableAddressCount, isReleaseConfirmed } from './durable.ts';
 import { addHolding, durableFieldsOf } from './durableTransfer.ts';
 import { earmarkOf } from './earmarks.ts';
 import { stamp } from './floor.ts';
@@ -41,7 +41,7 @@ export function partialReclaimBody(
   heir: MemberId,
   part: PoolPrefix,
 ): RecordBody | undefined {
-  const holding = reservePart(holdings, part);
+  const holding = reserveHoldingFor(holdings, part);
   return holding && reclaimBody(network, heir, holding);
 }
 
@@ -50,7 +50,7 @@ interface PoolPrefix {
   readonly prefix: Cidr;
 }
 
-function reservePart(
+function reserveHoldingFor(
   holdings: readonly Holding[],
   { pool, prefix }: PoolPrefix,
 ): Holding | undefined {
@@ -68,24 +68,27 @@ function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): Rec
  * The number of prefixes at which an estate allows no more partial reclaims. It is half of what a census answer can
  * list.
  */
-const maxPrefixes = 1024;
+const partialReclaimPrefixLimit = 1024;
 
 /**
  * True if the estate is too fragmented for another reclaim of only part of its reserve. Each such reclaim cuts a block
  * out of a larger prefix, which leaves one fragment for every prefix length between the two.
  */
 export function isTooFragmented(estate: Estate): boolean {
-  return estate.holdings.length > maxPrefixes && heldPrefixes(estate).length > maxPrefixes;
+  return (
+    estate.holdings.length > partialReclaimPrefixLimit &&
+    heldPrefixes(estate).length > partialReclaimPrefixLimit
+  );
 }
 
 /** Hands the parts of the reserve that the records name to an heir. */
-function applyPartialReclaim(estate: Estate, change: Recovery & { kind: 'reclaim' }): Changed {
+function applyPartialReclaim(estate: Estate, change: Recovery & { kind: 'reclaim' }): ChangeResult {
   const { to, counter, records, generation } = change;
   if (records.length === 0) return refuse('nothing', 'a partial reclaim names no prefix');
   if (isTooFragmented(estate)) return refuse('nothing', `${estate.member} has too many fragments`);
   let { holdings } = estate;
   for (const record of records) {
-    const part = reservePart(holdings, record.body);
+    const part = reserveHoldingFor(holdings, record.body);
     if (part === undefined || !isReclaimOf(part, to, record))
       return refuse('record', `the record does not reclaim ${record.body.prefix} from the reserve`);
     holdings = without(holdings, part.pool, prefixOf(part.prefix));
@@ -110,7 +113,7 @@ function holdingsToReclaim(estate: Estate, kind: 'reclaim' | 'seal'): readonly H
 export function applyReclaim(
   estate: Estate,
   change: Recovery & { kind: 'reclaim' | 'seal' },
-): Changed {
+): ChangeResult {
   const { kind, to, counter, records } = change;
   const needsHoldDown = change.kind === 'reclaim' || change.now !== true;
   if (to === estate.member) return refuse('not-owner', 'a member cannot be its own heir');
@@ -118,7 +121,7 @@ export function applyReclaim(
   if (
     change.kind === 'seal' &&
     !keepsDurable &&
-    !isReleaseConfirmed(durableCount(estate), change.releaseDurable)
+    !isReleaseConfirmed(durableAddressCount(estate), change.releaseDurable)
   )
     return refuse('record', 'the seal does not name the number of durable addresses');
   if (kind === 'reclaim' && isShut(estate, to)) {
@@ -186,7 +189,7 @@ function isSuccessorOf(body: RecordBody, version: number, record: string): boole
 export function applyTakeBack(
   estate: Estate,
   { to, counter, record, onward: onwardGrant }: Recovery & { kind: 'takeBack' },
-): Changed {
+): ChangeResult {
   const entry = estate.outbox.find((each) => each.to === to && each.counter === counter);
   if (entry === undefined) return refuse('nothing', `no grant ${counter} to ${to} is on its way`);
   const { body } = record;
@@ -237,7 +240,7 @@ function forwardToHeir(
   returnedGrant: OutboxEntry,
   takeBack: RecordBody,
   onwardGrant: (NumberedGrant & Stamped) | undefined,
-): Changed {
+): ChangeResult {
   if (onwardGrant === undefined) {
     return refuse('sealed', 'a sealed estate keeps nothing: name the heir of what comes back');
   }
@@ -263,7 +266,7 @@ function forwardToHeir(
 }
 
 /** Drops the counter of grants to a departed member. Refuses while any of them is in flight. */
-export function applyPrune(estate: Estate, { member }: Recovery & { kind: 'prune' }): Changed {
+export function applyPrune(estate: Estate, { member }: Recovery & { kind: 'prune' }): ChangeResult {
   if (estate.out[member] === undefined) return refuse('nothing', `no counter for ${member}`);
   if (estate.outbox.some((entry) => entry.to === member)) {
     return refuse('counter', `grants to ${member} are still on their way`);

@@ -13,7 +13,7 @@ import { type Statement, shortMemberId } from './statement.ts';
 export type Statements = ReadonlyMap<MemberId, Statement>;
 
 /** The facts about members that a fence depends on. */
-export interface Standings {
+export interface MemberStandings {
   readonly isOperator: (member: MemberId) => boolean;
   /** True for a member that was forgotten, has left or was revoked. */
   readonly hasDeparted: (member: MemberId) => boolean;
@@ -65,7 +65,7 @@ export function coversAll(outer: readonly Prefix[], inner: readonly Prefix[]): b
 export function computeFence(
   self: MemberId,
   { statements, isInUse }: { readonly statements: Statements; readonly isInUse: boolean },
-  { isOperator, hasDeparted }: Standings,
+  { isOperator, hasDeparted }: MemberStandings,
 ): Fence {
   const all = [...statements];
   // Trust the fence statements of operators and of this node. Because its own statement counts, whatever this node has
@@ -75,12 +75,16 @@ export function computeFence(
   );
   const generation = trustedStatements.reduce((max, each) => Math.max(max, each.generation), 1);
   const isCurrent = (each: Statement): boolean => each.generation === generation;
-  const orders = trustedStatements.filter(isCurrent);
-  const isEnded = orders.some((each) => each.isEnded && hasHolderStatements(statements, each));
-  const isOpenToAll = generation === 1 && !isInUse && !isEnded;
+  const currentTrustedStatements = trustedStatements.filter(isCurrent);
+  const isEnded = currentTrustedStatements.some(
+    (each) => each.isEnded && hasHolderStatements(statements, each),
+  );
+  const mayAnyMemberFence = generation === 1 && !isInUse && !isEnded;
   const current = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
-  const orderedRanges = isEnded ? [] : mergePrefixes(orders.flatMap((each) => each.ordered));
-  const proposedRanges = isOpenToAll ? current.flatMap(([, each]) => each.range) : [];
+  const orderedRanges = isEnded
+    ? []
+    : mergePrefixes(currentTrustedStatements.flatMap((each) => each.ordered));
+  const proposedRanges = mayAnyMemberFence ? current.flatMap(([, each]) => each.range) : [];
   const range = mergePrefixes([...orderedRanges, ...proposedRanges]);
   const state = isEnded ? 'ended' : range.length > 0 ? 'open' : 'none';
   const othersExclusiveRanges = current.flatMap(([member, each]) =>
@@ -97,7 +101,15 @@ export function computeFence(
   const held = new Map(state === 'none' ? [] : holders.map(([member, { held }]) => [member, held]));
   const fenced = mergePrefixes([...subtractPrefixes(range, own), ...[...held.values()].flat()]);
   const ranges = { range, ordered: orderedRanges, own, othersOwn: othersExclusiveRanges, fenced };
-  return { state, generation, isOpenToAll, ...ranges, held, dropped, statements };
+  return {
+    state,
+    generation,
+    isOpenToAll: mayAnyMemberFence,
+    ...ranges,
+    held,
+    dropped,
+    statements,
+  };
 }
 
 function hasHolderStatements(statements: Statements, { holders }: Statement): boolean {
@@ -109,7 +121,7 @@ function hasHolderStatements(statements: Statements, { holders }: Statement): bo
 }
 
 /** True if the member's latest fence statement confirms this fence, or its end. */
-export function hasConfirmed(fence: Fence, member: MemberId): boolean {
+export function hasConfirmedFence(fence: Fence, member: MemberId): boolean {
   const statement = fence.statements.get(member);
   if (statement?.generation !== fence.generation) return false;
   if (fence.state === 'ended') return statement.isEnded;
@@ -117,7 +129,7 @@ export function hasConfirmed(fence: Fence, member: MemberId): boolean {
 }
 
 /** True while the pool has fenced addresses on any node. */
-export function isInForce(fence: Fence | undefined): fence is Fence {
+export function isFenceInForce(fence: Fence | undefined): fence is Fence {
   return fence !== undefined && (fence.state === 'open' || fence.held.size > 0);
 }
 
@@ -126,7 +138,7 @@ export function isInForce(fence: Fence | undefined): fence is Fence {
  * first, because it could otherwise allocate fenced addresses from that space.
  */
 export function mayReceiveSpace(fence: Fence | undefined, member: MemberId): boolean {
-  return !isInForce(fence) || hasConfirmed(fence, member);
+  return !isFenceInForce(fence) || hasConfirmedFence(fence, member);
 }
 
 /** True if the operator's fence statement acknowledges the member's latest return to its old allocator. */

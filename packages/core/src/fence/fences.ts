@@ -4,7 +4,7 @@ import type { MemberId, Verify } from '../crypto/types.ts';
 import type { SignedRegister } from '../entries/types.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { RegisterBook } from '../register/types.ts';
-import { computeFence, type Fence, type Standings } from './fence.ts';
+import { computeFence, type Fence, type MemberStandings } from './fence.ts';
 import { readStatement, type Statement } from './statement.ts';
 
 /** The fence of each pool, by pool name. Pools without fence statements are omitted. */
@@ -23,7 +23,7 @@ interface PoolStatements {
 
 /** Collects the members' fence statements, and derives each pool's fence from them. */
 export class Fences {
-  readonly standings: Standings;
+  readonly standings: MemberStandings;
   readonly #admissions: Pick<Admissions, 'wasAdmitted'>;
   readonly #verify: Verify;
   readonly #pools = new Map<string, PoolStatements>();

@@ -5,14 +5,19 @@
 export {
   coversAll,
   type Fence,
-  hasConfirmed,
-  isInForce,
+  hasConfirmedFence,
+  isFenceInForce,
   mayReceiveSpace,
   subtractPrefixes,
 } from './fence.ts';
 export { Fences, type FencesByPool, noFences } from './fences.ts';
-export { clipToPool, type FencedPool, fitIntoFile, withFence } from './published.ts';
-export { isStatement, maxHeldAddresses, type Stage, signStatement } from './statement.ts';
+export { clipToPool, type FencedPool, fitIntoPoolFile, withFence } from './published.ts';
+export {
+  isFenceStatementEntry,
+  type MigrationStage,
+  maxHeldAddresses,
+  signStatement,
+} from './statement.ts';
 export {
   confirmingStatement,
   type FenceStep,

@@ -12,7 +12,7 @@ import {
   type Prefix,
   prefixOf,
 } from '../address/index.ts';
-import { coarsen } from '../address/sets.ts';
+import { coarsenPrefixes } from '../address/sets.ts';
 import { formatPoolFile, maxPoolFileBytes } from '../claims/layout/poolFile.ts';
 import type { Pool } from '../pool/types.ts';
 import { subtractPrefixes } from './fence.ts';
@@ -30,7 +30,7 @@ export interface FencedPool extends Pool {
 const maxExactPrefixes = 128;
 
 /** The bytes that stay free in `pool.json` for the keys that the fence adds, and for a longer cooldown. */
-const spareBytes = 64;
+const poolFileMarginBytes = 64;
 
 /** The parts of these prefixes that lie in the pool. */
 export function clipToPool(pool: Prefix, prefixes: readonly Prefix[]): readonly Prefix[] {
@@ -47,24 +47,24 @@ export function withFence(
   fenced: readonly Prefix[],
   blocks: readonly Prefix[],
 ): FencedPool {
-  const fittedPrefixes = fitIntoFile(pool, fenced, blocks);
+  const fittedPrefixes = fitIntoPoolFile(pool, fenced, blocks);
   if (fittedPrefixes.length === 0) return pool;
   const exclude = [...(pool.exclude ?? []), ...fittedPrefixes.map(formatPrefix)];
   return { ...pool, exclude, fenced: fittedPrefixes.length };
 }
 
 /** Returns prefixes that cover the pool's part of `prefixes`, and fit into the room that is left in `pool.json`. */
-export function fitIntoFile(
+export function fitIntoPoolFile(
   pool: Pool,
   prefixes: readonly Prefix[],
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
   const exactPrefixes = clipToPool(prefixOf(pool.prefix), prefixes);
   if (exactPrefixes.length === 0) return [];
-  const freeBytes = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
+  const freeBytes = maxPoolFileBytes - formatPoolFile(pool, 0).length - poolFileMarginBytes;
   const fits = (list: readonly Prefix[]): boolean =>
     list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= freeBytes;
-  return coarsen(
+  return coarsenPrefixes(
     prefixOf(pool.prefix),
     exactPrefixes.length > maxExactPrefixes
       ? coarsenOutsideBlocks(pool, exactPrefixes, blocks)
@@ -79,7 +79,7 @@ function coarsenOutsideBlocks(
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
   const inBlocks = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
-  const coarsened = coarsen(
+  const coarsened = coarsenPrefixes(
     prefixOf(pool.prefix),
     fenced,
     ({ length }) => length <= maxExactPrefixes,

@@ -11,10 +11,10 @@ import { maxVersion } from '../entries/shapeFields.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 
 /** A node's progress in a migration. `returned` means that its old allocator runs again after an undo. */
-export type Stage = 'none' | 'importing' | 'imported' | 'returned';
+export type MigrationStage = 'none' | 'importing' | 'imported' | 'returned';
 
 /** Pairs of a member's short id (`shortMemberId`) and a counter. */
-export type Marks = readonly (readonly [tag: string, count: number])[];
+export type MemberCounters = readonly (readonly [tag: string, count: number])[];
 
 /** A member's complete migration state for one pool. Its statement with the highest sequence replaces all others. */
 export interface Statement {
@@ -36,7 +36,7 @@ export interface Statement {
   readonly isEnded: boolean;
   /** The member had allocations in the pool before it learned of any migration. */
   readonly isInUse: boolean;
-  readonly stage: Stage;
+  readonly stage: MigrationStage;
   /** Ranges that only this node's old allocator used. This node alone allocates there until the migration ends. */
   readonly own: readonly Prefix[];
   /** Single addresses that are live on this node without a claim. */
@@ -52,12 +52,12 @@ export interface Statement {
    * In an operator's statement, how often it has seen each other member return to its old allocator. This shows such a
    * member that the operator will not end the migration unaware of that return.
    */
-  readonly returnsSeen: Marks;
+  readonly returnsSeen: MemberCounters;
   /**
    * In an operator's statement that ends a migration, the other members that have held addresses, each with the
    * sequence number of its fence statement. A node lifts the fence on the range only once it has those statements.
    */
-  readonly holders: Marks;
+  readonly holders: MemberCounters;
   /**
    * In an operator's statement, the short ids (`shortMemberId`) of departed members whose held addresses are no longer fenced.
    */
@@ -71,9 +71,9 @@ export const maxRangePrefixes = 256;
 /**
  * How often one member may undo its migration of one pool. Each undo makes every operator publish a fence statement.
  */
-const maxReturns = 1000;
+const maxUndosPerMember = 1000;
 
-const envelopeOwner = 'migration-fence';
+const fenceEnvelopeOwner = 'migration-fence';
 const signingTag = utf8('hedgerow/fence-statement/1\n');
 
 /**
@@ -85,12 +85,12 @@ export function shortMemberId(member: MemberId): string {
 }
 
 /** True for an entry that carries a fence statement, valid or not. */
-export function isStatement(entry: SignedEntry): boolean {
-  return entry.type === 'register' && entry.body.owner === envelopeOwner;
+export function isFenceStatementEntry(entry: SignedEntry): boolean {
+  return entry.type === 'register' && entry.body.owner === fenceEnvelopeOwner;
 }
 
 /** Each prefix as its family, its length and its address, most significant byte first. */
-function pack(prefixes: readonly Prefix[]): Uint8Array {
+function packPrefixes(prefixes: readonly Prefix[]): Uint8Array {
   const bytes: number[] = [];
   for (const { family, length, value } of prefixes) {
     bytes.push(family, length);
@@ -100,7 +100,7 @@ function pack(prefixes: readonly Prefix[]): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-function unpack(bytes: Uint8Array): readonly Prefix[] | undefined {
+function unpackPrefixes(bytes: Uint8Array): readonly Prefix[] | undefined {
   const prefixes: Prefix[] = [];
   for (let at = 0; at < bytes.length; ) {
     const [family, length = 0] = [bytes[at] as Family, bytes[at + 1]];
@@ -115,11 +115,11 @@ function unpack(bytes: Uint8Array): readonly Prefix[] | undefined {
 }
 
 const count = z.int().min(1).max(maxVersion);
-const tag = z.string().max(10);
+const shortMemberIdShape = z.string().max(10);
 
 function prefixList(maxLength: number, isValid: (prefix: Prefix) => boolean = () => true) {
   return bytesField
-    .transform(unpack)
+    .transform(unpackPrefixes)
     .pipe(z.custom<readonly Prefix[]>(Array.isArray))
     .refine((list) => list.length <= maxLength && list.every(isValid));
 }
@@ -136,18 +136,23 @@ const statementShape: z.ZodType<Statement> = z.object({
   stage: z.enum(['none', 'importing', 'imported', 'returned']),
   own: prefixList(maxRangePrefixes),
   held: prefixList(maxHeldAddresses, ({ family, length }) => length === bitsOf(family)),
-  returns: z.int().min(0).max(maxReturns),
-  returnsSeen: z.array(z.tuple([tag, count])),
-  holders: z.array(z.tuple([tag, count])),
-  dropped: z.array(tag),
-  recipients: z.array(tag),
+  returns: z.int().min(0).max(maxUndosPerMember),
+  returnsSeen: z.array(z.tuple([shortMemberIdShape, count])),
+  holders: z.array(z.tuple([shortMemberIdShape, count])),
+  dropped: z.array(shortMemberIdShape),
+  recipients: z.array(shortMemberIdShape),
 });
 
 const fieldsShape = z.tuple([bytesField]);
 
 function encodeStatement(statement: Statement): Uint8Array {
   const { range, ordered, own, held } = statement;
-  const packed = { range: pack(range), ordered: pack(ordered), own: pack(own), held: pack(held) };
+  const packed = {
+    range: packPrefixes(range),
+    ordered: packPrefixes(ordered),
+    own: packPrefixes(own),
+    held: packPrefixes(held),
+  };
   return encode({ ...statement, ...packed });
 }
 
@@ -176,7 +181,7 @@ export function signStatement(
   const body = encodeStatement(statement);
   return signEnvelope(
     signer,
-    { network, owner: envelopeOwner },
+    { network, owner: fenceEnvelopeOwner },
     [body],
     signingBytes(network, body),
   );

@@ -10,14 +10,14 @@ import {
   coversAll,
   type Fence,
   hasAcknowledgedUndo,
-  hasConfirmed,
-  isInForce,
-  type Standings,
+  hasConfirmedFence,
+  isFenceInForce,
+  type MemberStandings,
   subtractPrefixes,
 } from './fence.ts';
 import {
   fitsInEntry,
-  type Marks,
+  type MemberCounters,
   maxHeldAddresses,
   maxRangePrefixes,
   type Statement,
@@ -49,7 +49,7 @@ export type FenceStep =
     };
 
 /** The facts from which a node computes its next fence statement for one pool. */
-export interface MigrationFacts extends Standings {
+export interface MigrationFacts extends MemberStandings {
   readonly self: MemberId;
   readonly pool: string;
   /** The pool's prefix. Undefined if the pool has not been added yet. */
@@ -70,7 +70,7 @@ export interface MigrationFacts extends Standings {
 export type StepRefusal = Refusal<'not-operator' | 'not-migrating' | 'not-imported' | 'too-many'>;
 
 type FactsWithFence = MigrationFacts & { readonly fence: Fence };
-type Outcome = Result<Statement, StepRefusal>;
+type StepOutcome = Result<Statement, StepRefusal>;
 
 /**
  * Once a node's fence statements have passed this sequence number, it confirms a wider range by fencing the whole pool.
@@ -79,7 +79,7 @@ type Outcome = Result<Statement, StepRefusal>;
 const maxExactRangeSequence = 1000;
 
 /** Maximum recipients that a statement lists, so that its other fields still fit into one entry. */
-const maxRecipients = 400;
+const maxListedRecipients = 400;
 
 /**
  * Returns the members that have not yet confirmed the fence, including the grant recipients that fence statements list.
@@ -98,7 +98,7 @@ export function unconfirmedMembers(facts: MigrationFacts, isUndo: boolean): read
   const hasMissedUndo = (member: MemberId): boolean =>
     isUndo && member !== self && isOperator(member) && !hasAcknowledgedUndo(fence, member, self);
   const unconfirmed = [...members(), ...knownRecipients].filter(
-    (each) => !hasConfirmed(fence, each) || hasMissedUndo(each),
+    (each) => !hasConfirmedFence(fence, each) || hasMissedUndo(each),
   );
   return [...new Set([...unconfirmed, ...recipientTags.filter((tag) => !byTag.has(tag))])];
 }
@@ -132,11 +132,13 @@ function isConfirmationDue({ fence, self, prefix, isOperator }: FactsWithFence):
   if (prefix === undefined && fence.ordered.length === 0) return false;
   const last = fence.statements.get(self);
   if (fence.state === 'none') return last !== undefined && !last.isEnded && last.range.length > 0;
-  if (last === undefined) return isInForce(fence) || isOperator(self);
-  if (!hasConfirmed(fence, self) || !coversAll(last.ordered, fence.ordered)) return true;
+  if (last === undefined) return isFenceInForce(fence) || isOperator(self);
+  if (!hasConfirmedFence(fence, self) || !coversAll(last.ordered, fence.ordered)) return true;
   if (!isOperator(self)) return false;
   const hasUnseenUndo = (member: MemberId): boolean => !hasAcknowledgedUndo(fence, self, member);
-  return last.dropped.length < fence.dropped.length || returnedMembers(fence).some(hasUnseenUndo);
+  return (
+    last.dropped.length < fence.dropped.length || membersThatUndidImport(fence).some(hasUnseenUndo)
+  );
 }
 
 /**
@@ -164,7 +166,7 @@ export function statementAfterStep(
   );
 }
 
-function applyStep(context: FactsWithFence, base: Statement, step: FenceStep): Outcome {
+function applyStep(context: FactsWithFence, base: Statement, step: FenceStep): StepOutcome {
   switch (step.step) {
     case 'begin':
       return beginMigration(context, base, step);
@@ -175,7 +177,7 @@ function applyStep(context: FactsWithFence, base: Statement, step: FenceStep): O
     case 'release':
       return ok({ ...base, held: subtractPrefixes(base.held, step.held) });
     default:
-      return reportHeld(context, base, step);
+      return reportHeldAddresses(context, base, step);
   }
 }
 
@@ -183,7 +185,7 @@ function beginMigration(
   context: FactsWithFence,
   base: Statement,
   { range, isPartial, isImport }: Extract<FenceStep, { step: 'begin' }>,
-): Outcome {
+): StepOutcome {
   const { fence, prefix } = context;
   const isWidened = isPartial === true && prefix !== undefined && !coversAll(fence.range, range);
   const result = widenRange(context, base, isWidened ? [prefix] : range);
@@ -196,7 +198,7 @@ function widenRange(
   { fence, self, pool, isOperator }: FactsWithFence,
   base: Statement,
   range: readonly Prefix[],
-): Outcome {
+): StepOutcome {
   if (!isOperator(self) && !fence.isOpenToAll && !coversAll(fence.range, range)) {
     const why = fence.state === 'ended' ? 'its last migration has ended' : 'it is already in use';
     return refuse(
@@ -209,7 +211,11 @@ function widenRange(
   return ok({ ...next, range: all, ordered: isOperator(self) ? all : next.ordered });
 }
 
-function undoImport(context: FactsWithFence, base: Statement, range: readonly Prefix[]): Outcome {
+function undoImport(
+  context: FactsWithFence,
+  base: Statement,
+  range: readonly Prefix[],
+): StepOutcome {
   const widened = widenRange(context, base, range);
   if (!widened.ok) return widened;
   const { own, stage, returns } = widened.value;
@@ -222,13 +228,13 @@ function undoImport(context: FactsWithFence, base: Statement, range: readonly Pr
   });
 }
 
-function reportHeld(
+function reportHeldAddresses(
   { fence, pool }: FactsWithFence,
   base: Statement,
   step: Extract<FenceStep, { held: unknown }>,
-): Outcome {
+): StepOutcome {
   if (fence.state === 'none') return refuseNotMigrating(pool);
-  const held = [...base.held, ...subtractPrefixes(distinct(step.held), base.held)];
+  const held = [...base.held, ...subtractPrefixes(distinctAddresses(step.held), base.held)];
   if (step.step !== 'imported' || fence.state === 'ended') return ok({ ...base, held });
   const own = mergePrefixes([...base.own, ...step.own]);
   // Mark the whole range as `ordered`: this node now relies on its fence, whatever other members state later.
@@ -236,7 +242,7 @@ function reportHeld(
 }
 
 /** Removes duplicate addresses. It does not merge neighbours, because each held prefix must be a single address. */
-function distinct(addresses: readonly Prefix[]): readonly Prefix[] {
+function distinctAddresses(addresses: readonly Prefix[]): readonly Prefix[] {
   return [...new Map(addresses.map((each) => [each.value, each])).values()];
 }
 
@@ -244,7 +250,7 @@ function endMigration(
   context: FactsWithFence,
   base: Statement,
   { force, abandon }: Extract<FenceStep, { step: 'end' }>,
-): Outcome {
+): StepOutcome {
   const { fence, self, pool, isOperator, hasDeparted } = context;
   if (!isOperator(self)) {
     return refuse(
@@ -290,7 +296,7 @@ function membersNotImported({ fence, members }: FactsWithFence): readonly Member
   return members().filter((member) => stageOf(fence, member) !== 'imported');
 }
 
-function refuseNotMigrating(pool: string): Outcome {
+function refuseNotMigrating(pool: string): StepOutcome {
   return refuse(
     'not-migrating',
     `Pool ${pool} has no migration. "hedgerow import" or "hedgerow migration begin ${pool}" begins one.`,
@@ -311,7 +317,7 @@ function nextStatement(context: FactsWithFence): Statement {
   const dropped = isOperator(self) ? fence.dropped : [];
   const next = { ...current, sequence: last.sequence + 1, dropped };
   if (fence.state === 'ended') return next.isEnded ? next : endStatement(context, next);
-  const returnsSeen = isOperator(self) ? updateReturnsSeen(fence, next.returnsSeen) : [];
+  const returnsSeen = isOperator(self) ? updateSeenUndoCounts(fence, next.returnsSeen) : [];
   const recipients = unconfirmedRecipients(context);
   return {
     ...next,
@@ -328,9 +334,10 @@ function unconfirmedRecipients({
   hasDeparted,
 }: FactsWithFence): readonly string[] {
   const unconfirmed = recipients.filter(
-    (member) => !hasDeparted(member) && (fence.state !== 'open' || !hasConfirmed(fence, member)),
+    (member) =>
+      !hasDeparted(member) && (fence.state !== 'open' || !hasConfirmedFence(fence, member)),
   );
-  return unconfirmed.slice(-maxRecipients).map(shortMemberId);
+  return unconfirmed.slice(-maxListedRecipients).map(shortMemberId);
 }
 
 function rangeToConfirm(
@@ -348,7 +355,7 @@ function rangeToConfirm(
  * so that a node keeps it fenced until it has the statements that list the held addresses (`holders`).
  */
 function endStatement({ fence, self, isOperator }: FactsWithFence, base: Statement): Statement {
-  const holders: Marks = [...fence.held.keys()]
+  const holders: MemberCounters = [...fence.held.keys()]
     .filter((member) => member !== self && isOperator(self))
     .map((member) => [shortMemberId(member), fence.statements.get(member)?.sequence ?? 1]);
   return {
@@ -362,7 +369,7 @@ function endStatement({ fence, self, isOperator }: FactsWithFence, base: Stateme
   };
 }
 
-function returnedMembers(fence: Fence): readonly MemberId[] {
+function membersThatUndidImport(fence: Fence): readonly MemberId[] {
   const members = fence.state === 'open' ? [...fence.statements.keys()] : [];
   return members.filter((member) => stageOf(fence, member) === 'returned');
 }
@@ -371,9 +378,9 @@ function returnedMembers(fence: Fence): readonly MemberId[] {
  * Updates the counts of how often each member has returned to its old allocator. The counts only rise, so a member that
  * merely toggles its migration stage does not make this node publish new fence statements.
  */
-function updateReturnsSeen(fence: Fence, before: Marks): Marks {
+function updateSeenUndoCounts(fence: Fence, before: MemberCounters): MemberCounters {
   const seen = new Map(before);
-  for (const member of returnedMembers(fence)) {
+  for (const member of membersThatUndidImport(fence)) {
     const returns = fence.statements.get(member)?.returns ?? 0;
     if (returns > (seen.get(shortMemberId(member)) ?? 0)) seen.set(shortMemberId(member), returns);
   }

@@ -8,7 +8,7 @@ export {
 export { checkpointTuning } from '../cluster/contract/index.ts';
 export {
   adoptCheckpoint,
-  baseAt,
+  computeBaseAt,
   currentCut,
   entriesAfterCut,
   isRetired,

@@ -1,23 +1,23 @@
 /** Durable addresses in the register, for the agent. */
 export {
   hasSelfDeparted,
-  isVacating,
+  isWithdrawingForLeave,
   isWritingDurable,
   mayChangeDurable,
 } from '../cluster/blocks/index.ts';
 export { maxHoldings } from '../cluster/contract/index.ts';
 export { knownDurableCount } from '../cluster/guarding/index.ts';
-export { isDurableInheritable } from '../cluster/members/index.ts';
+export { canInheritDurableAddresses } from '../cluster/members/index.ts';
 export type { DurableBinding, DurableChange } from '../estate/changes.ts';
 export {
-  applyDurable,
+  applyDurableChange,
   bindingsOf,
-  durableCount,
+  durableAddressCount,
   durableKey,
   escapeName,
   estateWeight,
   isReleaseConfirmed,
-  maxDurable,
+  maxDurableAddresses,
   maxWeightWithNames,
   nameHashOf,
   namesOf,

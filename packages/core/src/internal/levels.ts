@@ -1,11 +1,11 @@
 /** Feature levels, for the agent: it announces its own, and refuses what other members could not read. */
 export {
   checkpointLevel,
-  durableLevel,
+  durableAddressLevel,
   encryptionLevel,
   featureLevel,
-  growthLevel,
   levelOfEntry,
   levelOfPool,
   nameValueLevel,
+  poolGrowthLevel,
 } from '../membership/levels.ts';

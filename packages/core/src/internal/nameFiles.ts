@@ -1,6 +1,6 @@
 /** The run directory's files for addresses that follow names, for the plugin, the allocator and the agent. */
 
-export { listObservedNames, type SeenName } from '../claims/agent/observedNames.ts';
+export { listObservedNames, type ObservedBinding } from '../claims/agent/observedNames.ts';
 export {
   type HandoverRole,
   readHandoverOffer,
@@ -14,8 +14,12 @@ export {
   namesChangedPath,
 } from '../claims/allocation/stickyClaim.ts';
 export { nameKey } from '../claims/allocation/stickyLinks.ts';
-export type { Guest } from '../claims/allocation/vmAddresses.ts';
-export { isStickyAcrossNodes, readNames, writeNames } from '../claims/messages/namesFile.ts';
+export type { VmLocation } from '../claims/allocation/vmAddresses.ts';
+export {
+  isStickyAcrossNodes,
+  readStickyNames,
+  writeStickyNames,
+} from '../claims/messages/namesFile.ts';
 export {
   readVmQueries,
   readVmReport,

@@ -15,7 +15,7 @@ export type {
 export {
   isSameValue,
   maxNames,
-  maxRequests,
+  maxRequestsPerBatch,
   maxValueBytes,
   maxVoters,
   NameLog,

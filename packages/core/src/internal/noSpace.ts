@@ -6,16 +6,16 @@ export {
   countFreeByBlock,
   countFreeForRequest,
 } from '../claims/allocation/freeAddresses.ts';
-export { type Pause, WaitBudget } from '../claims/allocation/waitBudget.ts';
+export { type SearchPause, WaitBudget } from '../claims/allocation/waitBudget.ts';
 export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocation/whyNoSpace.ts';
 export { shorten } from '../claims/messages/agentFile.ts';
-export { exclusionsHash, type FoundWish } from '../claims/messages/blockRequests.ts';
+export { exclusionsHash, type ListedBlockRequest } from '../claims/messages/blockRequests.ts';
 export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';
 export {
   BlockRequester,
   parseTicketName,
-  type Ticket,
   type TicketName,
-  ticketsPath,
+  type WakeupTicket,
+  wakeupTicketsPath,
 } from '../claims/messages/tickets.ts';
 export { addAddressesAdvice } from '../diagnostics/fullPool.ts';

@@ -1,16 +1,16 @@
 /** Offline blocks, for the agent and for tests. */
-export { departedPins, isStatic } from '../cluster/blocks/index.ts';
+export { departedPins, isStaticBlock } from '../cluster/blocks/index.ts';
 export type { Piece } from '../cluster/contract/index.ts';
 export {
-  eligibleBlock,
-  ineligibleBlocks,
-  isCutOff,
+  findChoosableBlock,
   isServingOffline,
+  lacksPeersToConfirm,
   membersBlockingPins,
   offlineBlocksOf,
-  offlineCount,
   offlineValidity,
   pinnedBlocksOf,
+  unchoosableBlocks,
   usableChosenBlocks,
+  wantedOfflineBlockCount,
 } from '../cluster/supply/index.ts';
 export { maxPins, signPins } from '../membership/pins.ts';

@@ -12,16 +12,21 @@ export {
   withoutSpans,
 } from '../address/spans.ts';
 export { countAllocatable } from '../book/allocatable.ts';
-export { automaticSpans, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
+export {
+  autoAllocatableSpans,
+  rangeWarnings,
+  usableBlocks,
+  withheldSpans,
+} from '../book/automatic.ts';
 export { formatPoolFile } from '../claims/layout/poolFile.ts';
 export { addedPrefixes } from '../entries/poolAddition.ts';
 export { Pools } from '../membership/pools.ts';
 export { autoBlockLength, largeBlockLength } from '../pool/blockSize.ts';
-export { refuseFence } from '../pool/pool.ts';
+export { refuseDurableOnlyMigration } from '../pool/pool.ts';
 export { fixedKeys, specifiesBlockLength } from '../pool/poolSpec.ts';
-export { withLiftableExclusions } from '../pool/properties.ts';
+export { withOwnedExclusions } from '../pool/properties.ts';
 export {
-  checkLengths,
+  checkListLengths,
   findSetting,
   poolSettings,
   settingsHelp,

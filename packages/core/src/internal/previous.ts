@@ -2,11 +2,11 @@
 export { readLinkTarget } from '../claims/layout/access.ts';
 export {
   formatReuseOrder,
-  noKey,
-  previousPath,
+  previousAddressPath,
   probeNetwork,
   readPreviousAddress,
   rememberHolder,
   reuseOrderPath,
   splitKeys,
+  unnamedHolderKey,
 } from '../claims/layout/previous.ts';

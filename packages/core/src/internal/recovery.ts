@@ -1,13 +1,13 @@
 /** The recovery plan of a node, for `status` and `doctor`. */
 export {
   holdDownLeftMs,
-  isHeldForPin,
   isHoldDownExtended,
-  isServing,
+  isPinnedInHoldDown,
+  isServingAddresses,
   prefixesToProbeFirst,
 } from '../cluster/blocks/index.ts';
 export { hasSynchronized, seemsAlive } from '../cluster/members/index.ts';
-export { holdDownFormerOwners } from '../cluster/recovery/index.ts';
+export { formerOwnersOfHoldDowns } from '../cluster/recovery/index.ts';
 export {
   holdingsToProbe,
   minSilenceMs,
@@ -20,6 +20,6 @@ export {
 export {
   hasConfirmedQuorum,
   isIsolated,
-  minGuardedMembers,
+  minMembersForGuardians,
   storesRegisterAlone,
 } from '../cluster/register/index.ts';

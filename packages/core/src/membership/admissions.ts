@@ -15,7 +15,7 @@ import type {
   SignedRevocation,
 } from '../entries/types.ts';
 import { Authorities } from './authorities.ts';
-import { keepLatest, latestEntry, takesPrecedence, type Words } from './latest.ts';
+import { type LatestByWriter, latestEntry, storeIfLatest, takesPrecedence } from './latest.ts';
 import type { Genesis } from './types.ts';
 
 /** The parts of the genesis that determine who may admit members. */
@@ -39,8 +39,8 @@ export class Admissions {
   readonly #founders: ReadonlySet<MemberId>;
   readonly #authorities: Authorities;
   /** Each writer's latest admission, keyed by the admitted member. */
-  readonly #admissions: Map<MemberId, Words<SignedAdmission>>;
-  readonly #revocations = new Map<MemberId, Words<SignedRevocation>>();
+  readonly #admissions: Map<MemberId, LatestByWriter<SignedAdmission>>;
+  readonly #revocations = new Map<MemberId, LatestByWriter<SignedRevocation>>();
   readonly #writers = new Set<MemberId>();
   readonly roots: TrustRoots;
   /** A second instance that evaluates these admissions as if no member had been revoked and no authority removed. */
@@ -52,7 +52,7 @@ export class Admissions {
    * Creates an instance that knows only the genesis. Callers omit `shared`: the constructor uses it to share its
    * admissions with an inner instance that ignores revocations (`#withoutRevocations`).
    */
-  constructor(roots: TrustRoots, shared?: Map<MemberId, Words<SignedAdmission>>) {
+  constructor(roots: TrustRoots, shared?: Map<MemberId, LatestByWriter<SignedAdmission>>) {
     this.roots = roots;
     this.#founders = new Set(roots.founders.map(({ member }) => member));
     this.#authorities = new Authorities(roots.authorities);
@@ -74,9 +74,9 @@ export class Admissions {
     }
     const { member } = entry.body;
     if (entry.type === 'admission') {
-      keepLatest(this.#admissions, member, entry);
+      storeIfLatest(this.#admissions, member, entry);
       this.#withoutRevocations.#invalidateCache(entry);
-    } else keepLatest(this.#revocations, member, entry);
+    } else storeIfLatest(this.#revocations, member, entry);
     this.#invalidateCache(entry);
     return true;
   }
@@ -147,7 +147,7 @@ export class Admissions {
    * The effective admissions and revocations by this writer. Another writer must sign them again before this one is
    * removed.
    */
-  signedBy(writer: MemberId): readonly OfMember[] {
+  signedBy(writer: MemberId): readonly AdmissionOrRevocation[] {
     const admissions = this.members().map((member) => this.#effectiveAdmission(member));
     const revocations = [...this.#revocations.keys()].map((member) => this.#revocation(member));
     return [...admissions, ...revocations].flatMap((entry) =>
@@ -178,7 +178,7 @@ export class Admissions {
    * Clears the cached role and admission of the entry's member. If that member has admitted others, clears the whole
    * cache.
    */
-  #invalidateCache({ body: { member }, writer }: OfMember): void {
+  #invalidateCache({ body: { member }, writer }: AdmissionOrRevocation): void {
     if (this.#writers.has(member)) this.#standingCache.clear();
     else this.#standingCache.delete(member);
     this.#writers.add(writer);
@@ -240,7 +240,7 @@ export class Admissions {
   }
 }
 
-type OfMember = SignedAdmission | SignedRevocation;
+type AdmissionOrRevocation = SignedAdmission | SignedRevocation;
 
 const roles: readonly Role[] = ['member', 'sponsor', 'operator'];
 

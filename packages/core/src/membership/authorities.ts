@@ -7,7 +7,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { SignedAuthorities } from '../entries/types.ts';
 
 /** A proposed list of authorities, with the votes for it. */
-interface Proposal {
+interface AuthoritiesProposal {
   readonly sequence: number;
   readonly name: string;
   readonly authorities: readonly MemberId[];
@@ -20,20 +20,20 @@ interface Proposal {
 }
 
 /** A list of authorities that was in force, with the votes that elected it. */
-interface Term {
+interface AuthoritiesTerm {
   readonly authorities: readonly MemberId[];
   readonly votes: readonly SignedAuthorities[];
 }
 
 /** The succession of authorities. */
 export class Authorities {
-  readonly #genesisTerm: Term;
+  readonly #genesisTerm: AuthoritiesTerm;
   /** The proposed lists, by sequence and then by their joined keys. */
-  readonly #proposals = new Map<number, Map<string, Proposal>>();
+  readonly #proposals = new Map<number, Map<string, AuthoritiesProposal>>();
   /** The lists that won a majority, by sequence. There can be several if an authority voted for two. */
-  readonly #electedLists = new Map<number, Proposal[]>();
+  readonly #electedLists = new Map<number, AuthoritiesProposal[]>();
   readonly #allAuthorities: Set<MemberId>;
-  #terms: readonly Term[];
+  #terms: readonly AuthoritiesTerm[];
 
   constructor(first: readonly MemberId[]) {
     this.#genesisTerm = { authorities: first, votes: [] };
@@ -43,7 +43,7 @@ export class Authorities {
 
   /** The current authorities. */
   get current(): readonly MemberId[] {
-    return (this.#terms.at(-1) as Term).authorities;
+    return (this.#terms.at(-1) as AuthoritiesTerm).authorities;
   }
 
   /**
@@ -88,8 +88,8 @@ export class Authorities {
     return this.#terms.slice(0, firstTermIndex + 1).flatMap(({ votes }) => votes);
   }
 
-  #ensureProposal({ body: { sequence, authorities } }: SignedAuthorities): Proposal {
-    const proposals = this.#proposals.get(sequence) ?? new Map<string, Proposal>();
+  #ensureProposal({ body: { sequence, authorities } }: SignedAuthorities): AuthoritiesProposal {
+    const proposals = this.#proposals.get(sequence) ?? new Map<string, AuthoritiesProposal>();
     this.#proposals.set(sequence, proposals);
     const name = authorities.join();
     const known = proposals.get(name);
@@ -103,7 +103,7 @@ export class Authorities {
    * Sets `hasMajority` on a proposed list of authorities if it has a majority, and then on the later lists that depend on
    * it. Avoids recursion.
    */
-  #markElected(first: Proposal): void {
+  #markElected(first: AuthoritiesProposal): void {
     const pending = [first];
     for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
       const { sequence, authorities, votes } = next;
@@ -126,8 +126,8 @@ export class Authorities {
     return (this.#electedLists.get(sequence - 1) ?? []).map(({ authorities }) => authorities);
   }
 
-  #succession(): readonly Term[] {
-    const terms: Term[] = [this.#genesisTerm];
+  #succession(): readonly AuthoritiesTerm[] {
+    const terms: AuthoritiesTerm[] = [this.#genesisTerm];
     for (let last = this.#genesisTerm; ; ) {
       const next = this.#electedTerm(last.authorities, terms.length + 1);
       if (next === undefined) return terms;
@@ -140,7 +140,7 @@ export class Authorities {
    * The list of authorities that `voters` elected. If double votes gave two lists a majority, every node picks the one
    * that sorts first.
    */
-  #electedTerm(voters: readonly MemberId[], sequence: number): Term | undefined {
+  #electedTerm(voters: readonly MemberId[], sequence: number): AuthoritiesTerm | undefined {
     const elected = (this.#electedLists.get(sequence) ?? [])
       .filter(({ votes }) => isElected(voters, votes))
       .sort((one, other) => (one.name < other.name ? -1 : 1));
@@ -152,6 +152,6 @@ export class Authorities {
 }
 
 /** True if more than half of `voters` have a vote in `votes`. */
-function isElected(voters: readonly MemberId[], votes: Proposal['votes']): boolean {
+function isElected(voters: readonly MemberId[], votes: AuthoritiesProposal['votes']): boolean {
   return voters.filter((voter) => votes.has(voter)).length * 2 > voters.length;
 }

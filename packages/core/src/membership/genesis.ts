@@ -20,7 +20,7 @@ import type { Pool, PropertyName } from '../pool/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { Founder, Genesis } from './types.ts';
 
-const tag = 'hedgerow/genesis/1';
+const genesisFormatTag = 'hedgerow/genesis/1';
 
 /** Maximum size of an encoded genesis, which is sent whole to each joining node. */
 export const maxGenesisBytes: number = 256 * 1024;
@@ -66,7 +66,7 @@ const genesisShape: z.ZodType<Genesis> = z.strictObject({
 
 /** Canonical bytes of a genesis: CBOR with sorted keys. */
 export function encodeGenesis(genesis: Genesis): Uint8Array {
-  return encode([tag, genesis]);
+  return encode([genesisFormatTag, genesis]);
 }
 
 /** The cluster id: `sha256:<hex>` over the canonical bytes of the genesis. */
@@ -88,7 +88,7 @@ export function decodeGenesis(bytes: Uint8Array): Result<Genesis> {
   } catch (error) {
     return refuse('genesis', `the genesis is not CBOR: ${(error as Error).message}`);
   }
-  if (!Array.isArray(plain) || plain.length !== 2 || plain[0] !== tag) {
+  if (!Array.isArray(plain) || plain.length !== 2 || plain[0] !== genesisFormatTag) {
     return refuse('genesis', 'these bytes are not the genesis of a cluster of this version');
   }
   return checkGenesis(plain[1]);

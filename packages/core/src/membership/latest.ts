@@ -5,11 +5,11 @@ import { membershipEntryId } from '../entries/clusterEntry.ts';
 import type { ClusterEntry } from '../entries/types.ts';
 
 /** Each writer's latest entry on one subject. The usual case of a single writer needs no map. */
-export type Words<E> = E | Map<MemberId, E>;
+export type LatestByWriter<E> = E | Map<MemberId, E>;
 
 /** Stores an entry under the subject `subject`, unless its writer already has a later one there. */
-export function keepLatest<E extends ClusterEntry>(
-  bySubject: Map<string, Words<E>>,
+export function storeIfLatest<E extends ClusterEntry>(
+  bySubject: Map<string, LatestByWriter<E>>,
   subject: string,
   entry: E,
 ): void {
@@ -25,13 +25,15 @@ export function keepLatest<E extends ClusterEntry>(
   } else if (takesPrecedence(entry, entries)) bySubject.set(subject, entry);
 }
 
-function hasSeveralWriters<E extends ClusterEntry>(entries: Words<E>): entries is Map<MemberId, E> {
+function hasSeveralWriters<E extends ClusterEntry>(
+  entries: LatestByWriter<E>,
+): entries is Map<MemberId, E> {
   return entries instanceof Map;
 }
 
 /** The winning entry among the writers that `isEntitled` allows. By default, the highest sequence wins. */
 export function latestEntry<E extends ClusterEntry>(
-  entries: Words<E> | undefined,
+  entries: LatestByWriter<E> | undefined,
   isEntitled: (writer: MemberId) => boolean,
   outranks: (one: E, other: E) => boolean = takesPrecedence,
 ): E | undefined {

@@ -5,7 +5,7 @@ import { checkEntry } from '../entries/entryShape.ts';
 import { signRegister } from '../entries/idsAndSignatures.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties } from '../pool/types.ts';
-import { featureLevel, Levels, levelOfEntry, levelOfPool, signLevel } from './levels.ts';
+import { FeatureLevels, featureLevel, levelOfEntry, levelOfPool, signLevel } from './levels.ts';
 
 const network = `sha256:${'0'.repeat(64)}` as const;
 const [alder, birch] = [fakeSigner('alder'), fakeSigner('birch')];
@@ -20,7 +20,7 @@ const set = (properties: object) =>
 
 describe('feature levels', () => {
   it('are the highest level that each member has itself signed', () => {
-    const levels = new Levels([pool], fakeVerify);
+    const levels = new FeatureLevels([pool], fakeVerify);
     const forged = signLevel({ member: birch.member, sign: alder.sign }, network, 5);
     const broken = signRegister(birch, { ...forged.body, certificate: Uint8Array.of(255) });
     const genuine = [2, 1].map((level) => signLevel(alder, network, level));
@@ -37,8 +37,8 @@ describe('feature levels', () => {
     expect(levelOfEntry(set({ disabled: null }))).toBe(1);
     expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool }))).toBe(0);
     expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool: later }))).toBe(1);
-    expect(new Levels([pool, later], fakeVerify).needed).toBe(1);
-    const levels = new Levels([pool], fakeVerify);
+    expect(new FeatureLevels([pool, later], fakeVerify).needed).toBe(1);
+    const levels = new FeatureLevels([pool], fakeVerify);
     for (const entry of [set({ disabled: true }), set({ quota: 50 })]) levels.add(entry);
     expect(levels.needed).toBe(1);
   });

@@ -35,7 +35,7 @@ export const encryptionLevel = 6;
 export const handoverLevel = 3;
 
 /** The feature level needed to read durable addresses in a register and in an announcement. */
-export const durableLevel = 3;
+export const durableAddressLevel = 3;
 
 /** The feature level needed to read durable names in a register, and transfers that carry durable addresses. */
 export const durableInheritanceLevel = 4;
@@ -56,7 +56,7 @@ export const checkpointLevel = 2;
 export const partialReclaimLevel = 3;
 
 /** The feature level needed to read a request to grow a pool. */
-export const growthLevel = 1;
+export const poolGrowthLevel = 1;
 
 /**
  * The feature level that a guardian needs to read the estate change `coalesce`. Agents of any level can read the
@@ -75,7 +75,7 @@ const fixedFieldLevels: Readonly<Record<Exclude<keyof Pool, PropertyName>, numbe
   subnet: 0,
   durable: 4,
   ownsExcluded: 1,
-  grownFrom: growthLevel,
+  grownFrom: poolGrowthLevel,
 };
 
 const fieldLevels: ReadonlyMap<string, number> = new Map([
@@ -97,13 +97,16 @@ export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
   if (entry.type === 'member' && entry.body.tunnelKey !== undefined) return encryptionLevel;
   if (entry.type === 'member' && entry.body.durable)
-    return entry.body.durable.isInheritable ? durableInheritanceLevel : durableLevel;
+    return entry.body.durable.isInheritable ? durableInheritanceLevel : durableAddressLevel;
   if (entry.type === 'register') return isPinStatement(entry) ? pinLevel : 0;
   if (entry.type !== 'addition') return 0;
-  return Math.max(levelOfPool(entry.body.pool), entry.body.grows === undefined ? 0 : growthLevel);
+  return Math.max(
+    levelOfPool(entry.body.pool),
+    entry.body.grows === undefined ? 0 : poolGrowthLevel,
+  );
 }
 
-const envelopeOwner = 'feature-level';
+const levelEnvelopeOwner = 'feature-level';
 
 const fieldsShape = z.tuple([z.int().min(1)]);
 
@@ -115,7 +118,7 @@ function signingBytes(network: NetworkId, level: number): Uint8Array {
 export function signLevel(signer: Signer, network: NetworkId, level: number): SignedRegister {
   return signEnvelope(
     signer,
-    { network, owner: envelopeOwner },
+    { network, owner: levelEnvelopeOwner },
     [level],
     signingBytes(network, level),
   );
@@ -123,16 +126,16 @@ export function signLevel(signer: Signer, network: NetworkId, level: number): Si
 
 /** True for an entry that carries a level, valid or not. */
 export function isLevelEntry({ body }: SignedRegister): boolean {
-  return body.owner === envelopeOwner;
+  return body.owner === levelEnvelopeOwner;
 }
 
 /** Returns the member whose feature level this entry announces, without verifying the signature. */
-export function memberOfLevel({ body }: SignedRegister): MemberId | undefined {
+export function memberOfLevelEntry({ body }: SignedRegister): MemberId | undefined {
   return readEnvelope(body.certificate, fieldsShape)?.member;
 }
 
 /** Tracks each member's announced feature level, and the level needed to read the replicated set. */
-export class Levels {
+export class FeatureLevels {
   readonly #verify: Verify;
   /** Pending signature checks, run on a member's first lookup. This saves one verification per member at startup. */
   readonly #pendingChecks = new Map<MemberId, (() => number)[]>();

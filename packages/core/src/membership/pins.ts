@@ -35,17 +35,17 @@ export interface PinStatement {
 }
 
 /** A prefix whose hold-down may end while its owner has it by this record. `record` is the start of the record's id. */
-export interface Waiver {
+export interface HoldDownWaiver {
   readonly prefix: Cidr;
   readonly record: string;
 }
 
 /** An operator's confirmation that a departed member's disk will never boot again. */
-export interface Confirmation {
+export interface PinsEndedConfirmation {
   readonly member: MemberId;
   /** The order to forget the member. The heir of a force-forget needs none. */
   readonly order: Order | undefined;
-  readonly waivers: readonly Waiver[];
+  readonly waivers: readonly HoldDownWaiver[];
 }
 
 /** What `Pins` needs to know about the members. */
@@ -76,7 +76,7 @@ function signingBytes(network: NetworkId, owner: string, fields: readonly unknow
   return encode([`hedgerow/${owner}/1`, network, fields]);
 }
 
-function sign(
+function signPinEntry(
   signer: Signer,
   network: NetworkId,
   owner: string,
@@ -93,18 +93,21 @@ export function signPins(
   blocks: readonly Pin[],
 ): SignedRegister {
   const pairs = blocks.map(({ pool, prefix }) => [pool, prefix]);
-  return sign(signer, network, statementEnvelopeOwner, [(previous?.sequence ?? 0) + 1, pairs]);
+  return signPinEntry(signer, network, statementEnvelopeOwner, [
+    (previous?.sequence ?? 0) + 1,
+    pairs,
+  ]);
 }
 
 /** Signs a confirmation with at most `maxPins` waivers. */
-export function signConfirmation(
+export function signPinsEnded(
   signer: Signer,
   network: NetworkId,
-  { member, order, waivers }: Confirmation,
+  { member, order, waivers }: PinsEndedConfirmation,
 ): SignedRegister {
   const orderFields = order === undefined ? null : [order.by, order.signature];
   const pairs = waivers.map(({ prefix, record }) => [prefix, record.slice(0, 16)]);
-  return sign(signer, network, confirmationEnvelopeOwner, [member, orderFields, pairs]);
+  return signPinEntry(signer, network, confirmationEnvelopeOwner, [member, orderFields, pairs]);
 }
 
 /** True for an entry that carries a pin statement, valid or not. */
@@ -118,7 +121,7 @@ export function isPinEntry(entry: SignedRegister): boolean {
 }
 
 /** Returns the member whose pins a statement lists, without verifying the signature. */
-export function memberOfPins({ body }: SignedRegister): MemberId | undefined {
+export function memberOfPinStatement({ body }: SignedRegister): MemberId | undefined {
   return readEnvelope(body.certificate, statementShape)?.member;
 }
 
@@ -126,7 +129,7 @@ export function memberOfPins({ body }: SignedRegister): MemberId | undefined {
 export class Pins {
   readonly #membership: MembershipFacts;
   readonly #statements = new Map<MemberId, PinStatement>();
-  readonly #confirmations: (Confirmation & { readonly signer: MemberId })[] = [];
+  readonly #confirmations: (PinsEndedConfirmation & { readonly signer: MemberId })[] = [];
 
   constructor(membership: MembershipFacts) {
     this.#membership = membership;
@@ -153,7 +156,7 @@ export class Pins {
    * The confirmations that count: their member has departed, and an operator ordered that. They outlast that operator's
    * revocation, because other members may use the blocks by then.
    */
-  confirmations(): readonly Confirmation[] {
+  confirmations(): readonly PinsEndedConfirmation[] {
     const { admissions, registers } = this.#membership;
     return this.#confirmations.filter(
       ({ member, order, signer }) =>
@@ -168,7 +171,7 @@ export class Pins {
    * overrides the earlier ones.
    */
   isNeeded(entry: SignedRegister): boolean {
-    const latest = this.#statements.get(memberOfPins(entry) ?? '');
+    const latest = this.#statements.get(memberOfPinStatement(entry) ?? '');
     if (latest?.id !== entryId(entry)) return false;
     const { admissions, registers } = this.#membership;
     const { member, blocks } = latest;
@@ -203,8 +206,11 @@ export class Pins {
     const claimedOrder =
       orderFields === null ? undefined : { by: orderFields[0], signature: orderFields[1] };
     // Check only the order's signature here, because its signer's role may change.
-    const anySigner = { admissions: { mayOrder: () => true }, verify: this.#membership.verify };
-    const order = isOrdered(entry.body.network, anySigner, member, claimedOrder)
+    const trustInAnySigner = {
+      admissions: { mayOrder: () => true },
+      verify: this.#membership.verify,
+    };
+    const order = isOrdered(entry.body.network, trustInAnySigner, member, claimedOrder)
       ? claimedOrder
       : undefined;
     const waivers = pairs.map(([prefix, record]) => ({ prefix, record }));

@@ -23,7 +23,7 @@ import {
 import { type Pool, parsePoolSpec } from '../pool/index.ts';
 import { must } from '../result.ts';
 import { levelOfEntry } from './levels.ts';
-import { applyPoolAddition, withFormerSubnets } from './pools.ts';
+import { applyPoolAddition, withFormerReservedAddresses } from './pools.ts';
 
 function grow(pools: readonly Pool[], prefix: string) {
   const pool = pools[0] as Pool;
@@ -46,7 +46,7 @@ describe('a grown pool', () => {
   ])('%s grown to %j has the gateway %s and excludes %s', (spec, steps, gateway, exclude) => {
     const born: readonly Pool[] = [must(parsePoolSpec(`lan=${spec}`))];
     const [grown] = steps.reduce((pools, prefix) => must(grow(pools, prefix)), born);
-    const pool = withFormerSubnets(grown as Pool);
+    const pool = withFormerReservedAddresses(grown as Pool);
     expect([pool.prefix, pool.gateway, pool.exclude?.join(' ')]).toEqual([
       steps.at(-1),
       gateway,

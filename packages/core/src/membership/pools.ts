@@ -26,18 +26,18 @@ import type {
   SignedProperties,
 } from '../entries/types.ts';
 import type { Added, OwnershipView } from '../ownership/types.ts';
-import { badPool, checkPools, type PoolRefusal } from '../pool/pool.ts';
+import { checkPools, type PoolRefusal, refuseBadPool } from '../pool/pool.ts';
 import { propertyProblem, withProperties } from '../pool/properties.ts';
 import { propertyNames } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 import { ok, type Result } from '../result.ts';
 import type { Authorities } from './authorities.ts';
-import { keepLatest, latestEntry, type Words } from './latest.ts';
+import { type LatestByWriter, latestEntry, storeIfLatest } from './latest.ts';
 
 /** Pools by name, in the order of the genesis, and then in that in which they were added. */
 export type PoolsByName = ReadonlyMap<string, Pool>;
 
-type BySubject<E> = Map<string, Words<E>>;
+type LatestBySubject<E> = Map<string, LatestByWriter<E>>;
 
 /** Derives the current pools and the pending pool requests from the replicated set. */
 export class Pools {
@@ -48,10 +48,10 @@ export class Pools {
    * Each writer's latest valid property change, by pool and property. A change may arrive before its pool, so this map
    * is rebuilt from the list of all changes (`#allChanges`) when a pool is added or grows.
    */
-  readonly #latestChanges: BySubject<SignedProperties> = new Map();
+  readonly #latestChanges: LatestBySubject<SignedProperties> = new Map();
   readonly #allChanges: SignedProperties[] = [];
   /** Requests to add or grow a pool, by pool name. */
-  readonly #poolRequests: BySubject<SignedAddition> = new Map();
+  readonly #poolRequests: LatestBySubject<SignedAddition> = new Map();
   /** The pools as created and grown, without later property changes. */
   #initialPools: PoolsByName;
   #current: PoolsByName;
@@ -73,7 +73,7 @@ export class Pools {
     this.#genesisPools = genesisPools;
     this.#authorities = authorities;
     this.#view = view;
-    this.#initialPools = byName(genesisPools);
+    this.#initialPools = indexPoolsByName(genesisPools);
     this.#current = this.#initialPools;
   }
 
@@ -98,7 +98,7 @@ export class Pools {
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#refresh();
     const declared = pools.#withChanges(pools.#initialPools.get(pool.name) ?? pool);
-    return withFormerSubnets(withProperties(declared, properties));
+    return withFormerReservedAddresses(withProperties(declared, properties));
   }
 
   /**
@@ -125,15 +125,15 @@ export class Pools {
     pools.#refresh();
     const next = applyPoolAddition([...pools.#initialPools.values()], request);
     if (!next.ok) return next;
-    const pool = byName(next.value).get(request.pool.name) as Pool;
-    return ok(withFormerSubnets(pools.#withChanges(pool)));
+    const pool = indexPoolsByName(next.value).get(request.pool.name) as Pool;
+    return ok(withFormerReservedAddresses(pools.#withChanges(pool)));
   }
 
   /** Adds a property change or a pool request whose signature was verified. */
   add(entry: SignedProperties | SignedAddition): void {
     this.#cachedAuthorities = undefined;
     if (entry.type === 'addition')
-      return keepLatest(this.#poolRequests, entry.body.pool.name, entry);
+      return storeIfLatest(this.#poolRequests, entry.body.pool.name, entry);
     this.#allChanges.push(entry);
     this.#indexChange(entry);
   }
@@ -174,7 +174,7 @@ export class Pools {
     const next = new Map(
       [...this.#initialPools].map(([name, pool]) => [
         name,
-        withFormerSubnets(this.#withChanges(pool)),
+        withFormerReservedAddresses(this.#withChanges(pool)),
       ]),
     );
     if (serializePools(next) !== serializePools(this.#current)) this.#current = next;
@@ -188,12 +188,12 @@ export class Pools {
   /** Applies the additions that any past or current authority requested. A pool must outlast its authority's removal. */
   #applyAdditions(added: readonly Added[]): void {
     let all = this.#genesisPools;
-    for (const { addition } of [...added].sort(compareAdded)) {
+    for (const { addition } of [...added].sort(compareAddedPools)) {
       if (!this.#authorities.ever.has(addition.writer)) continue;
       const next = applyPoolAddition(all, addition.body);
       if (next.ok) all = next.value;
     }
-    const initialPools = byName(all);
+    const initialPools = indexPoolsByName(all);
     if (serializePools(initialPools) === serializePools(this.#initialPools)) return;
     this.#initialPools = initialPools;
     this.#latestChanges.clear();
@@ -205,7 +205,7 @@ export class Pools {
     if (pool === undefined) return;
     for (const name of propertyNames) {
       if (isValidProperty(pool, pickProperty(entry.body.properties, name)))
-        keepLatest(this.#latestChanges, keyOf(pool, name), entry);
+        storeIfLatest(this.#latestChanges, keyOf(pool, name), entry);
     }
   }
 
@@ -233,11 +233,11 @@ export class Pools {
   }
 }
 
-function byName(pools: readonly Pool[]): PoolsByName {
+function indexPoolsByName(pools: readonly Pool[]): PoolsByName {
   return new Map(pools.map((pool) => [pool.name, pool]));
 }
 
-function compareAdded(one: Added, other: Added): number {
+function compareAddedPools(one: Added, other: Added): number {
   return one.version - other.version || (one.record < other.record ? -1 : 1);
 }
 
@@ -277,9 +277,9 @@ export function applyPoolAddition(
   if (grows === undefined) return checkPools([...pools, pool]);
   const current = pools.find(({ name }) => name === pool.name);
   if (current?.prefix !== grows || current.blockLength !== pool.blockLength)
-    return badPool(pool.name, `it does not have the prefix ${grows}`);
+    return refuseBadPool(pool.name, `it does not have the prefix ${grows}`);
   const problem = growthProblem(current, prefixOf(pool.prefix));
-  if (problem !== undefined) return badPool(pool.name, problem);
+  if (problem !== undefined) return refuseBadPool(pool.name, problem);
   const grown = {
     ...current,
     prefix: pool.prefix,
@@ -305,7 +305,7 @@ function growthProblem({ prefix, subnet }: Pool, wider: Prefix): string | undefi
  * Makes a grown pool keep the addresses that its earlier prefixes reserved. It sets `gateway` and `exclude`, which
  * plugins of every release obey. With `subnet=block` no container's subnet changes, so there is nothing to keep.
  */
-export function withFormerSubnets(pool: Pool): Pool {
+export function withFormerReservedAddresses(pool: Pool): Pool {
   const [first, ...later] = pool.grownFrom ?? [];
   if (first === undefined || pool.subnet === 'block') return pool;
   const router = gatewayOf(bookPool({ ...pool, prefix: first }));

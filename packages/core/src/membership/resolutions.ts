@@ -23,14 +23,14 @@ interface Resolution {
   readonly signers: Set<MemberId>;
 }
 
-const none: readonly never[] = [];
+const emptyList: readonly never[] = [];
 
 /** The dispute resolutions in the replicated set, with their signers. */
 export class Rulings {
   readonly #authorities: Pick<Authorities, 'current'>;
   readonly #resolutions = new Map<string, Resolution>();
-  #upheldRecords: readonly string[] = none;
-  #waiting: readonly WaitingRuling[] = none;
+  #upheldRecords: readonly string[] = emptyList;
+  #waiting: readonly WaitingRuling[] = emptyList;
   /** The authorities for which `#upheldRecords` and `#waiting` were computed. Undefined if they must be recomputed. */
   #cachedAuthorities: readonly MemberId[] | undefined;
 
@@ -88,7 +88,7 @@ export class Rulings {
       return { body, missing: body.yields.filter((member) => !signers.has(member)) };
     });
     const upheld = signed.flatMap(({ body, missing }) => (missing.length === 0 ? body.stands : []));
-    if (!isSame(upheld, this.#upheldRecords)) this.#upheldRecords = upheld;
+    if (!isSameList(upheld, this.#upheldRecords)) this.#upheldRecords = upheld;
     const upheldIds = new Set(upheld);
     this.#waiting = signed.filter(
       ({ body, missing }) => missing.length > 0 && !body.stands.every((id) => upheldIds.has(id)),
@@ -107,6 +107,6 @@ export class Rulings {
   }
 }
 
-function isSame(one: readonly string[], other: readonly string[]): boolean {
+function isSameList(one: readonly string[], other: readonly string[]): boolean {
   return one.length === other.length && one.every((each, at) => each === other[at]);
 }

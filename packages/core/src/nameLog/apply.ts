@@ -1,6 +1,6 @@
 /** Advances a replica's table by a decided entry or a snapshot, and reports the bindings that changed. */
 import { collectAnswers } from './calls.ts';
-import { type Download, type Replica, stepDown } from './replica.ts';
+import { type Replica, type SnapshotDownload, stepDown } from './replica.ts';
 import { bindingOf, type Entry, entryWeight, type Position, votersIn } from './rows.ts';
 import type { Table } from './table.ts';
 import type { NameBinding, NameChange } from './types.ts';
@@ -17,7 +17,7 @@ export function applyEntry(replica: Replica, entry: Entry): void {
     if (row.kind === 'bound') reportChange(replica, 'allocated', row);
     storage.put(storage.head.generation, storage.table, row);
   }
-  appendToTail(replica, entry);
+  appendToRecentEntries(replica, entry);
   storage.update({ at: { index: entry.index, author: entry.author }, accepted: undefined });
   if (votersIn(entry.rows)) stepDown(replica);
   collectAnswers(replica);
@@ -32,13 +32,13 @@ export function learnEntry(replica: Replica, entry: Entry): void {
 /** Replaces the table with a complete snapshot. */
 export function applySnapshot(
   replica: Replica,
-  { generation, table }: Download,
+  { generation, table }: SnapshotDownload,
   at: Position,
 ): void {
   const { storage } = replica;
   if (replica.role) stepDown(replica);
-  reportMissing(replica, 'released', storage.table, table);
-  reportMissing(replica, 'allocated', table, storage.table);
+  reportMissingBindings(replica, 'released', storage.table, table);
+  reportMissingBindings(replica, 'allocated', table, storage.table);
   storage.discard(storage.head.generation, storage.table);
   storage.table = table;
   storage.update({ generation, at, accepted: undefined });
@@ -47,7 +47,7 @@ export function applySnapshot(
   collectAnswers(replica);
 }
 
-function appendToTail(replica: Replica, entry: Entry): void {
+function appendToRecentEntries(replica: Replica, entry: Entry): void {
   const after = replica.storage.head.at;
   replica.tail.set(after.index, { after, entry, appliedMs: replica.nowMs });
   replica.tailWeight += entryWeight(entry);
@@ -60,7 +60,7 @@ function appendToTail(replica: Replica, entry: Entry): void {
 }
 
 /** Reports each binding that `table` has and `other` lacks. A binding that got a new value is only `allocated` again. */
-function reportMissing(
+function reportMissingBindings(
   replica: Replica,
   type: NameChange['type'],
   table: Table,

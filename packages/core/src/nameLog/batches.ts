@@ -6,14 +6,14 @@
 import { Draft } from './draft.ts';
 import { execute } from './execute.ts';
 import { conflictKeysOf } from './lateCalls.ts';
-import { maxEntryRequests, peerTimeoutMs } from './limits.ts';
-import { type Batch, batchSize } from './messages.ts';
+import { maxRequestsPerEntry, peerTimeoutMs } from './limits.ts';
+import { batchSize, type CommandBatch } from './messages.ts';
 import { type Leader, type QueuedBatch, type Replica, send } from './replica.ts';
 import type { Row } from './rows.ts';
 import { omitSentValues } from './values.ts';
 
 /** Queues a batch in place of its sender's previous one. */
-export function enqueue({ storage }: Replica, { batches }: Leader, batch: Batch): void {
+export function enqueueBatch({ storage }: Replica, { batches }: Leader, batch: CommandBatch): void {
   // The sender knows entries that this leader lacks, so its `seen` says nothing about this history.
   if (batch.seen > storage.head.at.index) return;
   const previous = batches.get(batch.member)?.batch;
@@ -34,11 +34,11 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
   let size = 0;
   for (const [member, queued] of batches) {
     const { batch } = queued;
-    if (size + batchSize(batch) > maxEntryRequests) break;
+    if (size + batchSize(batch) > maxRequestsPerEntry) break;
     if (
-      mayBeApplied(replica, batch) ||
+      mayBeAlreadyApplied(replica, batch) ||
       !knowsPools(replica, batch) ||
-      isAbandoned(replica, queued)
+      isRenewalOverdue(replica, queued)
     ) {
       batches.delete(member);
       continue;
@@ -47,7 +47,7 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
     if (conflictKeys.some((key) => reservedKeys.has(key))) continue;
     const lastIndex = recentKeys.lastIndex(conflictKeys);
     if (lastIndex > batch.seen) {
-      requestRenewal(replica, queued, lastIndex);
+      requestBatchRenewal(replica, queued, lastIndex);
       if (queued.isRenewed) for (const key of conflictKeys) reservedKeys.add(key);
       continue;
     }
@@ -62,18 +62,18 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
   return [...draft.rows(), ...sessions];
 }
 
-function requestRenewal(replica: Replica, queued: QueuedBatch, index: number): void {
+function requestBatchRenewal(replica: Replica, queued: QueuedBatch, index: number): void {
   if (queued.renewRequestedAtMs !== undefined) return;
   queued.renewRequestedAtMs = replica.nowMs;
   send(replica, [queued.batch.member], { type: 'renew', batch: queued.batch.id, index });
 }
 
-function isAbandoned({ nowMs }: Replica, { renewRequestedAtMs }: QueuedBatch): boolean {
+function isRenewalOverdue({ nowMs }: Replica, { renewRequestedAtMs }: QueuedBatch): boolean {
   return renewRequestedAtMs !== undefined && nowMs - renewRequestedAtMs >= peerTimeoutMs;
 }
 
 /** True if the batch may be a duplicate, because the table has applied a batch of its sender after the index `seen`. */
-function mayBeApplied({ storage }: Replica, { member, seen }: Batch): boolean {
+function mayBeAlreadyApplied({ storage }: Replica, { member, seen }: CommandBatch): boolean {
   return (storage.table.sessions.get(member)?.index ?? 0) > seen;
 }
 
@@ -81,7 +81,7 @@ function mayBeApplied({ storage }: Replica, { member, seen }: Batch): boolean {
  * True if the leader knows the pools that the batch needs. A new pool may not have reached the leader yet, and the
  * sender repeats the batch until it has.
  */
-function knowsPools({ view }: Replica, { commands }: Batch): boolean {
+function knowsPools({ view }: Replica, { commands }: CommandBatch): boolean {
   return commands
     .flatMap((command) => (command.type === 'allocate' ? command.requests : []))
     .every(({ pools }) => pools.every((pool) => view.pools.has(pool)));

@@ -3,8 +3,8 @@
  * they survive a change of leader, and a caller is answered only once the local table has its change.
  */
 import type { MemberId } from '../crypto/types.ts';
-import { enqueue } from './batches.ts';
-import { maxRequests, retryIntervalMs } from './limits.ts';
+import { enqueueBatch } from './batches.ts';
+import { maxRequestsPerBatch, retryIntervalMs } from './limits.ts';
 import { commandSize, type Message } from './messages.ts';
 import {
   type ForwardedBatch,
@@ -53,7 +53,7 @@ function takeBatch(replica: Replica): ForwardedBatch {
   let size = 0;
   for (const [call, command] of replica.queue) {
     size += commandSize(command);
-    if (size > maxRequests) break;
+    if (size > maxRequestsPerBatch) break;
     replica.queue.delete(call);
     calls.push(call);
     commands.push(command);
@@ -64,7 +64,7 @@ function takeBatch(replica: Replica): ForwardedBatch {
 /** Queues a forwarded batch if this replica leads. Otherwise relays it to the leader, unless it was relayed before. */
 export function onForward(replica: Replica, from: MemberId, { batch }: Message<'forward'>): void {
   const leader = leaderOf(replica);
-  if (replica.role?.type === 'leader') enqueue(replica, replica.role, batch);
+  if (replica.role?.type === 'leader') enqueueBatch(replica, replica.role, batch);
   else if (leader && from === batch.member) send(replica, [leader], { type: 'forward', batch });
 }
 

@@ -10,14 +10,14 @@ import { contradicts, nullPosition, winningRivals } from './forks.ts';
 import { absenceTimeoutMs, retryIntervalMs } from './limits.ts';
 import type { Message } from './messages.ts';
 import {
-  type Download,
   leaderOf,
   type Replica,
   reachablePeer,
+  type SnapshotDownload,
+  type SnapshotUpload,
   sendWhenStored,
-  type Upload,
 } from './replica.ts';
-import { becomeNewStore } from './rollback.ts';
+import { switchToNewStoreId } from './rollback.ts';
 import {
   type Entry,
   entryWeight,
@@ -37,7 +37,8 @@ export function catchUpIfDue(replica: Replica): void {
   const source = [replica.download?.from, leaderOf(replica), ...replica.peers.keys()]
     .filter((member) => member !== undefined)
     .find(
-      (member) => winners.includes(member) || isAhead(replica, reachablePeer(replica, member)?.at),
+      (member) =>
+        winners.includes(member) || isAheadOfReplica(replica, reachablePeer(replica, member)?.at),
     );
   if (source !== replica.download?.from) discardDownload(replica);
   if (source === undefined) return;
@@ -51,7 +52,7 @@ export function catchUpIfDue(replica: Replica): void {
   });
 }
 
-function isAhead({ storage }: Replica, other: Position | undefined): boolean {
+function isAheadOfReplica({ storage }: Replica, other: Position | undefined): boolean {
   return other !== undefined && other.index > storage.head.at.index;
 }
 
@@ -93,7 +94,7 @@ function entriesAfter({ tail, sizes }: Replica, after: Position): readonly Entry
   return entries;
 }
 
-function ensureUpload(replica: Replica, member: MemberId, peerPosition: Position): Upload {
+function ensureUpload(replica: Replica, member: MemberId, peerPosition: Position): SnapshotUpload {
   const { head, table } = replica.storage;
   const current = replica.uploads.get(member);
   if (current && (current.of.index > peerPosition.index || isSamePosition(current.of, head.at)))
@@ -133,7 +134,7 @@ export function onChunk(replica: Replica, from: MemberId, message: Message<'chun
   const { storage } = replica;
   const { of } = message;
   const isWinner = winningRivals(replica).includes(from);
-  const isLonger = isAhead(replica, of);
+  const isLonger = isAheadOfReplica(replica, of);
   if (!isLonger && !(isWinner && contradicts(storage.table, of))) return;
   const download = storeChunk(replica, from, message);
   if (download === undefined) return;
@@ -155,7 +156,7 @@ function storeChunk(
   replica: Replica,
   from: MemberId,
   message: Message<'chunk'>,
-): Download | undefined {
+): SnapshotDownload | undefined {
   const { storage } = replica;
   const { snapshot: id, offset, rows } = message;
   if (offset === 0 && replica.download?.id !== id) {
@@ -179,7 +180,7 @@ function storeChunk(
 /** Discards all that this replica knew or did in a history that has lost a fork, except its names. */
 function abandonHistory(replica: Replica, winner: Table, winnerPosition: Position): void {
   saveDiscardedNames(replica, winner, winnerPosition);
-  becomeNewStore(replica);
+  switchToNewStoreId(replica);
   replica.peers.clear();
   replica.uploads.clear();
 }

@@ -2,7 +2,7 @@
 import { formatAddress, parseAddress } from '../address/index.ts';
 import { inSpans, type Span } from '../address/spans.ts';
 import type { Address, AddressText, Prefix } from '../address/types.ts';
-import { automaticSpans } from '../book/automatic.ts';
+import { autoAllocatableSpans } from '../book/automatic.ts';
 import { blockOf, reservedRoles } from '../book/subnet.ts';
 import type { BookPool } from '../book/types.ts';
 import { must } from '../result.ts';
@@ -18,17 +18,21 @@ export function chooseAddress(
 ): AddressText | undefined {
   const spans = permittedSpans(pool, excluded);
   if (spans.length === 0) return undefined;
-  return nextUnused(draft, pool, spans) ?? oldestReleased(draft, pool, spans);
+  return nextUnusedAddress(draft, pool, spans) ?? oldestReleasedAddress(draft, pool, spans);
 }
 
 function permittedSpans(pool: BookPool, excluded: readonly Prefix[]): readonly Span[] {
-  if (excluded.length > 0) return automaticSpans(pool, pool.prefix, excluded);
-  const spans = spansOfPools.get(pool) ?? automaticSpans(pool, pool.prefix);
+  if (excluded.length > 0) return autoAllocatableSpans(pool, pool.prefix, excluded);
+  const spans = spansOfPools.get(pool) ?? autoAllocatableSpans(pool, pool.prefix);
   spansOfPools.set(pool, spans);
   return spans;
 }
 
-function nextUnused(draft: Draft, pool: BookPool, spans: readonly Span[]): AddressText | undefined {
+function nextUnusedAddress(
+  draft: Draft,
+  pool: BookPool,
+  spans: readonly Span[],
+): AddressText | undefined {
   const cursor = draft.cursors.get(pool.name) ?? draft.table.cursors.get(pool.name);
   const start = cursor === undefined ? 0n : must(parseAddress(cursor)).value + 1n;
   const spansAfterCursor = spans.map((span) =>
@@ -46,7 +50,7 @@ function nextUnused(draft: Draft, pool: BookPool, spans: readonly Span[]): Addre
   return undefined;
 }
 
-function oldestReleased(
+function oldestReleasedAddress(
   draft: Draft,
   pool: BookPool,
   spans: readonly Span[],

@@ -5,7 +5,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import { maxVoters } from './limits.ts';
 import type { Message } from './messages.ts';
-import { isUnconfirmed, otherMembers, type Replica, sendWhenStored } from './replica.ts';
+import { isStoreUnconfirmed, otherMembers, type Replica, sendWhenStored } from './replica.ts';
 import { isSamePosition } from './rows.ts';
 import { isLost, isMajority, isVoter } from './voters.ts';
 
@@ -13,7 +13,7 @@ import { isLost, isMajority, isVoter } from './voters.ts';
 export function recordWitness(replica: Replica, from: MemberId, message: Message): void {
   if (message.type === 'probe' && message.isUnconfirmed)
     sendWhenStored(replica, from, { type: 'witness', accepted: replica.storage.head.accepted });
-  if (!isUnconfirmed(replica) || replica.witnesses.has(from)) return;
+  if (!isStoreUnconfirmed(replica) || replica.witnesses.has(from)) return;
   // Release 0.3.0 sends neither marks nor `witness`, so any of its messages counts.
   if (message.type === 'witness' || message.marks === undefined)
     replica.witnesses.set(from, { ...message, type: 'witness' });
@@ -21,7 +21,7 @@ export function recordWitness(replica: Replica, from: MemberId, message: Message
 
 /** Once enough members have answered, stores what this replica may have forgotten, and then confirms the store. */
 export function confirmStoreIfReady(replica: Replica): void {
-  if (!isUnconfirmed(replica) || missingWitnesses(replica).length > 0) return;
+  if (!isStoreUnconfirmed(replica) || missingWitnesses(replica).length > 0) return;
   const { storage, self } = replica;
   for (const { at, accepted } of replica.witnesses.values()) {
     const isLater = accepted && accepted.term > (storage.head.accepted?.term ?? 0);
@@ -33,7 +33,7 @@ export function confirmStoreIfReady(replica: Replica): void {
 
 /** The members for which the confirmation waits. The last is this one, while it writes to its disk. */
 export function awaitedWitnesses(replica: Replica): readonly MemberId[] {
-  if (!isUnconfirmed(replica)) return [];
+  if (!isStoreUnconfirmed(replica)) return [];
   const missing = missingWitnesses(replica);
   return missing.length > 0 ? missing : [replica.self.member];
 }

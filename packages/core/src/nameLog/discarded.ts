@@ -11,7 +11,7 @@ export function saveDiscardedNames(
   winnerPosition: Position,
 ): void {
   const { table, head } = storage;
-  const isInWinner = ({ pool, address, name, value }: BoundRow): boolean => {
+  const isInWinningHistory = ({ pool, address, name, value }: BoundRow): boolean => {
     const other = winner.byAddress(pool, address);
     return other?.name === name && other.value === value;
   };
@@ -19,7 +19,7 @@ export function saveDiscardedNames(
     winner.byAddress(pool, address) !== undefined &&
     (index > winnerPosition.index || authorAt(winner, index) !== authorAt(table, index));
   const rows = table.rows();
-  const lost = rows.filter((row) => row.kind === 'bound').filter((row) => !isInWinner(row));
+  const lost = rows.filter((row) => row.kind === 'bound').filter((row) => !isInWinningHistory(row));
   const hasLostRelease = rows.some((row) => row.kind === 'released' && isReleaseLost(row));
   if (lost.length === 0 && !hasLostRelease && !table.isUnverified) return;
   storage.setDiscarded(head.hasLostFork ? [...storage.discarded, ...lost] : lost);

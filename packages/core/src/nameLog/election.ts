@@ -17,7 +17,7 @@ import type { Message } from './messages.ts';
 import {
   type Candidate,
   type Electorate,
-  isUnconfirmed,
+  isStoreUnconfirmed,
   type Leader,
   leaderOf,
   type Replica,
@@ -88,7 +88,7 @@ export function requestPromises(replica: Replica, { electorate, promises }: Cand
 
 /** Promises the current term to at most one candidate, and never to one that lacks a decided entry. */
 export function onPrepare(replica: Replica, from: MemberId, message: Message<'prepare'>): void {
-  if (isUnconfirmed(replica)) return;
+  if (isStoreUnconfirmed(replica)) return;
   const { at, accepted, promisedTo } = replica.storage.head;
   const { start, census } = message;
   const isBehind = message.at.index < at.index;

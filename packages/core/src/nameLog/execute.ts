@@ -13,28 +13,28 @@ import { bindingOf } from './rows.ts';
 import type { NameBinding, NameCommand, NameOutcome, NameRefusal, NameRequest } from './types.ts';
 import { update } from './update.ts';
 import { isSameValue, skipLostRevisions } from './values.ts';
-import { checkUnbound, refuseDisabled, type Workspace } from './workspace.ts';
+import { type CommandWorkspace, checkUnbound, refuseDisabledPool } from './workspace.ts';
 
 type Command<Type> = Extract<NameCommand, { type: Type }>;
 type BindingResult = Result<NameBinding, NameRefusal>;
 
 /** Adds a command's changes to the draft. A refused command adds none. */
-export function execute(workspace: Workspace, command: NameCommand): NameOutcome {
+export function execute(workspace: CommandWorkspace, command: NameCommand): NameOutcome {
   if (command.type === 'allocate') return allocate(workspace, command);
   if (command.type === 'update') return update(workspace, command);
   if (command.type === 'release') return release(workspace, command);
-  if (command.type === 'suspend') suspend(workspace.draft);
+  if (command.type === 'suspend') markTableUnverified(workspace.draft);
   if (command.type === 'resume') workspace.draft.isUnverified = false;
   return ok([]);
 }
 
-function suspend(draft: Draft): void {
+function markTableUnverified(draft: Draft): void {
   draft.isUnverified = true;
   draft.revision = skipLostRevisions(draft.revision);
 }
 
 function allocate(
-  workspace: Workspace,
+  workspace: CommandWorkspace,
   { requests, exclude = [] }: Command<'allocate'>,
 ): NameOutcome {
   const { draft } = workspace;
@@ -43,7 +43,7 @@ function allocate(
   const bindings: NameBinding[] = [];
   for (const request of requests) {
     const result =
-      refuseOtherValue(draft, request) ??
+      refuseConflictingValue(draft, request) ??
       existingBinding(draft, request) ??
       bind(workspace, request, excluded);
     if (!result.ok) {
@@ -56,7 +56,10 @@ function allocate(
 }
 
 /** Refuses a value that an existing name lacks, so that a second caller neither overwrites the first nor seems to. */
-function refuseOtherValue(draft: Draft, { name, value }: NameRequest): BindingResult | undefined {
+function refuseConflictingValue(
+  draft: Draft,
+  { name, value }: NameRequest,
+): BindingResult | undefined {
   if (value === undefined) return undefined;
   const [current] = draft.rowsOf(name);
   if (current === undefined || isSameValue(current.value, value)) return undefined;
@@ -68,7 +71,7 @@ function refuseOtherValue(draft: Draft, { name, value }: NameRequest): BindingRe
 
 /** The value and the revision of a new binding. A name that has an address in another pool keeps both. */
 function valueAndRevision(
-  { draft, allReadValues }: Workspace,
+  { draft, allReadValues }: CommandWorkspace,
   { name, value }: NameRequest,
 ): Pick<NameBinding, 'value' | 'revision'> {
   const [current] = draft.rowsOf(name);
@@ -94,7 +97,7 @@ function existingBinding(
 
 /** Binds the name in the first pool that can serve it. If none can, the first pool's refusal counts. */
 function bind(
-  workspace: Workspace,
+  workspace: CommandWorkspace,
   request: NameRequest,
   excluded: readonly Prefix[],
 ): BindingResult {
@@ -125,12 +128,12 @@ function bind(
 }
 
 function findFreeAddress(
-  { draft, limit }: Workspace,
+  { draft, limit }: CommandWorkspace,
   pool: BookPool,
   { address: requested, isAdopted }: NameRequest,
   excluded: readonly Prefix[],
 ): Result<AddressText, NameRefusal> {
-  if (pool.isDisabled && !isAdopted) return refuseDisabled(pool.name);
+  if (pool.isDisabled && !isAdopted) return refuseDisabledPool(pool.name);
   if (draft.count(pool.name) >= limit)
     return refuse(
       'limit',

@@ -3,8 +3,8 @@
  * this replica's. Each history may have voters of its own, so the members are counted instead.
  */
 import type { MemberId } from '../crypto/types.ts';
-import type { Header, Message } from './messages.ts';
-import { lastReport, type Replica, reachablePeer } from './replica.ts';
+import type { Message, MessageHeader } from './messages.ts';
+import { lastReportedHeader, type Replica, reachablePeer } from './replica.ts';
 import type { Position } from './rows.ts';
 import type { Table } from './table.ts';
 
@@ -38,12 +38,12 @@ export function isFromRival(
 /** The reachable rivals. */
 export function rivalsOf(replica: Replica): readonly MemberId[] {
   return replica.view.members.filter(
-    (member) => replica.peers.get(member)?.isRival && lastReport(replica, member),
+    (member) => replica.peers.get(member)?.isRival && lastReportedHeader(replica, member),
   );
 }
 
 /** True if this replica has rivals, and no majority of the members is known to share its history. */
-export function isContested(replica: Replica): boolean {
+export function isHistoryContested(replica: Replica): boolean {
   if (rivalsOf(replica).length === 0) return false;
   const { members } = replica.view;
   return members.filter((member) => reachablePeer(replica, member)).length * 2 <= members.length;
@@ -51,14 +51,16 @@ export function isContested(replica: Replica): boolean {
 
 /** The rivals whose history replaces this replica's. */
 export function winningRivals(replica: Replica): readonly MemberId[] {
-  if (!isContested(replica)) return [];
+  if (!isHistoryContested(replica)) return [];
   const author = winningAuthor(replica);
-  return rivalsOf(replica).filter((member) => lastReport(replica, member)?.at.author === author);
+  return rivalsOf(replica).filter(
+    (member) => lastReportedHeader(replica, member)?.at.author === author,
+  );
 }
 
 /** True if rivals may take this replica's history. */
 export function hasWinningHistory(replica: Replica): boolean {
-  return !isContested(replica) || winningAuthor(replica) === replica.storage.head.at.author;
+  return !isHistoryContested(replica) || winningAuthor(replica) === replica.storage.head.at.author;
 }
 
 /**
@@ -67,11 +69,12 @@ export function hasWinningHistory(replica: Replica): boolean {
  */
 function winningAuthor(replica: Replica): string | undefined {
   const { members } = replica.view;
-  const reports = members.flatMap((member) => lastReport(replica, member) ?? []);
-  const countSupport = ({ at }: Header): number =>
+  const reports = members.flatMap((member) => lastReportedHeader(replica, member) ?? []);
+  const countSupport = ({ at }: MessageHeader): number =>
     reports.filter((other) => other.at.author === at.author).length;
   const allReportVoters = reports.every(({ marks }) => marks !== undefined);
-  const countVoters = ({ marks = [] }: Header): number => (allReportVoters ? marks.length : 0);
+  const countVoters = ({ marks = [] }: MessageHeader): number =>
+    allReportVoters ? marks.length : 0;
   const [best] = reports.toSorted(
     (a, b) =>
       countSupport(b) - countSupport(a) ||

@@ -3,7 +3,7 @@
  * `docs/explanation/protocol/name-log.md`.
  * @module
  */
-export { maxNames, maxRequests, maxValueBytes, maxVoters } from './limits.ts';
+export { maxNames, maxRequestsPerBatch, maxValueBytes, maxVoters } from './limits.ts';
 export { NameLog } from './nameLog.ts';
 export { NameLogLoader } from './storage.ts';
 export type {

@@ -3,9 +3,9 @@
 /** The most names in one pool. A pool also remembers the order of this many released addresses. */
 export const maxNames: number = 65_536;
 /** The most requests in one command, and in one forwarded batch. */
-export const maxRequests: number = 128;
+export const maxRequestsPerBatch: number = 128;
 /** The most requests in one entry. With the longest names and values, such an entry still fits in one frame. */
-export const maxEntryRequests: number = 128;
+export const maxRequestsPerEntry: number = 128;
 /** The most bytes in the JSON text of a name's value. */
 export const maxValueBytes: number = 1024;
 /** The number of voters in a cluster that has enough members. */
@@ -21,7 +21,7 @@ export interface SizeLimits {
 }
 
 /** The sizes of a real node. */
-export const defaultSizes: SizeLimits = { names: maxNames, tailRows: 32_768, chunkRows: 512 };
+export const defaultSizeLimits: SizeLimits = { names: maxNames, tailRows: 32_768, chunkRows: 512 };
 
 /** The interval of the leader's heartbeats, and of the `probe` messages that a leaderless or leaving replica sends. */
 export const heartbeatIntervalMs: number = 250;

@@ -4,7 +4,7 @@ import type { Accepted, Entry, Position, Row } from './rows.ts';
 import type { NameCommand, Voter } from './types.ts';
 
 /** The commands that one member forwards together. */
-export interface Batch {
+export interface CommandBatch {
   readonly member: MemberId;
   readonly id: string;
   /** An index of the history at which the sending member saw that this batch was unapplied and still awaited. */
@@ -18,7 +18,7 @@ export interface VoterProgress extends Voter {
 }
 
 /** The fields that every message of the name log carries. They describe the sender's state. */
-export interface Header {
+export interface MessageHeader {
   readonly store: string;
   readonly term: number;
   /** The last entry that the sender has applied. */
@@ -51,7 +51,7 @@ export type Body =
     }
   | { readonly type: 'vote'; readonly entry: Position }
   | { readonly type: 'decided' }
-  | { readonly type: 'forward'; readonly batch: Batch }
+  | { readonly type: 'forward'; readonly batch: CommandBatch }
   | { readonly type: 'renew'; readonly batch: string; readonly index: number }
   | { readonly type: 'fetch'; readonly snapshot?: string | undefined; readonly offset: number }
   | { readonly type: 'entries'; readonly after: Position; readonly entries: readonly Entry[] }
@@ -65,7 +65,7 @@ export type Body =
     };
 
 /** A whole message, optionally of one type. */
-export type Message<Type = Body['type']> = Header & Extract<Body, { type: Type }>;
+export type Message<Type = Body['type']> = MessageHeader & Extract<Body, { type: Type }>;
 
 /**
  * Returns a command's size for batching, where an ordinary request counts as 1. Long lists of pools and exclusions add
@@ -83,6 +83,6 @@ export function commandSize(command: NameCommand): number {
 }
 
 /** The size of a batch, in requests. */
-export function batchSize({ commands }: Pick<Batch, 'commands'>): number {
+export function batchSize({ commands }: Pick<CommandBatch, 'commands'>): number {
   return commands.reduce((sum, command) => sum + commandSize(command), 0);
 }

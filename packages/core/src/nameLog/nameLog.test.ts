@@ -1,6 +1,6 @@
 // The voting rules of one replica, whose peers the tests play. tests/sim/nameLog runs whole clusters.
 import { expect, it } from 'vitest';
-import type { Body, Header, Message } from './messages.ts';
+import type { Body, Message, MessageHeader } from './messages.ts';
 import { NameLog } from './nameLog.ts';
 import type { Entry } from './rows.ts';
 import { NameLogLoader } from './storage.ts';
@@ -31,7 +31,11 @@ function replica({ isCopied = false } = {}): NameLog {
 }
 
 /** Delivers a message, completes the writes, and returns the replies. */
-function tell(log: NameLog, from: string, message: Body & Partial<Header>): readonly Message[] {
+function tell(
+  log: NameLog,
+  from: string,
+  message: Body & Partial<MessageHeader>,
+): readonly Message[] {
   log.receive(from, encodeMessage({ ...header, ...message }), 0);
   const replies: Message[] = [];
   for (;;) {

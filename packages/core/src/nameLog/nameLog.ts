@@ -3,9 +3,9 @@ import type { MemberId } from '../crypto/types.ts';
 import { refuse } from '../result.ts';
 import { cancelCall } from './calls.ts';
 import { authorAt } from './forks.ts';
-import { defaultSizes, heartbeatIntervalMs, type SizeLimits } from './limits.ts';
+import { defaultSizeLimits, heartbeatIntervalMs, type SizeLimits } from './limits.ts';
 import type { Message } from './messages.ts';
-import type { Envelope, Replica } from './replica.ts';
+import type { OutgoingMessage, Replica } from './replica.ts';
 import type { Position } from './rows.ts';
 import { advanceClock, wake } from './sleep.ts';
 import { statusOf } from './status.ts';
@@ -29,7 +29,7 @@ import { commandProblem, decodeMessage, encodeMessage } from './wire.ts';
 export class NameLog {
   readonly #replica: Replica;
   /** The messages that wait for the write in flight, or undefined if there is no such write. */
-  #sendsAfterWrite: readonly Envelope[] | undefined;
+  #sendsAfterWrite: readonly OutgoingMessage[] | undefined;
   #lastWriteAtMs: number;
 
   /** Creates a replica from the stored rows in `loaded`. The caller must not use that loader again. */
@@ -38,7 +38,7 @@ export class NameLog {
     loaded: NameLogLoader,
     view: NameLogView,
     nowMs: number,
-    sizes: SizeLimits = defaultSizes,
+    sizes: SizeLimits = defaultSizeLimits,
   ) {
     this.#lastWriteAtMs = nowMs;
     this.#replica = {
@@ -136,7 +136,7 @@ export class NameLog {
   flush(nowMs: number): NameLogOutput {
     const replica = this.#replica;
     advanceClock(replica, nowMs);
-    const outgoing: Envelope[] = [];
+    const outgoing: OutgoingMessage[] = [];
     let writes: NameLogOutput['writes'] | undefined;
     do {
       for (const envelope of replica.outbox.splice(0)) {
@@ -174,7 +174,7 @@ export class NameLog {
 }
 
 /** Encodes a message only once, however many recipients it has. */
-function encodeAll(envelopes: readonly Envelope[]): NameLogOutput['sends'] {
+function encodeAll(envelopes: readonly OutgoingMessage[]): NameLogOutput['sends'] {
   const encoded = new Map<Message, Uint8Array>();
   return envelopes.map(({ to, message }) => {
     const bytes = encoded.get(message) ?? encodeMessage(message);

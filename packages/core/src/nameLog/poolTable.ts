@@ -39,26 +39,26 @@ export class PoolTable {
   /** Yields the addresses from `first` to `last` that have no row. */
   *unused(first: bigint, last: bigint): Generator<bigint> {
     for (let value = first; value <= last; value++) {
-      const bits = this.#bitmaps.get(groupOf(value)) ?? 0n;
+      const bits = this.#bitmaps.get(bitmapKeyOf(value)) ?? 0n;
       if (bits === fullBitmap) value |= 255n;
-      else if ((bits & bitOf(value)) === 0n) yield value;
+      else if ((bits & bitmapMaskOf(value)) === 0n) yield value;
     }
   }
 
   #updateBitmap({ kind, address }: AddressRow): void {
     const { value } = must(parseAddress(address));
-    const group = groupOf(value);
+    const group = bitmapKeyOf(value);
     const before = this.#bitmaps.get(group) ?? 0n;
-    const bits = kind === 'unused' ? before & ~bitOf(value) : before | bitOf(value);
+    const bits = kind === 'unused' ? before & ~bitmapMaskOf(value) : before | bitmapMaskOf(value);
     if (bits === 0n) this.#bitmaps.delete(group);
     else this.#bitmaps.set(group, bits);
   }
 }
 
-function groupOf(value: bigint): string {
+function bitmapKeyOf(value: bigint): string {
   return (value >> 8n).toString(16);
 }
 
-function bitOf(value: bigint): bigint {
+function bitmapMaskOf(value: bigint): bigint {
   return 1n << (value & 255n);
 }

@@ -2,7 +2,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { RecentConflictKeys } from './lateCalls.ts';
 import { peerTimeoutMs, type SizeLimits } from './limits.ts';
-import type { Batch, Body, Header, Message } from './messages.ts';
+import type { Body, CommandBatch, Message, MessageHeader } from './messages.ts';
 import type { Accepted, Entry, Position, Row } from './rows.ts';
 import type { Storage } from './storage.ts';
 import type { Table } from './table.ts';
@@ -17,7 +17,7 @@ import type {
 } from './types.ts';
 
 /** A peer's state, as its latest message reported it. */
-interface Peer extends Header {
+interface Peer extends MessageHeader {
   readonly lastContactMs: number;
   /** The last index that the peer has reported as being on its disk. */
   readonly storedIndex: number;
@@ -40,7 +40,7 @@ export interface Candidate {
 
 /** A batch in the leader's queue. */
 export interface QueuedBatch {
-  readonly batch: Batch;
+  readonly batch: CommandBatch;
   /** True if its sender has repeated it with a later `seen`. */
   readonly isRenewed: boolean;
   /** When the leader asked the sender to renew it. */
@@ -67,7 +67,7 @@ interface LinkedEntry {
 }
 
 /** A snapshot that this replica sends. */
-export interface Upload {
+export interface SnapshotUpload {
   readonly id: string;
   readonly of: Position;
   readonly rows: readonly Row[];
@@ -75,7 +75,7 @@ export interface Upload {
 }
 
 /** A snapshot that this replica receives. */
-export interface Download {
+export interface SnapshotDownload {
   readonly id: string;
   readonly from: MemberId;
   readonly generation: number;
@@ -96,7 +96,7 @@ export interface ForwardedBatch {
 }
 
 /** A message with its recipient. */
-export interface Envelope {
+export interface OutgoingMessage {
   readonly to: MemberId;
   readonly message: Message;
 }
@@ -148,17 +148,17 @@ export interface Replica {
   /** The recently applied entries, the oldest first. Each is keyed by the index of the entry before it. */
   readonly tail: Map<number, LinkedEntry & { readonly appliedMs: number }>;
   tailWeight: number;
-  readonly uploads: Map<MemberId, Upload>;
-  download?: Download | undefined;
+  readonly uploads: Map<MemberId, SnapshotUpload>;
+  download?: SnapshotDownload | undefined;
   fetchAtMs: number;
 
   /** The calls that have not been forwarded yet. */
   readonly queue: Map<number, NameCommand>;
   forwarded?: ForwardedBatch | undefined;
 
-  readonly outbox: Envelope[];
+  readonly outbox: OutgoingMessage[];
   /** The messages that wait for the next write. A later one replaces one of the same type to the same member. */
-  readonly heldMessages: Map<string, Envelope>;
+  readonly heldMessages: Map<string, OutgoingMessage>;
   readonly answers: { readonly call: number; readonly outcome: NameOutcome }[];
   readonly changes: NameChange[];
 }
@@ -174,19 +174,19 @@ export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | 
 /**
  * Returns the state that a member last reported, or undefined if it is unreachable. A replica always reaches itself.
  */
-export function lastReport(replica: Replica, member: MemberId): Header | undefined {
+export function lastReportedHeader(replica: Replica, member: MemberId): MessageHeader | undefined {
   if (member === replica.self.member) return headerOf(replica);
   const peer = replica.peers.get(member);
   return peer && replica.nowMs - peer.lastContactMs < peerTimeoutMs ? peer : undefined;
 }
 
-/** Like `lastReport`, but a member with a contradicting history counts as unreachable. */
-export function reachablePeer(replica: Replica, member: MemberId): Header | undefined {
-  return replica.peers.get(member)?.isRival ? undefined : lastReport(replica, member);
+/** Like `lastReportedHeader`, but a member with a contradicting history counts as unreachable. */
+export function reachablePeer(replica: Replica, member: MemberId): MessageHeader | undefined {
+  return replica.peers.get(member)?.isRival ? undefined : lastReportedHeader(replica, member);
 }
 
 /** True while the store may be an outdated copy, which must neither promise nor vote. */
-export function isUnconfirmed({ view, witnesses, self }: Replica): boolean {
+export function isStoreUnconfirmed({ view, witnesses, self }: Replica): boolean {
   return view.isCopied === true && !witnesses.has(self.member);
 }
 
@@ -207,7 +207,11 @@ export function send(replica: Replica, recipients: readonly MemberId[], body: Bo
 }
 
 /** Sends a message once the replica's present state is on disk. */
-export function sendWhenStored(replica: Replica, to: MemberId, body: Body & Partial<Header>): void {
+export function sendWhenStored(
+  replica: Replica,
+  to: MemberId,
+  body: Body & Partial<MessageHeader>,
+): void {
   replica.heldMessages.set(`${to} ${body.type}`, {
     to,
     message: { ...headerOf(replica), ...body },
@@ -221,7 +225,7 @@ export function stepDown(replica: Replica): void {
   replica.campaignAtMs = undefined;
 }
 
-function headerOf(replica: Replica): Header {
+function headerOf(replica: Replica): MessageHeader {
   const { term, at, marks = [] } = replica.storage.head;
   const hasLeader = leaderOf(replica) !== undefined;
   return {
@@ -231,6 +235,6 @@ function headerOf(replica: Replica): Header {
     isLeaving: replica.view.isLeaving,
     hasLeader,
     marks,
-    ...(isUnconfirmed(replica) && { isUnconfirmed: true }),
+    ...(isStoreUnconfirmed(replica) && { isUnconfirmed: true }),
   };
 }

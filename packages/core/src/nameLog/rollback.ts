@@ -15,7 +15,7 @@ export function recordVoterProgress(replica: Replica, from: MemberId, message: M
   const sender = { member: from, store: message.store, index: storedIndexIn(message) };
   const all = [...knownMarks, ...(message.marks ?? []), sender];
   if (highestStoredIndex(all, replica.self) > (accepted?.entry ?? at).index)
-    becomeNewStore(replica);
+    switchToNewStoreId(replica);
   const voterProgress = storage.table.voters.map((voter) => ({
     ...voter,
     index: highestStoredIndex(all, voter),
@@ -37,18 +37,18 @@ function highestStoredIndex(
   voterProgress: readonly VoterProgress[],
   { member, store }: Voter,
 ): number {
-  const voterMarks = voterProgress.filter(
+  const matchingProgress = voterProgress.filter(
     (progress) => progress.member === member && progress.store === store,
   );
-  return Math.max(0, ...voterMarks.map(({ index }) => index));
+  return Math.max(0, ...matchingProgress.map(({ index }) => index));
 }
 
 /** Gives up this replica's vote. The leader makes it a voter again once its table is current. */
-export function becomeNewStore(replica: Replica): void {
+export function switchToNewStoreId(replica: Replica): void {
   const { self, storage } = replica;
   const storeSuffix = `+${self.start}/${++replica.serial}`;
   storage.update({ storeSuffix });
-  replica.self = { ...self, store: databaseOf(self.store) + storeSuffix };
+  replica.self = { ...self, store: originalStoreId(self.store) + storeSuffix };
   replica.isNewStore = true;
   stepDown(replica);
 }
@@ -56,9 +56,9 @@ export function becomeNewStore(replica: Replica): void {
 /** True if the voter's member still has that database, but in another state than the one that voted. */
 export function isRolledBack({ self, peers }: Replica, { member, store }: Voter): boolean {
   const current = member === self.member ? self.store : (peers.get(member)?.store ?? store);
-  return current !== store && databaseOf(current) === databaseOf(store);
+  return current !== store && originalStoreId(current) === originalStoreId(store);
 }
 
-function databaseOf(store: string): string {
+function originalStoreId(store: string): string {
   return store.replace(/\+.*/, '');
 }

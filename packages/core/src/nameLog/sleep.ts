@@ -8,7 +8,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import { idleTimeoutMs, maxSleepMs, peerTimeoutMs } from './limits.ts';
 import type { Message } from './messages.ts';
-import { followers, isUnconfirmed, type Leader, leaderOf, type Replica } from './replica.ts';
+import { followers, isStoreUnconfirmed, type Leader, leaderOf, type Replica } from './replica.ts';
 import { isSamePosition } from './rows.ts';
 import { isReachable } from './voters.ts';
 
@@ -32,13 +32,13 @@ export function wake(replica: Replica): void {
 export function recordActivity(replica: Replica, from: MemberId, message: Message): void {
   const isHeartbeat = message.type === 'state' || (message.type === 'lead' && !message.entry);
   if (!isHeartbeat) wake(replica);
-  if (message.type === 'lead') renewSleep(replica);
+  if (message.type === 'lead') startNextSleepPeriod(replica);
   if (isHeartbeat && message.isIdle) replica.sleep.idlePeers.add(from);
   else replica.sleep.idlePeers.delete(from);
 }
 
 /** Starts the next period at a heartbeat. The peers must agree to it again. */
-export function renewSleep({ sleep }: Replica): void {
+export function startNextSleepPeriod({ sleep }: Replica): void {
   sleep.remainingMs = maxSleepMs;
   sleep.idlePeers.clear();
 }
@@ -55,7 +55,7 @@ export function isIdle(replica: Replica): boolean {
 }
 
 /** True if this replica is awake and misses the heartbeats of a leader that sleeps. It must then wake the others. */
-export function missesSleepingLeader({ following, sleep, nowMs }: Replica): boolean {
+export function isSleepingLeaderOverdue({ following, sleep, nowMs }: Replica): boolean {
   if (following === undefined || !sleep.idlePeers.has(following.member)) return false;
   return nowMs - following.lastContactMs >= peerTimeoutMs / 2;
 }
@@ -75,7 +75,7 @@ function isSleeping(replica: Replica): boolean {
 
 function hasWork(replica: Replica): boolean {
   const { queue, forwarded, view } = replica;
-  return queue.size > 0 || forwarded !== undefined || view.isLeaving || isUnconfirmed(replica);
+  return queue.size > 0 || forwarded !== undefined || view.isLeaving || isStoreUnconfirmed(replica);
 }
 
 function hasLeaderWork(

@@ -5,7 +5,13 @@ import { isCensusPermitted, needsCensus } from './census.ts';
 import { awaitedWitnesses } from './confirmation.ts';
 import { rivalsOf } from './forks.ts';
 import { maxVoters } from './limits.ts';
-import { isUnconfirmed, leaderOf, otherMembers, type Replica, reachablePeer } from './replica.ts';
+import {
+  isStoreUnconfirmed,
+  leaderOf,
+  otherMembers,
+  type Replica,
+  reachablePeer,
+} from './replica.ts';
 import type { NameLogStatus } from './types.ts';
 import { isMajority, isVoter } from './voters.ts';
 
@@ -22,7 +28,7 @@ export function statusOf(replica: Replica): NameLogStatus {
     needed,
     missing: state === 'serving' ? [] : needed.filter((member) => !reachablePeer(replica, member)),
     index: head.at.index,
-    hasJoined: isSelfVoter || hasNoVacancy(replica),
+    hasJoined: isSelfVoter || hasAllVoters(replica),
     mayLeave: replica.view.isLeaving && !isSelfVoter && isVoterListStored(replica),
     isUnverified: table.isUnverified,
     unconfirmedBy: awaitedWitnesses(replica),
@@ -36,7 +42,7 @@ export function statusOf(replica: Replica): NameLogStatus {
  * True if the log has all its voters. A replica that catches up passes through former lists of voters, so it also checks
  * the peers that are ahead, which send one mark for each of theirs.
  */
-function hasNoVacancy(replica: Replica): boolean {
+function hasAllVoters(replica: Replica): boolean {
   const { table, head } = replica.storage;
   if (table.voters.length < maxVoters) return false;
   return otherMembers(replica)
@@ -54,7 +60,7 @@ function stateOf(replica: Replica): NameLogStatus['state'] {
 function neededMembers(replica: Replica, state: NameLogStatus['state']): readonly MemberId[] {
   const others = otherMembers(replica);
   if (state === 'census' || state === 'lost') return others;
-  if (isUnconfirmed(replica) || rivalsOf(replica).length > 0) return others;
+  if (isStoreUnconfirmed(replica) || rivalsOf(replica).length > 0) return others;
   const { voters } = replica.storage.table;
   return others.filter((member) => voters.some((voter) => voter.member === member));
 }

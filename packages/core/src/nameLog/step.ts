@@ -6,12 +6,18 @@ import { catchUpIfDue, onChunk, onEntries, onFetch } from './catchUp.ts';
 import { confirmStoreIfReady, recordWitness } from './confirmation.ts';
 import { clearForkIfVerified } from './discarded.ts';
 import { campaignIfDue, onPrepare, onPromise, requestPromises } from './election.ts';
-import { hasWinningHistory, isContested, isFromRival, nullPosition, rivalsOf } from './forks.ts';
+import {
+  hasWinningHistory,
+  isFromRival,
+  isHistoryContested,
+  nullPosition,
+  rivalsOf,
+} from './forks.ts';
 import { advanceLeader } from './leading.ts';
 import { heartbeatIntervalMs } from './limits.ts';
 import type { Message } from './messages.ts';
 import {
-  isUnconfirmed,
+  isStoreUnconfirmed,
   leaderOf,
   otherMembers,
   type Replica,
@@ -21,8 +27,8 @@ import {
 } from './replica.ts';
 import { recordVoterProgress } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
-import { isIdle, missesSleepingLeader, recordActivity, renewSleep } from './sleep.ts';
-import { onLead, onVote, voteIfReady } from './voting.ts';
+import { isIdle, isSleepingLeaderOverdue, recordActivity, startNextSleepPeriod } from './sleep.ts';
+import { onLeaderMessage, onVote, voteIfReady } from './voting.ts';
 
 /** Handles one message. The handlers see only messages of the replica's current term. */
 export function handleMessage(replica: Replica, from: MemberId, message: Message): void {
@@ -38,7 +44,7 @@ export function handleMessage(replica: Replica, from: MemberId, message: Message
   adoptTerm(replica, message);
   const { accepted } = storage.head;
   if (accepted && isSamePosition(accepted.entry, message.at)) learnEntry(replica, accepted.entry);
-  route(replica, from, message);
+  dispatchMessage(replica, from, message);
 }
 
 function updatePeer(replica: Replica, from: MemberId, message: Message): void {
@@ -75,12 +81,12 @@ function isForkRepair(replica: Replica, { type, at }: Message): boolean {
 
 /** Tells a rival of the fork. Its terms do not disturb a majority. */
 function rejectRival(replica: Replica, from: MemberId, message: Message): void {
-  if (isContested(replica)) adoptTerm(replica, message);
+  if (isHistoryContested(replica)) adoptTerm(replica, message);
   if (replica.following?.member === from) stepDown(replica);
   if (message.type !== 'fork') send(replica, [from], { type: 'fork', of: message.at });
 }
 
-function route(replica: Replica, from: MemberId, message: Message): void {
+function dispatchMessage(replica: Replica, from: MemberId, message: Message): void {
   switch (message.type) {
     case 'probe':
       return sendWhenStored(replica, from, { type: 'state' });
@@ -89,7 +95,7 @@ function route(replica: Replica, from: MemberId, message: Message): void {
     case 'promise':
       return onPromise(replica, from, message);
     case 'lead':
-      return onLead(replica, from, message);
+      return onLeaderMessage(replica, from, message);
     case 'vote':
       return onVote(replica, from, message);
     case 'forward':
@@ -116,7 +122,7 @@ export function runDueTasks(replica: Replica): void {
   clearForkIfVerified(replica);
   voteIfReady(replica);
   catchUpIfDue(replica);
-  if (!isUnconfirmed(replica) && !isContested(replica)) campaignIfDue(replica);
+  if (!isStoreUnconfirmed(replica) && !isHistoryContested(replica)) campaignIfDue(replica);
   else if (replica.role) stepDown(replica);
   sendHeartbeatIfDue(replica);
   forwardCallsIfDue(replica);
@@ -128,15 +134,15 @@ function sendHeartbeatIfDue(replica: Replica): void {
   if (nowMs < replica.heartbeatAtMs) return;
   replica.heartbeatAtMs = nowMs + heartbeatIntervalMs;
   if (role?.type === 'leader') {
-    renewSleep(replica);
+    startNextSleepPeriod(replica);
     return send(replica, otherMembers(replica), { type: 'lead', isIdle: isIdle(replica) });
   }
   if (role?.type === 'candidate') requestPromises(replica, role);
   const mustProbeAll =
     replica.view.isLeaving ||
-    isUnconfirmed(replica) ||
+    isStoreUnconfirmed(replica) ||
     rivalsOf(replica).length > 0 ||
-    missesSleepingLeader(replica);
+    isSleepingLeaderOverdue(replica);
   if (leaderOf(replica) !== undefined && !mustProbeAll) return;
   for (const member of otherMembers(replica)) sendWhenStored(replica, member, { type: 'probe' });
 }

@@ -26,7 +26,7 @@ export interface Head {
 }
 
 const headKey = 'head';
-const discardedPrefix = 'discarded ';
+const discardedKeyPrefix = 'discarded ';
 /** How many rows of obsolete generations one write deletes. */
 const deletionsPerWrite = 512;
 
@@ -42,7 +42,7 @@ export class NameLogLoader {
       this.head = JSON.parse(value);
       return;
     }
-    if (key.startsWith(discardedPrefix)) {
+    if (key.startsWith(discardedKeyPrefix)) {
       this.discarded.push(JSON.parse(value));
       return;
     }
@@ -89,9 +89,9 @@ export class Storage {
 
   setDiscarded(rows: readonly BoundRow[]): void {
     for (const index of this.discarded.keys())
-      this.#unwritten.set(discardedPrefix + index, undefined);
+      this.#unwritten.set(discardedKeyPrefix + index, undefined);
     for (const [index, row] of rows.entries())
-      this.#unwritten.set(discardedPrefix + index, JSON.stringify(row));
+      this.#unwritten.set(discardedKeyPrefix + index, JSON.stringify(row));
     this.discarded = rows;
   }
 

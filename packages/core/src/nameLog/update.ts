@@ -5,15 +5,15 @@ import { type BoundRow, bindingOf } from './rows.ts';
 import type { NameOutcome, NameRefusal, NameUpdate } from './types.ts';
 import { isSameValue } from './values.ts';
 import {
+  type CommandWorkspace,
   checkUnbound,
-  refuseDisabled,
-  refuseRevision,
+  refuseDisabledPool,
+  refuseRevisionMismatch,
   unbind,
-  type Workspace,
 } from './workspace.ts';
 
 /** Adds the changes of an update to the draft, and returns the name's bindings. A refused update adds none. */
-export function update(workspace: Workspace, command: NameUpdate): NameOutcome {
+export function update(workspace: CommandWorkspace, command: NameUpdate): NameOutcome {
   const { name, newName = name, poolCount, ifRevision } = command;
   const current = workspace.draft.rowsOf(name);
   const newNameRows = newName === name ? [] : workspace.draft.rowsOf(newName);
@@ -25,13 +25,13 @@ export function update(workspace: Workspace, command: NameUpdate): NameOutcome {
   if (current[0] === undefined) return checkRepeatedRename(command, newNameRows);
   const { revision = 0 } = current[0];
   if (ifRevision !== undefined && ifRevision !== revision)
-    return refuseRevision(current[0], ifRevision);
+    return refuseRevisionMismatch(current[0], ifRevision);
   if (newNameRows.length > 0)
     return refuse(
       'name-taken',
       `${quote(newName)} already exists; release it, or choose another name`,
     );
-  const moveCheck = checkMoves(workspace, command);
+  const moveCheck = checkAddressMoves(workspace, command);
   if (!moveCheck.ok) return moveCheck;
   return ok(rewriteRows(workspace, command, current).map(bindingOf));
 }
@@ -46,8 +46,8 @@ function checkRepeatedRename(
   return refuse('unknown-name', `${quote(name)} has no address; allocate it first`);
 }
 
-function checkMoves(
-  { draft, pools }: Workspace,
+function checkAddressMoves(
+  { draft, pools }: CommandWorkspace,
   { name, moves = [] }: NameUpdate,
 ): Result<void, NameRefusal> {
   for (const { pool, address } of moves) {
@@ -58,7 +58,7 @@ function checkMoves(
         `${address} is in pool ${pool}, where ${quote(name)} has no address to change; allocate it there`,
       );
     if (current.address === address) continue;
-    if (pools.get(pool)?.isDisabled) return refuseDisabled(pool);
+    if (pools.get(pool)?.isDisabled) return refuseDisabledPool(pool);
     const free = checkUnbound(draft, pool, address);
     if (!free.ok) return free;
   }
@@ -66,7 +66,7 @@ function checkMoves(
 }
 
 function rewriteRows(
-  workspace: Workspace,
+  workspace: CommandWorkspace,
   command: NameUpdate,
   current: readonly BoundRow[],
 ): readonly BoundRow[] {

@@ -5,7 +5,7 @@ import { type Electorate, type Leader, type Replica, reachablePeer } from './rep
 import type { Voter } from './types.ts';
 
 /** A member that lacks at most this many entries may become a voter, however long ago they were decided. */
-const maxLag = 16;
+const maxLagEntries = 16;
 
 /** True if more than half of the voters pass the test. */
 export function isMajority(voters: readonly Voter[], test: (voter: Voter) => boolean): boolean {
@@ -106,7 +106,7 @@ function spareVoters(replica: Replica): readonly Voter[] {
  */
 function isCaughtUp({ storage, tail, nowMs }: Replica, index: number): boolean {
   if (index === 0) return false;
-  if (index >= storage.head.at.index - maxLag) return true;
+  if (index >= storage.head.at.index - maxLagEntries) return true;
   const firstMissing = tail.get(index);
   return firstMissing !== undefined && nowMs - firstMissing.appliedMs < peerTimeoutMs;
 }

@@ -4,13 +4,17 @@ import { applyEntry } from './apply.ts';
 import { checkEntry } from './checkEntry.ts';
 import { campaignAgain } from './election.ts';
 import type { Message } from './messages.ts';
-import { followers, isUnconfirmed, type Replica, send, sendWhenStored } from './replica.ts';
+import { followers, isStoreUnconfirmed, type Replica, send, sendWhenStored } from './replica.ts';
 import { isSamePosition, votersIn } from './rows.ts';
 import { isIdle } from './sleep.ts';
 import { isQuorum, isVoter } from './voters.ts';
 
 /** Makes this replica follow the sender as leader, unless the sender lacks an entry that this replica has applied. */
-export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<'lead'>): void {
+export function onLeaderMessage(
+  replica: Replica,
+  from: MemberId,
+  { at, entry }: Message<'lead'>,
+): void {
   if (at.index >= replica.storage.head.at.index) {
     if (from !== replica.self.member) replica.role = undefined;
     const proposal = entry && { after: at, entry };
@@ -23,7 +27,7 @@ export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<
 /** Votes for the leader's proposal if this replica has all earlier entries, and returns whether it did. */
 export function voteIfReady(replica: Replica): boolean {
   const { following, storage } = replica;
-  if (isUnconfirmed(replica)) return false;
+  if (isStoreUnconfirmed(replica)) return false;
   if (!following?.proposal || !isSamePosition(following.proposal.after, storage.head.at))
     return false;
   const { entry } = following.proposal;

@@ -6,21 +6,21 @@ import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { formatAddress, parseAddress } from '../address/index.ts';
 import { counter, member, nonce, pool, prefix } from '../codec/fields.ts';
-import { maxRequests, maxValueBytes, maxVoters } from './limits.ts';
-import { type Body, batchSize, commandSize, type Header, type Message } from './messages.ts';
+import { maxRequestsPerBatch, maxValueBytes, maxVoters } from './limits.ts';
+import { type Body, batchSize, commandSize, type Message, type MessageHeader } from './messages.ts';
 import type { Row } from './rows.ts';
 import type { NameCommand } from './types.ts';
 import { isJson } from './values.ts';
 
 const name = z.string().min(1).max(256);
 const id = z.string().max(96);
-const address = z.string().refine(isCanonical, 'not a canonical address');
+const address = z.string().refine(isCanonicalAddress, 'not a canonical address');
 const pools = z.array(pool).min(1);
-const json = z.string().max(maxValueBytes).refine(isJson, 'not JSON').optional();
+const jsonValue = z.string().max(maxValueBytes).refine(isJson, 'not JSON').optional();
 const renameId = z.string().max(22).optional();
-const binding = z.object({ pool, address, name, value: json, revision: counter.optional() });
+const binding = z.object({ pool, address, name, value: jsonValue, revision: counter.optional() });
 const position = z.object({ index: counter, author: id });
-const code = z.enum([
+const refusalCode = z.enum([
   'bad-request',
   'taken',
   'has-other',
@@ -36,7 +36,7 @@ const code = z.enum([
 
 const outcome = z.discriminatedUnion('ok', [
   z.object({ ok: z.literal(true), value: z.array(binding) }),
-  z.object({ ok: z.literal(false), error: z.object({ code, message: z.string() }) }),
+  z.object({ ok: z.literal(false), error: z.object({ code: refusalCode, message: z.string() }) }),
 ]);
 
 const voters = z
@@ -77,7 +77,7 @@ const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
           pools,
           address: address.optional(),
           isAdopted: z.boolean().optional(),
-          value: json,
+          value: jsonValue,
         }),
       )
       .min(1),
@@ -89,7 +89,7 @@ const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
     poolCount: z.int().min(1),
     newName: name.optional(),
     renameId,
-    value: json,
+    value: jsonValue,
     moves: z.array(z.object({ pool, address })).optional(),
     ifRevision: counter.optional(),
   }),
@@ -103,7 +103,7 @@ const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
 
 const batch = z.object({ member, id, seen: counter, commands: z.array(command).min(1) });
 
-const header: z.ZodType<Header> = z.object({
+const header: z.ZodType<MessageHeader> = z.object({
   store: nonce,
   term: counter,
   at: position,
@@ -139,7 +139,7 @@ const body: z.ZodType<Body> = z.discriminatedUnion('type', [
   }),
 ]);
 
-function isCanonical(text: string): boolean {
+function isCanonicalAddress(text: string): boolean {
   const parsed = parseAddress(text);
   return parsed.ok && formatAddress(parsed.value) === text;
 }
@@ -154,7 +154,7 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
   try {
     const value: unknown = JSON.parse(decode(bytes));
     const message = { ...header.parse(value), ...body.parse(value) };
-    const isTooLarge = message.type === 'forward' && batchSize(message.batch) > maxRequests;
+    const isTooLarge = message.type === 'forward' && batchSize(message.batch) > maxRequestsPerBatch;
     return isTooLarge ? undefined : message;
   } catch {
     return undefined;
@@ -165,6 +165,6 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
 export function commandProblem(value: NameCommand): string | undefined {
   const issue = command.safeParse(value).error?.issues[0];
   if (issue) return `${issue.path.join('.')}: ${issue.message}`;
-  if (commandSize(value) <= maxRequests) return undefined;
-  return `the request has more than ${maxRequests} addresses, or too many exclusions; split it`;
+  if (commandSize(value) <= maxRequestsPerBatch) return undefined;
+  return `the request has more than ${maxRequestsPerBatch} addresses, or too many exclusions; split it`;
 }

@@ -7,7 +7,7 @@ import type { Draft } from './draft.ts';
 import type { NameBinding, NameLogView, NameRefusal } from './types.ts';
 
 /** The draft entry that commands change, and the pool settings that they must respect. */
-export interface Workspace {
+export interface CommandWorkspace {
   readonly draft: Draft;
   readonly pools: ReadonlyMap<string, BookPool>;
   /** The most names in one pool. */
@@ -16,12 +16,12 @@ export interface Workspace {
 }
 
 /** The refusal of a new address in a disabled pool. */
-export function refuseDisabled(pool: string): Result<never, NameRefusal> {
+export function refuseDisabledPool(pool: string): Result<never, NameRefusal> {
   return refuse('disabled', `pool ${pool} is disabled; enable it, or use another pool`);
 }
 
 /** The refusal of a conditional command whose name has another revision. */
-export function refuseRevision(
+export function refuseRevisionMismatch(
   { name, revision = 0 }: NameBinding,
   ifRevision: number,
 ): Result<never, NameRefusal> {
@@ -46,8 +46,8 @@ export function checkUnbound(
 }
 
 /** Frees the address of a binding. */
-export function unbind(workspace: Workspace, { pool, address }: NameBinding): void {
-  trimReleased(workspace, pool);
+export function unbind(workspace: CommandWorkspace, { pool, address }: NameBinding): void {
+  trimReleasedRows(workspace, pool);
   workspace.draft.put({ kind: 'released', pool, address, index: workspace.draft.index });
 }
 
@@ -55,7 +55,7 @@ export function unbind(workspace: Workspace, { pool, address }: NameBinding): vo
  * Deletes the row of the oldest released address if the pool already has `limit` such rows. That address then counts
  * as never used.
  */
-function trimReleased({ draft, limit }: Workspace, pool: string): void {
+function trimReleasedRows({ draft, limit }: CommandWorkspace, pool: string): void {
   const { released } = draft.table.pool(pool);
   if (released.size < limit) return;
   for (const address of released.keys())

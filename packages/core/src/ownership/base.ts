@@ -5,15 +5,15 @@ import type { Prefix } from '../address/types.ts';
 import { lowerBound } from './claimList.ts';
 import type { BaseRecord } from './types.ts';
 
-interface Entry {
+interface VersionedRegion {
   readonly region: Prefix;
   readonly version: number;
 }
 
 /** The version that a base has at each address. */
-export class BaseVersions {
+export class CheckpointVersions {
   /** The base's prefixes with their versions, by pool. Each list is disjoint and in address order. */
-  readonly #pools = new Map<string, Entry[]>();
+  readonly #pools = new Map<string, VersionedRegion[]>();
 
   constructor(records: readonly BaseRecord[]) {
     for (const { pool, version, owns } of records) {
@@ -28,7 +28,7 @@ export class BaseVersions {
   /** True if the base has this version, or a higher one, at any address of the prefix. */
   hasVersionAtLeast(pool: string, prefix: Prefix, version: number): boolean {
     const regions = this.#pools.get(pool) ?? [];
-    const isAtLeastVersion = (entry: Entry | undefined): boolean =>
+    const isAtLeastVersion = (entry: VersionedRegion | undefined): boolean =>
       entry !== undefined && overlaps(entry.region, prefix) && entry.version >= version;
     let low = lowerBound(regions, prefix);
     if (isAtLeastVersion(regions[low - 1])) return true;

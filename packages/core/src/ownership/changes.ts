@@ -1,14 +1,14 @@
 // Collects the regions that one `add` changed, and reports them as pieces of the resulting view.
 import { comparePrefix, formatPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
-import type { Partition, Piece, PieceNode, RecordState } from './partition.ts';
+import type { OwnershipTree, Piece, PieceNode, RecordState } from './partition.ts';
 import type { Dispute, Ownership, ViewChange } from './types.ts';
 
-export class Changes {
-  private readonly regions: { readonly partition: Partition; readonly prefix: Prefix }[] = [];
+export class ViewChangeCollector {
+  private readonly regions: { readonly partition: OwnershipTree; readonly prefix: Prefix }[] = [];
   private readonly disputes: Dispute[] = [];
 
-  addChanged(partition: Partition, prefixes: readonly Prefix[]): void {
+  addChanged(partition: OwnershipTree, prefixes: readonly Prefix[]): void {
     for (const prefix of prefixes) this.regions.push({ partition, prefix });
   }
 

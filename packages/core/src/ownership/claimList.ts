@@ -5,24 +5,24 @@ import type { Prefix } from '../address/types.ts';
 import type { RecordId } from '../entries/types.ts';
 
 /** A record that takes addresses from a predecessor. Compared by reference, and ordered by id. */
-interface Claimant {
+interface ClaimingRecord {
   readonly id: RecordId;
 }
 
 /** One part of a predecessor's prefix, and the records that take exactly that part, sorted by id. */
-interface Entry<R> {
+interface ClaimedRegion<R> {
   readonly region: Prefix;
   readonly records: R[];
 }
 
 /** Two records that claim the same addresses. */
-export interface Overlap<R> {
+export interface ClaimOverlap<R> {
   readonly region: Prefix;
   readonly records: readonly [R, R];
 }
 
-export class ClaimList<R extends Claimant> {
-  private readonly entries: Entry<R>[] = [];
+export class ClaimList<R extends ClaimingRecord> {
+  private readonly entries: ClaimedRegion<R>[] = [];
 
   /** Builds the list at once: many single insertions would move the array many times. */
   constructor(claims: readonly { readonly region: Prefix; readonly record: R }[]) {
@@ -48,7 +48,7 @@ export class ClaimList<R extends Claimant> {
   }
 
   /** The overlaps between `record` and other records within this region: one for each outermost overlapping prefix. */
-  overlapsWith(region: Prefix, record: R): Overlap<R>[] {
+  overlapsWith(region: Prefix, record: R): ClaimOverlap<R>[] {
     for (let length = 0; length <= region.length; length += 1) {
       const other = this.otherClaimant(enclosingPrefix(region, length), record);
       if (other !== undefined) return [{ region, records: sortedPair(record, other) }];
@@ -61,10 +61,13 @@ export class ClaimList<R extends Claimant> {
    * insertion order. A record is paired with the lowest-id record of the nearest prefix that encloses its own or, if
    * there is no such prefix, of its own prefix.
    */
-  *overlaps(): Iterable<Overlap<R>> {
-    const enclosing: Entry<R>[] = [];
+  *overlaps(): Iterable<ClaimOverlap<R>> {
+    const enclosing: ClaimedRegion<R>[] = [];
     for (const entry of this.entries) {
-      while (enclosing.length > 0 && !covers((enclosing.at(-1) as Entry<R>).region, entry.region)) {
+      while (
+        enclosing.length > 0 &&
+        !covers((enclosing.at(-1) as ClaimedRegion<R>).region, entry.region)
+      ) {
         enclosing.pop();
       }
       const outer = enclosing.at(-1)?.records[0];
@@ -77,11 +80,11 @@ export class ClaimList<R extends Claimant> {
     }
   }
 
-  private overlapsInside(region: Prefix, record: R): Overlap<R>[] {
-    const found: Overlap<R>[] = [];
+  private overlapsInside(region: Prefix, record: R): ClaimOverlap<R>[] {
+    const found: ClaimOverlap<R>[] = [];
     let outermost: Prefix | undefined;
     for (let at = lowerBound(this.entries, region); at < this.entries.length; at += 1) {
-      const entry = this.entries[at] as Entry<R>;
+      const entry = this.entries[at] as ClaimedRegion<R>;
       if (!covers(region, entry.region)) break;
       if (outermost !== undefined && covers(outermost, entry.region)) continue;
       const other = entry.records.find((each) => each !== record);
@@ -99,7 +102,7 @@ export class ClaimList<R extends Claimant> {
   }
 }
 
-function sortedPair<R extends Claimant>(a: R, b: R): readonly [R, R] {
+function sortedPair<R extends ClaimingRecord>(a: R, b: R): readonly [R, R] {
   return a.id < b.id ? [a, b] : [b, a];
 }
 

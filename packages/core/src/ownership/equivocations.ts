@@ -2,13 +2,13 @@
 // successors are indexed only once two of them may overlap, so honest owners cause no extra work.
 import { comparePrefix, formatPrefix, mergePrefixes, sizeOf } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
-import { ClaimList, type Overlap } from './claimList.ts';
+import { ClaimList, type ClaimOverlap } from './claimList.ts';
 import { type Claim, claimsOf, claimsOnParent } from './lineage.ts';
 import type { RecordState } from './partition.ts';
 import type { Contender, Dispute } from './types.ts';
 
 /** Two successors of one record that take the same addresses. */
-interface Fork extends Overlap<RecordState> {
+interface ConflictingSuccessors extends ClaimOverlap<RecordState> {
   readonly parent: RecordState;
 }
 
@@ -48,8 +48,8 @@ export class Equivocations {
   /** All disputes, sorted by pool, prefix and ids. The result depends only on the set of active records. */
   list(): readonly Dispute[] {
     this.cachedDisputes ??= [...this.forkedRecords]
-      .flatMap(forksUnder)
-      .sort(compareForks)
+      .flatMap(conflictsUnder)
+      .sort(compareConflicts)
       .map(disputeOf);
     return this.cachedDisputes;
   }
@@ -72,11 +72,11 @@ function successorClaims(parent: RecordState): ClaimList<RecordState> {
   return parent.claims;
 }
 
-function forksUnder(parent: RecordState): readonly Fork[] {
+function conflictsUnder(parent: RecordState): readonly ConflictingSuccessors[] {
   return [...successorClaims(parent).overlaps()].map((overlap) => ({ ...overlap, parent }));
 }
 
-function disputeOf({ parent, region, records: [a, b] }: Fork): Dispute {
+function disputeOf({ parent, region, records: [a, b] }: ConflictingSuccessors): Dispute {
   return {
     pool: parent.partition.pool,
     prefix: formatPrefix(region),
@@ -85,7 +85,7 @@ function disputeOf({ parent, region, records: [a, b] }: Fork): Dispute {
   };
 }
 
-function compareForks(a: Fork, b: Fork): number {
+function compareConflicts(a: ConflictingSuccessors, b: ConflictingSuccessors): number {
   return (
     compareText(a.parent.partition.pool, b.parent.partition.pool) ||
     comparePrefix(a.region, b.region) ||

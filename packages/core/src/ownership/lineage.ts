@@ -47,11 +47,11 @@ function isValidSuccessor(record: RecordState): boolean {
   if (record.version !== highest + 1) return false;
   if ((kind === 'coalesce' || kind === 'pool') && owner !== donor) return false;
   const claims = claimsOf(record);
-  return claims.length > 0 && claims.every(wasOwned);
+  return claims.length > 0 && claims.every(parentOwnedRegion);
 }
 
 /** True unless the predecessor `parent` comes from a checkpoint, at which it no longer owned all of `region`. */
-function wasOwned({ parent, region }: Claim): boolean {
+function parentOwnedRegion({ parent, region }: Claim): boolean {
   return parent.owns?.some((each) => covers(each, region)) ?? true;
 }
 
@@ -74,10 +74,10 @@ function isAuthorised(record: RecordState): boolean {
 }
 
 /** A record's validity, given what is known about its predecessors. */
-export type Verdict = 'active' | 'pending' | 'void';
+export type RecordVerdict = 'active' | 'pending' | 'void';
 
 /** Classifies a record by its predecessors and signers. `active` and `void` are final. */
-export function verdictOf(state: RecordState): Verdict {
+export function verdictOf(state: RecordState): RecordVerdict {
   if (state.missingCount > 0) return 'pending';
   if (!state.isValidated && !isValidSuccessor(state)) return 'void';
   state.isValidated = true;

@@ -26,7 +26,7 @@ export interface Piece {
   readonly prefix: Prefix;
 }
 
-export class Partition {
+export class OwnershipTree {
   readonly pool: string;
   /** The prefix of the tree's root. It covers all the pool's root records. */
   base: Prefix;
@@ -131,7 +131,7 @@ export const emptyList: readonly never[] = [];
 
 export class RecordState {
   readonly id: RecordId;
-  readonly partition: Partition;
+  readonly partition: OwnershipTree;
   readonly prefix: Prefix;
   readonly version: number;
   readonly owner: Owner;
@@ -160,7 +160,7 @@ export class RecordState {
 
   constructor(
     id: RecordId,
-    partition: Partition,
+    partition: OwnershipTree,
     prefix: Prefix,
     version: number,
     owner: Owner,
@@ -187,7 +187,10 @@ export function linkPredecessor(state: RecordState, predecessor: RecordState): v
 }
 
 /** Links a newly arrived predecessor to the records that waited for it. */
-export function linkWaiters(waiters: readonly RecordState[], predecessor: RecordState): void {
+export function linkWaitingSuccessors(
+  waiters: readonly RecordState[],
+  predecessor: RecordState,
+): void {
   for (const waiter of waiters) {
     linkPredecessor(waiter, predecessor);
     waiter.missingCount -= 1;

@@ -9,13 +9,13 @@ import {
   addressWords,
   bitAt,
   newLeaf,
+  type OwnershipTree,
   outranks,
-  type Partition,
   type PieceNode,
   type RecordState,
 } from './partition.ts';
 
-export class Placement {
+export class RecordInsertion {
   /** The prefixes whose owner, record or dispute flag changed. */
   readonly changed: Prefix[] = [];
   /**
@@ -23,7 +23,7 @@ export class Placement {
    * been granted twice.
    */
   mayConflict = false;
-  private readonly partition: Partition;
+  private readonly partition: OwnershipTree;
   private readonly record: RecordState;
   private readonly parent: RecordState | undefined;
   private readonly region: Prefix;
@@ -120,13 +120,18 @@ function split(leaf: PieceNode): void {
 
 /** Recomputes an inner node's summary of its children, and merges them if they are equal leaves. */
 function mergeChildren(node: PieceNode): void {
-  const zero = node.lowerChild as PieceNode;
-  const one = node.upperChild as PieceNode;
-  node.disputed = zero.disputed && one.disputed;
-  node.lowestRanked = lowerRanked(zero.lowestRanked, one.lowestRanked);
-  const areLeaves = zero.lowerChild === undefined && one.lowerChild === undefined;
-  if (!areLeaves || zero.record !== one.record || zero.disputed !== one.disputed) return;
-  node.record = zero.record;
+  const lowerNode = node.lowerChild as PieceNode;
+  const upperNode = node.upperChild as PieceNode;
+  node.disputed = lowerNode.disputed && upperNode.disputed;
+  node.lowestRanked = lowerRanked(lowerNode.lowestRanked, upperNode.lowestRanked);
+  const areLeaves = lowerNode.lowerChild === undefined && upperNode.lowerChild === undefined;
+  if (
+    !areLeaves ||
+    lowerNode.record !== upperNode.record ||
+    lowerNode.disputed !== upperNode.disputed
+  )
+    return;
+  node.record = lowerNode.record;
   node.lowerChild = undefined;
   node.upperChild = undefined;
   if (node.record !== undefined) node.record.pieceCount -= 1;

@@ -4,21 +4,21 @@ import { bitsOf, covers, enclosingPrefix, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { compareText } from './equivocations.ts';
-import { Partition } from './partition.ts';
+import { OwnershipTree } from './partition.ts';
 
-export class Partitions {
-  readonly #genesisPools: ReadonlyMap<string, Partition>;
+export class OwnershipTrees {
+  readonly #genesisPools: ReadonlyMap<string, OwnershipTree>;
   /**
    * The ownership trees of pools that are not in the genesis, by address family and name. Each tree spans all addresses
    * of its family, because the pool's prefix may not be known yet.
    */
-  readonly #addedPools = new Map<string, Partition>();
+  readonly #addedPools = new Map<string, OwnershipTree>();
   #names: readonly string[];
   readonly #firstRoot: RecordBody | undefined;
 
   /** Throws if one pool has root records of both address families. Callers validate that beforehand. */
   constructor(roots: readonly RecordBody[]) {
-    this.#genesisPools = partitionsOf(roots);
+    this.#genesisPools = treesOfRoots(roots);
     this.#names = [...this.#genesisPools.keys()];
     this.#firstRoot = roots[0];
   }
@@ -38,22 +38,22 @@ export class Partitions {
   }
 
   /** All trees, including those of pools that are not added yet. */
-  *values(): Generator<Partition, void> {
+  *values(): Generator<OwnershipTree, void> {
     yield* this.#genesisPools.values();
     yield* this.#addedPools.values();
   }
 
   /** The ownership tree for a prefix of this pool. Creates one if the pool is unknown. */
-  ensure(pool: string, { family }: Prefix): Partition {
+  ensure(pool: string, { family }: Prefix): OwnershipTree {
     const known = this.#genesisPools.get(pool) ?? this.#addedPools.get(`${family} ${pool}`);
     if (known !== undefined) return known;
-    const partition = new Partition(pool, { family, value: 0n, length: 0 });
+    const partition = new OwnershipTree(pool, { family, value: 0n, length: 0 });
     this.#addedPools.set(`${family} ${pool}`, partition);
     return partition;
   }
 
   /** The pool's tree that covers this prefix, if any. */
-  covering(pool: string, prefix: Prefix): Partition | undefined {
+  covering(pool: string, prefix: Prefix): OwnershipTree | undefined {
     const partition =
       this.#genesisPools.get(pool) ?? this.#addedPools.get(`${prefix.family} ${pool}`);
     return partition !== undefined && covers(partition.base, prefix) ? partition : undefined;
@@ -62,7 +62,7 @@ export class Partitions {
   /**
    * The trees of a pool. There are two only if the name was used in both address families; only one pool is then valid.
    */
-  byName(pool: string): readonly Partition[] {
+  byName(pool: string): readonly OwnershipTree[] {
     const genesisPool = this.#genesisPools.get(pool);
     if (genesisPool !== undefined) return [genesisPool];
     return [4, 6].flatMap((family) => this.#addedPools.get(`${family} ${pool}`) ?? []);
@@ -86,14 +86,14 @@ export class Partitions {
 }
 
 /** Creates an empty ownership tree for each pool that has a root record, ordered by pool name. */
-function partitionsOf(roots: readonly RecordBody[]): ReadonlyMap<string, Partition> {
+function treesOfRoots(roots: readonly RecordBody[]): ReadonlyMap<string, OwnershipTree> {
   const bases = new Map<string, Prefix>();
   for (const { pool, prefix } of roots) {
     const rootPrefix = prefixOf(prefix);
     bases.set(pool, commonSupernet(bases.get(pool) ?? rootPrefix, rootPrefix));
   }
   const names = [...bases].sort(([a], [b]) => compareText(a, b));
-  return new Map(names.map(([pool, base]) => [pool, new Partition(pool, base)]));
+  return new Map(names.map(([pool, base]) => [pool, new OwnershipTree(pool, base)]));
 }
 
 /** The smallest prefix that covers both. */

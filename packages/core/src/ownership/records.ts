@@ -8,14 +8,20 @@ import { recordId } from '../entries/idsAndSignatures.ts';
 import { addedRoots, additionIn } from '../entries/poolAddition.ts';
 import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
-import { BaseVersions } from './base.ts';
-import { needsCertificate, type Verdict, verdictOf } from './lineage.ts';
+import { CheckpointVersions } from './base.ts';
+import { needsCertificate, type RecordVerdict, verdictOf } from './lineage.ts';
 import { MultiMap } from './multiMap.ts';
-import { emptyList, linkPredecessor, linkWaiters, type Owner, RecordState } from './partition.ts';
-import type { Partitions } from './pools.ts';
+import {
+  emptyList,
+  linkPredecessor,
+  linkWaitingSuccessors,
+  type Owner,
+  RecordState,
+} from './partition.ts';
+import type { OwnershipTrees } from './pools.ts';
 import type { BaseRecord } from './types.ts';
 
-type WorkItem = readonly [RecordState, 'active' | 'void'];
+type QueuedVerdict = readonly [RecordState, 'active' | 'void'];
 
 /** Returns the owner of the register whose votes prove a record, or undefined if they cannot be verified yet. */
 export type Certified = (record: SignedRecord) => MemberId | undefined;
@@ -23,9 +29,9 @@ export type Certified = (record: SignedRecord) => MemberId | undefined;
 /** The owner of the register that a record's certificate is about, whether or not it proves anything yet. */
 export type RegisterOwnerLookup = (record: SignedRecord) => MemberId | undefined;
 
-export class Records {
+export class RecordGraph {
   private readonly network: NetworkId;
-  private readonly partitions: Partitions;
+  private readonly partitions: OwnershipTrees;
   private readonly certified: Certified | undefined;
   private readonly registerOf: RegisterOwnerLookup | undefined;
   private readonly authorities: ReadonlySet<MemberId> | undefined;
@@ -38,14 +44,14 @@ export class Records {
     MemberId | undefined,
     readonly [RecordState, SignedRecord]
   >();
-  private base: BaseVersions | undefined;
+  private base: CheckpointVersions | undefined;
   private readonly owners = new Map<MemberId, Owner>();
   /** Records that add pools. */
   private readonly poolAdditions = new Map<RecordState, SignedRecord>();
 
   constructor(
     network: NetworkId,
-    partitions: Partitions,
+    partitions: OwnershipTrees,
     certified: Certified | undefined,
     registerOf?: RegisterOwnerLookup,
     authorities?: ReadonlySet<MemberId>,
@@ -95,7 +101,7 @@ export class Records {
 
   /** Adds the records of a checkpoint's base, in place of root records. Throws if a record lies outside its pool. */
   addBase(records: readonly BaseRecord[]): readonly RecordState[] {
-    this.base = new BaseVersions(records);
+    this.base = new CheckpointVersions(records);
     return records.map((record) => {
       const prefix = prefixOf(record.prefix);
       const owns = record.owns.map(prefixOf);
@@ -125,7 +131,7 @@ export class Records {
     if (known === undefined) this.applyVerdicts(this.insert(id, record), activate);
     else if (known.status === 'pending') {
       this.recordWriter(known, record);
-      this.applyVerdicts(verdictItems(known), activate);
+      this.applyVerdicts(verdictsToQueue(known), activate);
     }
   }
 
@@ -140,7 +146,7 @@ export class Records {
         : this.uncertified.take(owner);
     const waiting = candidates.filter(([state]) => state.status === 'pending');
     for (const [state, record] of waiting) this.recordWriter(state, record);
-    for (const [state] of waiting) this.applyVerdicts(verdictItems(state), activate);
+    for (const [state] of waiting) this.applyVerdicts(verdictsToQueue(state), activate);
   }
 
   /** True if this record is already pending, and an earlier copy had the same signer or certifying register. */
@@ -154,7 +160,7 @@ export class Records {
   /** Computes the state and verdict that a record would have, without adding it. */
   preview(
     record: SignedRecord,
-  ): { readonly state: RecordState; readonly verdict: Verdict } | 'void' {
+  ): { readonly state: RecordState; readonly verdict: RecordVerdict } | 'void' {
     const id = recordId(record.body);
     if (this.voidIds.has(id)) return 'void';
     const known = this.states.get(id);
@@ -198,7 +204,7 @@ export class Records {
   }
 
   /** Stores a new record, and returns the immediate verdicts on it and on the records that waited for it. */
-  private insert(id: RecordId, record: SignedRecord): WorkItem[] {
+  private insert(id: RecordId, record: SignedRecord): QueuedVerdict[] {
     const waiters = this.waiting.take(id);
     const state = this.validatedState(id, record);
     if (state === undefined) {
@@ -209,22 +215,22 @@ export class Records {
     if (state.kind === 'pool') this.poolAdditions.set(state, record);
     for (const predecessor of record.body.predecessors) this.link(state, predecessor);
     this.recordWriter(state, record);
-    linkWaiters(waiters, state);
-    return [...waiters, state].flatMap(verdictItems);
+    linkWaitingSuccessors(waiters, state);
+    return [...waiters, state].flatMap(verdictsToQueue);
   }
 
   /** Creates the root records of the pool that a newly active record adds or grows. They become active with it. */
-  private createPoolRoots(record: SignedRecord): WorkItem[] {
+  private createPoolRoots(record: SignedRecord): QueuedVerdict[] {
     const isGrowth = additionIn(record)?.body.grows !== undefined;
     const bodies = addedRoots(record).filter(({ pool, prefix }) =>
       isGrowth ? this.partitions.grow(pool, prefixOf(prefix)) : this.partitions.addPool(pool),
     );
-    return bodies.flatMap((body): WorkItem[] => {
+    return bodies.flatMap((body): QueuedVerdict[] => {
       const id = recordId(body);
       if (this.states.has(id) || this.isOld(body)) return [];
       const root = this.createState(id, body, prefixOf(body.prefix));
       this.states.set(id, root);
-      linkWaiters(this.waiting.take(id), root);
+      linkWaitingSuccessors(this.waiting.take(id), root);
       return [[root, 'active']];
     });
   }
@@ -241,7 +247,7 @@ export class Records {
     }
   }
 
-  private applyVerdicts(work: WorkItem[], activate: (state: RecordState) => void): void {
+  private applyVerdicts(work: QueuedVerdict[], activate: (state: RecordState) => void): void {
     for (let item = work.pop(); item !== undefined; item = work.pop()) {
       const [state, verdict] = item;
       if (state.status !== 'pending') continue;
@@ -255,7 +261,7 @@ export class Records {
       for (const successor of state.successors) {
         successor.inactiveCount -= 1;
         if (verdict === 'void') work.push([successor, 'void']);
-        else work.push(...verdictItems(successor));
+        else work.push(...verdictsToQueue(successor));
       }
       const added = verdict === 'active' ? this.poolAdditions.get(state) : undefined;
       if (added !== undefined) work.push(...this.createPoolRoots(added));
@@ -329,7 +335,7 @@ export class Records {
  * Classifies a record, and returns its verdict as an item for the work list. Returns no item while the record is
  * pending.
  */
-function verdictItems(state: RecordState): WorkItem[] {
+function verdictsToQueue(state: RecordState): QueuedVerdict[] {
   const verdict = verdictOf(state);
   return verdict === 'pending' ? [] : [[state, verdict]];
 }

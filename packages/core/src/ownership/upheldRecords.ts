@@ -9,8 +9,8 @@
 import type { RecordId } from '../entries/types.ts';
 import { ClaimList } from './claimList.ts';
 import { type Claim, claimsOf, claimsOnParent } from './lineage.ts';
-import type { Partition, RecordState } from './partition.ts';
-import { Placement } from './placement.ts';
+import type { OwnershipTree, RecordState } from './partition.ts';
+import { RecordInsertion } from './placement.ts';
 
 /** The upheld records, indexed to find those that conflict with them. */
 export class UpheldRecords {
@@ -86,7 +86,7 @@ interface RebuildResult {
  */
 export function rebuildTrees(
   active: Iterable<RecordState>,
-  partitions: Iterable<Partition>,
+  partitions: Iterable<OwnershipTree>,
   upheldIds: readonly RecordId[],
 ): RebuildResult {
   for (const partition of partitions) partition.clear();
@@ -97,17 +97,17 @@ export function rebuildTrees(
     record.claims = undefined;
   }
   const upheldRecords = upholdAll(records, upheldIds);
-  const suspects = new Set<RecordState>();
+  const suspectRecords = new Set<RecordState>();
   for (const record of records) {
     const claims = claimsOf(record);
     const rootPrefixes = record.predecessors.length === 0 ? (record.owns ?? [record.prefix]) : [];
-    for (const prefix of rootPrefixes) new Placement(record, prefix, undefined);
+    for (const prefix of rootPrefixes) new RecordInsertion(record, prefix, undefined);
     record.isOverruled = upheldRecords.overrules(record, claims);
     for (const { parent, region } of record.isOverruled ? [] : claims) {
-      if (new Placement(record, region, parent).mayConflict) suspects.add(parent);
+      if (new RecordInsertion(record, region, parent).mayConflict) suspectRecords.add(parent);
     }
   }
-  return { upheldRecords, suspects };
+  return { upheldRecords, suspects: suspectRecords };
 }
 
 /** Upholds the records with the ids in `upheldIds`. In a conflict, the earlier id wins. */

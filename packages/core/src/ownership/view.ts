@@ -17,13 +17,13 @@ import {
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { additionIn } from '../entries/poolAddition.ts';
 import type { RecordBody, RecordId, RecordKind, SignedRecord } from '../entries/types.ts';
-import { Changes, ownershipOf } from './changes.ts';
+import { ownershipOf, ViewChangeCollector } from './changes.ts';
 import { compareText, contendersOf, Equivocations, equivocates } from './equivocations.ts';
 import { claimsOf, descendsFrom } from './lineage.ts';
 import type { Owner, RecordState } from './partition.ts';
-import { Placement } from './placement.ts';
-import { Partitions } from './pools.ts';
-import { type Certified, Records } from './records.ts';
+import { RecordInsertion } from './placement.ts';
+import { OwnershipTrees } from './pools.ts';
+import { type Certified, RecordGraph } from './records.ts';
 import type {
   Added,
   BaseRecord,
@@ -38,7 +38,7 @@ import type {
 import { rebuildTrees, sortByVersion, UpheldRecords, upholdAll } from './upheldRecords.ts';
 
 /** The format tag at the start of a view's canonical encoding. Replicas with the same records must encode alike. */
-const tag = 'hedgerow/view/1';
+const viewFormatTag = 'hedgerow/view/1';
 
 /** Options of `createView`. */
 export interface ViewOptions {
@@ -74,8 +74,8 @@ class View implements OwnershipView {
   readonly added: Added[] = [];
   readonly hasBase: boolean;
   private readonly network: NetworkId;
-  private readonly partitions: Partitions;
-  private readonly records: Records;
+  private readonly partitions: OwnershipTrees;
+  private readonly records: RecordGraph;
   private equivocations = new Equivocations();
   /** The ids last passed to `uphold`. */
   private upheld: readonly RecordId[] = [];
@@ -91,17 +91,17 @@ class View implements OwnershipView {
 
   constructor({ network, roots, certified, registerOf, authorities, base }: ViewOptions) {
     this.network = network;
-    this.partitions = new Partitions(roots);
-    this.records = new Records(network, this.partitions, certified, registerOf, authorities);
+    this.partitions = new OwnershipTrees(roots);
+    this.records = new RecordGraph(network, this.partitions, certified, registerOf, authorities);
     this.hasBase = base !== undefined;
     this.overruledIds = new Set(base?.fallen);
     this.added.push(...(base?.added ?? []));
-    const first = base
+    const initialRecords = base
       ? this.records.addBase(base.records)
       : roots.map((body) => this.records.addRoot(body));
-    for (const root of first) {
+    for (const root of initialRecords) {
       for (const prefix of root.owns ?? [root.prefix]) {
-        const { mayConflict } = new Placement(root, prefix, undefined);
+        const { mayConflict } = new RecordInsertion(root, prefix, undefined);
         if (mayConflict) throw new Error(`two roots own addresses of ${formatPrefix(prefix)}`);
       }
     }
@@ -112,13 +112,13 @@ class View implements OwnershipView {
   }
 
   add(record: SignedRecord): ViewChange {
-    const changes = new Changes();
+    const changes = new ViewChangeCollector();
     this.records.add(record, (state) => this.activate(state, changes));
     return changes.result();
   }
 
   recheck(owner?: MemberId): ViewChange {
-    const changes = new Changes();
+    const changes = new ViewChangeCollector();
     this.records.recheck((state) => this.activate(state, changes), owner);
     return changes.result();
   }
@@ -283,7 +283,7 @@ class View implements OwnershipView {
     const disputes = this.disputes().map(({ pool, prefix, records, signer }) => {
       return [pool, prefix, records, signer];
     });
-    return encode([tag, this.network, pools, disputes]);
+    return encode([viewFormatTag, this.network, pools, disputes]);
   }
 
   /** Rebuilds the ownership trees if they are stale. */
@@ -300,7 +300,7 @@ class View implements OwnershipView {
     this.equivocations = new Equivocations(suspects);
   }
 
-  private activate(state: RecordState, changes: Changes): void {
+  private activate(state: RecordState, changes: ViewChangeCollector): void {
     const record = this.records.poolAdditionOf(state);
     const addition = record && additionIn(record);
     if (addition !== undefined) {
@@ -310,7 +310,7 @@ class View implements OwnershipView {
     this.isStale ||= this.upheldIds.has(state.id);
     if (this.isStale) return;
     if (state.predecessors.length === 0) {
-      const { changed } = new Placement(state, state.prefix, undefined);
+      const { changed } = new RecordInsertion(state, state.prefix, undefined);
       changes.addChanged(state.partition, changed);
     }
     const claims = claimsOf(state);
@@ -319,7 +319,7 @@ class View implements OwnershipView {
     this.shareCache.delete(state.partition.pool);
     const suspects = new Set<RecordState>();
     for (const { parent, region } of claims) {
-      const placement = new Placement(state, region, parent);
+      const placement = new RecordInsertion(state, region, parent);
       changes.addChanged(state.partition, placement.changed);
       if (placement.mayConflict) suspects.add(parent);
     }

@@ -14,7 +14,7 @@ const maxSingleAddressBlocks = 256;
  * Replaces `maxSingleAddressBlocks` for a pool with a static area. Static addresses can move between nodes independently only in
  * single-address blocks.
  */
-const maxSingleBlocksWithStatic = 1024;
+const maxSingleBlocksIfStaticArea = 1024;
 
 /**
  * Returns the block length of a large pool: /26 or /122, or the whole pool if that is smaller. Earlier releases used
@@ -37,7 +37,7 @@ export function autoBlockLength(pool: Pool): number {
   const withheld = spansOf([...(pool.static ?? []), ...exclude]);
   const usable = Number(countSpans(withoutSpans(spansOf(range), withheld)));
   const bits = bitsOf(prefixOf(prefix).family);
-  if (usable <= (pool.static === undefined ? maxSingleAddressBlocks : maxSingleBlocksWithStatic))
+  if (usable <= (pool.static === undefined ? maxSingleAddressBlocks : maxSingleBlocksIfStaticArea))
     return bits;
   return Math.max(largeLength, bits - Math.round(Math.log2(usable / targetBlockCount)));
 }

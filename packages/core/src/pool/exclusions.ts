@@ -14,7 +14,7 @@ import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 
 /** Maximum excluded prefixes per pool. The plugin reads them all at every ADD. */
-export const maxExcluded = 64;
+export const maxExcludedPrefixes = 64;
 
 /** Prefixes, addresses and ranges (`FIRST-LAST`), separated by spaces or commas, as merged prefixes in order. */
 export function parseExclusions(text: string): Result<readonly Cidr[]> {
@@ -45,8 +45,8 @@ export function editExclusions(
 /** Why a pool with this prefix cannot have these exclusions, or undefined. */
 export function exclusionsProblem(exclude: readonly Cidr[], prefix: Prefix): string | undefined {
   if (!Array.isArray(exclude)) return wrongTypeMessage('exclude', 'a list', exclude);
-  if (exclude.length === 0 || exclude.length > maxExcluded) {
-    return `exclude has ${exclude.length} prefixes and must have 1 to ${maxExcluded}; use fewer, larger prefixes`;
+  if (exclude.length === 0 || exclude.length > maxExcludedPrefixes) {
+    return `exclude has ${exclude.length} prefixes and must have 1 to ${maxExcludedPrefixes}; use fewer, larger prefixes`;
   }
   const excluded: Prefix[] = [];
   for (const text of exclude) {

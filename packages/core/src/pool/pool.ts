@@ -16,9 +16,9 @@ import {
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import {
-  conflictProblem,
   containersOnlyMessage,
   fragmentationProblem,
+  propertyConflictProblem,
   propertyProblem,
 } from './properties.ts';
 import type { Pool } from './types.ts';
@@ -50,7 +50,7 @@ export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], Pool
 
 function findConflict(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined {
   if (a.name === b.name)
-    return badPool(b.name, 'two pools have this name; use a different name for each');
+    return refuseBadPool(b.name, 'two pools have this name; use a different name for each');
   if (!overlaps(prefixOf(a.prefix), prefixOf(b.prefix))) return undefined;
   const overlapText = `pools ${a.name} (${a.prefix}) and ${b.name} (${b.prefix}) overlap`;
   const explanation = 'an address could be allocated twice; choose prefixes that share no address';
@@ -62,30 +62,38 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
     return refuse('bad-pool', wrongTypeMessage('pool.name', 'a text', pool?.name));
   if (!/^[a-z0-9-]{1,63}$/.test(pool.name)) {
-    return badPool(pool.name, 'the name must have 1 to 63 of the characters a-z, 0-9 and "-"');
+    return refuseBadPool(
+      pool.name,
+      'the name must have 1 to 63 of the characters a-z, 0-9 and "-"',
+    );
   }
   const parsed = parseCidr(pool.prefix);
-  if (!parsed.ok) return badPool(pool.name, parsed.error.message);
+  if (!parsed.ok) return refuseBadPool(pool.name, parsed.error.message);
   const special = specialRange(parsed.value);
   if (special) {
     const overlapText = `${pool.prefix} overlaps ${special.range} (${special.meaning})`;
-    return badPool(pool.name, `${overlapText}, which containers cannot use; choose another prefix`);
+    return refuseBadPool(
+      pool.name,
+      `${overlapText}, which containers cannot use; choose another prefix`,
+    );
   }
-  const problem = blockProblem(parsed.value, pool.blockLength);
-  if (problem) return badPool(pool.name, problem);
+  const problem = blockLengthProblem(parsed.value, pool.blockLength);
+  if (problem) return refuseBadPool(pool.name, problem);
   if (pool.subnet !== 'pool' && pool.subnet !== 'block') {
-    return badPool(pool.name, 'subnet must be "pool" or "block"');
+    return refuseBadPool(pool.name, 'subnet must be "pool" or "block"');
   }
   if (pool.durable !== undefined && pool.durable !== 'only')
-    return badPool(pool.name, 'durable must be "only"');
+    return refuseBadPool(pool.name, 'durable must be "only"');
   if (pool.durable && pool.subnet === 'block')
-    return badPool(pool.name, containersOnlyMessage('subnet=block'));
+    return refuseBadPool(pool.name, containersOnlyMessage('subnet=block'));
   const settingProblem =
-    propertyProblem(pool, parsed.value) ?? conflictProblem(pool) ?? fragmentationProblem(pool);
-  return settingProblem === undefined ? ok(pool) : badPool(pool.name, settingProblem);
+    propertyProblem(pool, parsed.value) ??
+    propertyConflictProblem(pool) ??
+    fragmentationProblem(pool);
+  return settingProblem === undefined ? ok(pool) : refuseBadPool(pool.name, settingProblem);
 }
 
-function blockProblem(prefix: Prefix, blockLength: number): string | undefined {
+function blockLengthProblem(prefix: Prefix, blockLength: number): string | undefined {
   const bits = bitsOf(prefix.family);
   const minLength = Math.max(bits - maxBlockBits, prefix.length);
   if (Number.isInteger(blockLength) && blockLength >= minLength && blockLength <= bits)
@@ -98,12 +106,12 @@ function blockProblem(prefix: Prefix, blockLength: number): string | undefined {
 }
 
 /** A `bad-pool` refusal whose message names the pool. */
-export function badPool(name: string, problem: string): Result<never, PoolRefusal> {
+export function refuseBadPool(name: string, problem: string): Result<never, PoolRefusal> {
   return refuse('bad-pool', `pool ${quote(name)}: ${problem}`);
 }
 
 /** The refusal of a migration into a `durable=only` pool. */
-export function refuseFence(): Result<never, PoolRefusal> {
+export function refuseDurableOnlyMigration(): Result<never, PoolRefusal> {
   return refuse(
     'bad-pool',
     'A durable=only pool has no migration fence. Record the existing addresses with "hedgerow addr import" before you allocate new ones. Nothing was changed.',

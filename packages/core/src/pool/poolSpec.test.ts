@@ -12,12 +12,15 @@ test.each([
   [lan, 'routes=none', 122],
   ['lan=192.0.2.0/24', 'sticky=1d', 122],
   ['pods=10.244.0.0/16,sticky=1d', 'sticky=1d', 122],
-])('in a cluster with the pool %s, a new IPv6 /64 pool with %s gets blocks of /%i', (other, settings, blockLength) => {
-  const six = `six=fd00::/64,${settings}`;
-  const [together] = must(parseNewPools([six, other]));
-  const [later] = must(parseNewPools([six], [must(parsePoolSpec(other))]));
-  expect([together?.blockLength, later?.blockLength]).toEqual([blockLength, blockLength]);
-});
+])(
+  'in a cluster with the pool %s, a new IPv6 /64 pool with %s gets blocks of /%i',
+  (other, settings, blockLength) => {
+    const six = `six=fd00::/64,${settings}`;
+    const [together] = must(parseNewPools([six, other]));
+    const [later] = must(parseNewPools([six], [must(parsePoolSpec(other))]));
+    expect([together?.blockLength, later?.blockLength]).toEqual([blockLength, blockLength]);
+  },
+);
 
 test('a sticky pool with larger blocks gets a warning that suggests single-address blocks', () => {
   const warningsOf = (spec: string) => rangeWarnings(must(parsePoolSpec(spec)));

@@ -12,10 +12,10 @@ import { parseSpan, prefixesOf } from '../address/spans.ts';
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { autoBlockLength, largeBlockLength } from './blockSize.ts';
-import { badPool, checkPool, type PoolRefusal } from './pool.ts';
+import { checkPool, type PoolRefusal, refuseBadPool } from './pool.ts';
 import {
-  conflictProblem,
   containersOnlyMessage,
+  propertyConflictProblem,
   propertyProblem,
   withProperties,
 } from './properties.ts';
@@ -42,7 +42,7 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
     ...properties,
   });
   if (blockLength !== undefined && properties.durable)
-    return badPool(name, containersOnlyMessage('block'));
+    return refuseBadPool(name, containersOnlyMessage('block'));
   if (blockLength !== undefined) return checkPool(withBlockLength(blockLength));
   const withLargeBlocks = withBlockLength(largeBlockLength({ prefix }));
   // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
@@ -95,13 +95,14 @@ function readSpec(text: string): Result<ParsedSpec, PoolRefusal> {
   if (typeof text !== 'string') return refuse('bad-pool', wrongTypeMessage('pool', 'a text', text));
   const [head = '', ...tail] = text.split(',');
   const [name = '', cidr] = head.split(/=(.*)/s, 2).map((part) => part.trim());
-  if (cidr === undefined) return badPool(text, 'write NAME=CIDR, as in default=10.244.0.0/16');
+  if (cidr === undefined)
+    return refuseBadPool(text, 'write NAME=CIDR, as in default=10.244.0.0/16');
   const isRange = /[.:].*-/.test(cidr);
   const prefix = isRange ? networkOf(cidr) : parsePrefix(cidr);
-  if (!prefix.ok) return badPool(name, prefix.error.message);
+  if (!prefix.ok) return refuseBadPool(name, prefix.error.message);
   const range = isRange ? [`range=${cidr.replace(/\s*\/.*/, '')}`] : [];
   const settings = parseSettings(splitSettings([...range, ...tail]), poolSettings);
-  if (!settings.ok) return badPool(name, settings.error.message);
+  if (!settings.ok) return refuseBadPool(name, settings.error.message);
   return ok({
     name,
     prefix: formatPrefix(prefix.value),
@@ -146,15 +147,15 @@ export function parseProperties(
       fixedSetting.key.toLowerCase() === 'prefix'
         ? `to widen it, run "hedgerow pool grow ${pool.name} CIDR"`
         : 'add another pool instead';
-    return badPool(
+    return refuseBadPool(
       pool.name,
       `${fixedSetting.key} cannot change, because allocated blocks and running containers depend on it; ${advice}`,
     );
   }
   const parsed = parseSettings(rawSettings, poolProperties, pool);
-  if (!parsed.ok) return badPool(pool.name, parsed.error.message);
+  if (!parsed.ok) return refuseBadPool(pool.name, parsed.error.message);
   const properties = parsed.value as Properties;
   const next = withProperties(pool, properties);
-  const problem = propertyProblem(next, prefixOf(pool.prefix)) ?? conflictProblem(next);
-  return problem === undefined ? ok(properties) : badPool(pool.name, problem);
+  const problem = propertyProblem(next, prefixOf(pool.prefix)) ?? propertyConflictProblem(next);
+  return problem === undefined ? ok(properties) : refuseBadPool(pool.name, problem);
 }

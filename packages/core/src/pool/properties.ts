@@ -45,7 +45,7 @@ export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined 
 }
 
 /** The first conflict between two properties of this pool, or undefined. */
-export function conflictProblem(pool: Pool): string | undefined {
+export function propertyConflictProblem(pool: Pool): string | undefined {
   if (pool.isolated && pool.routes === 'none')
     return 'isolated=true cannot work with routes=none, because the hosts do not route the traffic of such a pool; omit one of them, and separate LANs on their router';
   return watermarksProblem(pool);
@@ -79,7 +79,7 @@ export function ownable(pool: Pool): readonly Prefix[] {
  * Sets `ownsExcluded` on a new pool if its automatic block size would leave excluded blocks without an owner. Without
  * an owner, no node could use those blocks after their exclusion is lifted.
  */
-export function withLiftableExclusions(pool: Pool): Pool {
+export function withOwnedExclusions(pool: Pool): Pool {
   if (pool.exclude === undefined || pool.blockLength !== autoBlockLength(pool)) return pool;
   const withFlag: Pool = { ...pool, ownsExcluded: true };
   const ownableText = (each: Pool): string => ownable(each).map(formatPrefix).join();

@@ -3,7 +3,7 @@ import { formatPrefix } from '../address/index.ts';
 import { must } from '../result.ts';
 import { checkPool } from './pool.ts';
 import { parsePoolSpec, parseProperties, specifiesBlockLength } from './poolSpec.ts';
-import { ownable, withLiftableExclusions } from './properties.ts';
+import { ownable, withOwnedExclusions } from './properties.ts';
 import type { Pool } from './types.ts';
 
 const poolOf = (text: string): Pool => must(parsePoolSpec(`lan=${text}`));
@@ -87,7 +87,7 @@ test.each([
   ['192.0.2.0/24,exclude=192.0.2.0/25', ['192.0.2.128/25']],
   ['192.0.2.0/25,block=27,exclude=192.0.2.0/27', ['192.0.2.32/27', '192.0.2.64/26']],
 ])('in the new pool %s, nodes can own %j', (text, owned) => {
-  expect(ownable(withLiftableExclusions(poolOf(text))).map(formatPrefix)).toEqual(owned);
+  expect(ownable(withOwnedExclusions(poolOf(text))).map(formatPrefix)).toEqual(owned);
 });
 
 test.each([

@@ -24,7 +24,7 @@ export function parseRanges(text: string): Result<readonly string[]> {
   for (const rawItem of splitList(text)) {
     const item = canonicalRange(rawItem);
     if (!item.ok) return item;
-    items = withItem(items, item.value);
+    items = withRangeMerged(items, item.value);
   }
   return ok(items);
 }
@@ -43,7 +43,7 @@ export function isCanonicalRange(text: unknown): boolean {
 
 const toSpan = (item: string): Span => must(parseSpan(item));
 
-function withItem(items: readonly string[], item: string): readonly string[] {
+function withRangeMerged(items: readonly string[], item: string): readonly string[] {
   const added = toSpan(item);
   const overlapsAdded = (each: string): boolean => spansOverlap(toSpan(each), added);
   const at = items.findIndex(overlapsAdded);
@@ -66,7 +66,7 @@ export function editRanges(
   sign: '+' | '-',
   operand: readonly string[],
 ): Result<readonly string[] | null> {
-  if (sign === '+') return ok(operand.reduce(withItem, current));
+  if (sign === '+') return ok(operand.reduce(withRangeMerged, current));
   const removed = operand.map(toSpan);
   const overlapsRemoved = (item: string): boolean =>
     removed.some((cut) => spansOverlap(toSpan(item), cut));

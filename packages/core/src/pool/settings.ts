@@ -2,14 +2,14 @@
 import { quote } from '../address/index.ts';
 import { splitList } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { maxExcluded } from './exclusions.ts';
+import { maxExcludedPrefixes } from './exclusions.ts';
 import { maxRanges } from './ranges.ts';
-import { poolProperties, refuseInvalid, type Syntax } from './table.ts';
+import { poolProperties, refuseInvalid, type SettingSyntax } from './table.ts';
 import type { Pool } from './types.ts';
 import { maxZones } from './zones.ts';
 
 /** A key, and the field of `Pool` that it sets. */
-export interface Setting extends Syntax<unknown> {
+export interface Setting extends SettingSyntax<unknown> {
   readonly field: keyof Pool;
 }
 
@@ -96,7 +96,7 @@ export function settingsHelp(settings: readonly Setting[]): string {
 }
 
 /** The parsed settings, by field of `Pool`. Null stands for `KEY=default`. */
-type Values = Partial<Record<keyof Pool, unknown>>;
+type SettingValues = Partial<Record<keyof Pool, unknown>>;
 
 /**
  * The most items of one list before they are merged. Merging takes quadratic time, and no list may keep nearly as many.
@@ -105,7 +105,7 @@ const maxUnmergedItems = 512;
 
 function refuseTooMany(key: string, count: number): Result<never> {
   if (key === 'zone') return refuse('bad-pool', `a pool can have at most ${maxZones} zones`);
-  const limitText = key === 'exclude' ? `${maxExcluded} prefixes` : `${maxRanges} items`;
+  const limitText = key === 'exclude' ? `${maxExcludedPrefixes} prefixes` : `${maxRanges} items`;
   return refuse(
     'bad-pool',
     `${key} has ${count} items, and a pool can have at most ${limitText} there; use fewer, larger ranges`,
@@ -113,7 +113,7 @@ function refuseTooMany(key: string, count: number): Result<never> {
 }
 
 /** Refuses the settings if a list has more than `maxUnmergedItems` items. It counts the items without parsing them. */
-export function checkLengths(rawSettings: readonly RawSetting[]): Result<void> {
+export function checkListLengths(rawSettings: readonly RawSetting[]): Result<void> {
   const lists = new Map<string, number>();
   for (const { key, value = '' } of rawSettings)
     lists.set(key, (lists.get(key) ?? 0) + Math.max(1, splitList(value).length));
@@ -130,11 +130,11 @@ export function checkLengths(rawSettings: readonly RawSetting[]): Result<void> {
 export function parseSettings(
   rawSettings: readonly RawSetting[],
   allowed: readonly Setting[],
-  current: Values = {},
-): Result<Values> {
-  const lengthCheck = checkLengths(rawSettings);
+  current: SettingValues = {},
+): Result<SettingValues> {
+  const lengthCheck = checkListLengths(rawSettings);
   if (!lengthCheck.ok) return lengthCheck;
-  const values: Values = {};
+  const values: SettingValues = {};
   const firstSeen = new Map<Setting, RawSetting>();
   for (const each of [
     ...rawSettings.filter(({ sign }) => !sign),
@@ -146,7 +146,7 @@ export function parseSettings(
     }
     const { field } = setting;
     const before = field in values ? values[field] : current[field];
-    const value = nextValue(setting, each, firstSeen.get(setting), before);
+    const value = applySetting(setting, each, firstSeen.get(setting), before);
     if (!value.ok) return value;
     // Check the list's length again after parsing, because one IPv6 range can expand to over 200 prefixes.
     if (Array.isArray(value.value) && value.value.length > maxUnmergedItems)
@@ -161,20 +161,20 @@ export function parseSettings(
  * Applies one `KEY=VALUE` setting to a pool field whose value so far is `before`, and returns the new value. `earlier`
  * is the first setting of the same field, if there was one.
  */
-function nextValue(
+function applySetting(
   setting: Setting,
   raw: RawSetting,
   earlier: RawSetting | undefined,
   before: unknown,
 ): Result<unknown> {
   const { key, sign, value: text = '' } = raw;
-  const prefixError = (result: Result<unknown>): Result<unknown> =>
+  const withKeyInError = (result: Result<unknown>): Result<unknown> =>
     result.ok ? result : refuse('bad-pool', `${key}: ${result.error.message}`);
-  const parsed = !sign && /^default$/i.test(text) ? ok(null) : prefixError(setting.parse(text));
+  const parsed = !sign && /^default$/i.test(text) ? ok(null) : withKeyInError(setting.parse(text));
   if (!parsed.ok || (sign === undefined && earlier === undefined)) return parsed;
   const isAdded = sign !== undefined || (before !== null && parsed.value !== null);
   if (setting.edit !== undefined && isAdded) {
-    return prefixError(setting.edit(before ?? undefined, sign ?? '+', parsed.value));
+    return withKeyInError(setting.edit(before ?? undefined, sign ?? '+', parsed.value));
   }
   if (sign !== undefined) return refuse('bad-pool', `${key} is not a list; write ${key}=${text}`);
   if (earlier === undefined || earlier.key === key) {

@@ -22,14 +22,19 @@ import {
 import { ok, type Result, refuse } from '../result.ts';
 import { isIntegerBetween, maxCooldownMs, maxStickyMs } from './bounds.ts';
 import { durationText, parseDuration } from './duration.ts';
-import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
+import {
+  editExclusions,
+  exclusionsProblem,
+  maxExcludedPrefixes,
+  parseExclusions,
+} from './exclusions.ts';
 import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
 import type { Pool, PropertyName } from './types.ts';
 import { defaultWatermarks, highestWatermarks, reserveProblem } from './watermarks.ts';
 import { editZones, maxZones, parseZones, zonesProblem } from './zones.ts';
 
 /** The command-line syntax of one `KEY=VALUE` setting. */
-export interface Syntax<Value> {
+export interface SettingSyntax<Value> {
   readonly key: string;
   /** A second key with the same meaning. */
   readonly alias?: string;
@@ -45,7 +50,7 @@ export interface Syntax<Value> {
 }
 
 /** One property that an authority can change while the pool is in use. */
-interface Property<Value> extends Syntax<Value> {
+interface Property<Value> extends SettingSyntax<Value> {
   /** The lowest feature level whose agents can read the field. It never changes after a release. */
   readonly level: number;
   /** The type of the field in the genesis and in JSON. */
@@ -74,10 +79,10 @@ interface Property<Value> extends Syntax<Value> {
   problem(value: Value, prefix: Prefix, pool: Pool): string | undefined;
 }
 
-type Table = { readonly [Name in PropertyName]: Property<NonNullable<Pool[Name]>> };
+type PropertyTable = { readonly [Name in PropertyName]: Property<NonNullable<Pool[Name]>> };
 
 /** The definition of each pool property, by field of `Pool`, in the order in which reports show them. */
-const table: Table = {
+const propertyTable: PropertyTable = {
   gateway: {
     level: 0,
     key: 'gateway',
@@ -86,7 +91,7 @@ const table: Table = {
     schema: z.string().max(39),
     listLayout: 'column',
     parse(text) {
-      if (isOff(text)) return ok('none');
+      if (meansOff(text)) return ok('none');
       const address = parseAddress(text);
       return address.ok ? ok(formatAddress(address.value)) : address;
     },
@@ -117,14 +122,14 @@ const table: Table = {
     key: 'exclude',
     placeholder: 'CIDR|FIRST-LAST',
     help: 'addresses that are never allocated, repeatable',
-    schema: z.array(z.string().max(49)).max(maxExcluded),
+    schema: z.array(z.string().max(49)).max(maxExcludedPrefixes),
     defaultValue: [],
     listLayout: 'lines',
     parse: parseExclusions,
     edit: editExclusions,
     format: (prefixes) => prefixes,
     isInBounds: (value) =>
-      Array.isArray(value) && value.length <= maxExcluded && value.every(isCanonicalPrefix),
+      Array.isArray(value) && value.length <= maxExcludedPrefixes && value.every(isCanonicalPrefix),
     problem: exclusionsProblem,
   },
   disabled: {
@@ -153,7 +158,7 @@ const table: Table = {
     schema: z.literal('none'),
     defaultValue: 'default',
     listLayout: 'column',
-    parse: (text) => (isOff(text) ? ok('none') : refuseInvalid(text, 'routes=none')),
+    parse: (text) => (meansOff(text) ? ok('none') : refuseInvalid(text, 'routes=none')),
     format: (routes) => [routes],
     isInBounds: (value) => value === 'none',
     problem: (value) => (value === 'none' ? undefined : 'routes must be "none" or absent'),
@@ -223,11 +228,11 @@ export interface PoolProperty extends Property<unknown> {
 }
 
 /** The fields of all properties, in the order of the table. */
-export const propertyNames: readonly PropertyName[] = Object.keys(table) as PropertyName[];
+export const propertyNames: readonly PropertyName[] = Object.keys(propertyTable) as PropertyName[];
 
 /** The definitions of all pool properties, in the order of the table. */
 export const poolProperties: readonly PoolProperty[] = propertyNames.map((field) => ({
-  ...table[field],
+  ...propertyTable[field],
   field,
 }));
 
@@ -260,7 +265,7 @@ export function isCanonicalAddress(text: unknown): boolean {
   return address.ok && formatAddress(address.value) === text;
 }
 
-function isOff(text: string): boolean {
+function meansOff(text: string): boolean {
   return /^(none|off|false|no)$/i.test(text);
 }
 
@@ -272,7 +277,7 @@ function flagProperty(key: string): Omit<Property<true>, 'help' | 'level'> {
     schema: z.literal(true),
     listLayout: { group: key },
     parse(text) {
-      if (isOff(text)) return ok(null);
+      if (meansOff(text)) return ok(null);
       return /^(true|yes|on)$/i.test(text) ? ok(true) : refuseInvalid(text, `${key}=true`);
     },
     format: () => ['true'],
@@ -332,7 +337,7 @@ function durationProperty(key: string, noun: string, maxMs: number): NumericProp
     ...integerProperty(key, noun, [0, maxMs], show),
     placeholder: 'TIME',
     parse(text) {
-      const ms = isOff(text) ? 0 : parseDuration(text);
+      const ms = meansOff(text) ? 0 : parseDuration(text);
       return ms === undefined
         ? refuseInvalid(text, `${key}=90s, ${key}=30m or ${key}=1h30m`)
         : ok(ms);

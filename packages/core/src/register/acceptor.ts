@@ -22,7 +22,7 @@ export const silentHeartbeats = 3;
 /** Maximum number of requests queued behind a disk write. Further ones are dropped, and their senders retry. */
 const maxQueuedRequests = 64;
 
-interface Envelope<V, C> {
+interface AddressedAnswer<V, C> {
   readonly to: MemberId;
   readonly message: Answer<V, C>;
 }
@@ -34,7 +34,7 @@ export interface AcceptorState<V, C> {
   /** The record being written, and the answers to send once it is durable. */
   readonly flight?: {
     readonly record: AcceptorRecord<V, C>;
-    readonly answers: readonly Envelope<V, C>[];
+    readonly answers: readonly AddressedAnswer<V, C>[];
   };
   readonly waiting: readonly { readonly from: MemberId; readonly ask: Ask<V, C> }[];
   /** A reason to stop voting that is not stored yet. It is stored before any queued request is handled. */
@@ -180,7 +180,7 @@ function processQueue<V, C>(
     if (state.suspected !== undefined) return stopVoting(state, state.suspected, effects);
     const [first] = state.waiting;
     if (first === undefined) break;
-    const { record, answer, waiting } = decideQueued(rules, state, first);
+    const { record, answer, waiting } = decideFirstQueuedRequest(rules, state, first);
     const answers = answer === undefined ? [] : [{ to: first.from, message: answer }];
     state = { ...state, waiting };
     if (record === state.record) {
@@ -199,7 +199,7 @@ type Request<V, C> = AcceptorState<V, C>['waiting'][number];
  * Decides on the first queued request. If that is a write of the owner, each acceptable write that follows supersedes
  * it. Only the last gets a vote, as if the earlier ones had been lost and the owner had sent the last cell whole.
  */
-function decideQueued<V, C>(
+function decideFirstQueuedRequest<V, C>(
   rules: Rules<V, C>,
   state: AcceptorState<V, C>,
   first: Request<V, C>,

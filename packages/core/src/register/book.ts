@@ -25,9 +25,9 @@ import {
   isCertified,
   vouchesFor,
 } from './certificate.ts';
-import { KnownSets } from './knownSets.ts';
+import { ProvenGuardianSets } from './knownSets.ts';
 import { isOverrideValid, type Override, overrideVouches } from './override.ts';
-import { setText } from './quorum.ts';
+import { guardianSetText } from './quorum.ts';
 import type { RegisterBook, StopProof } from './types.ts';
 
 /** A certificate, and a reference to the entry that contains it. */
@@ -105,13 +105,13 @@ function isOldEpoch(epoch: number, latest: number): boolean {
 export function createRegisterBook(
   network: NetworkId,
   trust: GiveUpTrust,
-  base?: BookBase,
+  base?: CheckpointedRegisters,
 ): RegisterBook {
   return new ProofIndex(network, trust, base);
 }
 
 /** The state of the registers according to a checkpoint. It is trusted without proofs. */
-interface BookBase {
+interface CheckpointedRegisters {
   readonly guardians: ReadonlyMap<MemberId, readonly GuardianSet[]>;
   readonly ended: ReadonlyMap<MemberId, unknown>;
   readonly tombstones: { has(member: MemberId): boolean };
@@ -120,7 +120,7 @@ interface BookBase {
 class ProofIndex implements RegisterBook {
   private readonly network: NetworkId;
   private readonly trust: GiveUpTrust;
-  private readonly sets = new KnownSets();
+  private readonly sets = new ProvenGuardianSets();
   private readonly reconfigurations: KnownReconfigurations;
   private readonly departed = new Set<MemberId>();
   readonly overridden = new Map<MemberId, GiveUpOrder>();
@@ -130,9 +130,9 @@ class ProofIndex implements RegisterBook {
   /** Overrides whose ordering key is not known to be an authority yet, by that key. */
   private readonly pendingOverrides = new Map<MemberId, Override[]>();
 
-  private readonly retired: BookBase['tombstones'] | undefined;
+  private readonly retired: CheckpointedRegisters['tombstones'] | undefined;
 
-  constructor(network: NetworkId, trust: GiveUpTrust, base: BookBase | undefined) {
+  constructor(network: NetworkId, trust: GiveUpTrust, base: CheckpointedRegisters | undefined) {
     this.network = network;
     this.trust = trust;
     this.reconfigurations = new KnownReconfigurations(network);
@@ -222,7 +222,8 @@ class ProofIndex implements RegisterBook {
     }
     if (!this.isSigned(override)) return false;
     if (next !== undefined) {
-      if (isLater(next, this.restoredSets.get(owner))) this.restoredSets.set(owner, next);
+      if (supersedesGuardianSet(next, this.restoredSets.get(owner)))
+        this.restoredSets.set(owner, next);
       if (!this.sets.add(owner, next)) return false;
       this.applyCertificates(this.takeDeferred(owner, next.epoch));
       return true;
@@ -277,11 +278,11 @@ class ProofIndex implements RegisterBook {
 
   private defer(item: CertificateEntry): void {
     const { owner, epoch } = item.certificate;
-    getOrCompute(this.waiting, keyOf(owner, epoch), () => []).push(item);
+    getOrCompute(this.waiting, ownerEpochKey(owner, epoch), () => []).push(item);
   }
 
   private takeDeferred(owner: MemberId, epoch: number): readonly CertificateEntry[] {
-    const key = keyOf(owner, epoch);
+    const key = ownerEpochKey(owner, epoch);
     const deferred = this.waiting.get(key) ?? [];
     this.waiting.delete(key);
     return deferred;
@@ -303,12 +304,12 @@ function orderSortKey({ heir, by }: GiveUpOrder): string {
   return `${heir} ${by}`;
 }
 
-/** True if `set` replaces `known`. The higher epoch wins, then the smaller `setText`, so all nodes agree. */
-function isLater(set: GuardianSet, known: GuardianSet | undefined): boolean {
+/** True if `set` replaces `known`. The higher epoch wins, then the smaller `guardianSetText`, so all nodes agree. */
+function supersedesGuardianSet(set: GuardianSet, known: GuardianSet | undefined): boolean {
   if (known?.epoch !== set.epoch) return set.epoch > (known?.epoch ?? 0);
-  return setText(set) < setText(known);
+  return guardianSetText(set) < guardianSetText(known);
 }
 
-function keyOf(owner: MemberId, epoch: number): string {
+function ownerEpochKey(owner: MemberId, epoch: number): string {
   return `${owner} ${epoch}`;
 }

@@ -18,7 +18,7 @@ import type { Cell, Digest } from './cell.ts';
 import { digestOfHead, type Head, headOf, statementBytes, vouchedRecords } from './estateRules.ts';
 import { isOnPath, type MerklePath, merklePath } from './merkle.ts';
 import type { Override } from './override.ts';
-import { computeSetText } from './quorum.ts';
+import { computeGuardianSetText } from './quorum.ts';
 import { isDecided } from './seed.ts';
 import type { Ballot, Vote } from './types.ts';
 
@@ -64,17 +64,17 @@ export function isCertified(
   if (set.epoch !== certificate.epoch) return false;
   const cache = getOrCompute(certifiedCache, verify, () => new WeakMap());
   const bySet = getOrCompute(cache, certificate, () => new Map());
-  const key = `${network} ${computeSetText(set)}`;
+  const key = `${network} ${computeGuardianSetText(set)}`;
   return getOrCompute(bySet, key, () => hasQuorumVotes(network, verify, certificate, set));
 }
 
 /** Cache of `certifiedDigest` by cluster id. In a simulation, all members of one process compute the same digests. */
-const digests = new WeakMap<Certificate, Map<NetworkId, Digest>>();
+const certifiedDigestCache = new WeakMap<Certificate, Map<NetworkId, Digest>>();
 
 /** The digest of the cell that a certificate shows. */
 export function certifiedDigest(network: NetworkId, certificate: Certificate): Digest {
   const { owner, epoch, head } = certificate;
-  const cache = getOrCompute(digests, certificate, () => new Map());
+  const cache = getOrCompute(certifiedDigestCache, certificate, () => new Map());
   return getOrCompute(cache, network, () => digestOfHead(network, owner, epoch, head));
 }
 
@@ -114,11 +114,11 @@ const member = z.string().regex(/^[A-Za-z0-9._-]{1,128}$/);
 const store = z.string().regex(/^[!-~]{1,64}$/);
 const counter = z.int().min(0);
 const guardian = z.strictObject({ member, store });
-const set = z.strictObject({ epoch: counter, members: z.array(guardian).min(1).max(16) });
+const guardianSet = z.strictObject({ epoch: counter, members: z.array(guardian).min(1).max(16) });
 const path = z.exactOptional(
   z.array(z.strictObject({ side: z.enum(['left', 'right']), hash })).max(64),
 );
-const shape: z.ZodType<Certificate> = z.strictObject({
+const certificateShape: z.ZodType<Certificate> = z.strictObject({
   owner: member,
   epoch: counter,
   ballot: z.strictObject({ counter, proposer: z.string().max(128), bootNonce: z.string().max(64) }),
@@ -128,12 +128,12 @@ const shape: z.ZodType<Certificate> = z.strictObject({
     estate: hash,
     records: hash,
     sealed: z.boolean(),
-    next: z.exactOptional(set),
+    next: z.exactOptional(guardianSet),
   }),
   votes: z.array(z.strictObject({ guardian, signature: z.instanceof(Uint8Array) })).max(16),
   path,
 });
-const order: z.ZodType<GiveUpOrder> = z.strictObject({
+const forceForgetOrder: z.ZodType<GiveUpOrder> = z.strictObject({
   member,
   heir: member,
   by: member,
@@ -145,8 +145,8 @@ const overrideShape: z.ZodType<Override> = z.strictObject({
   epoch: counter,
   heir: member,
   records: hash,
-  next: z.exactOptional(set),
-  order,
+  next: z.exactOptional(guardianSet),
+  order: forceForgetOrder,
   signature: z.instanceof(Uint8Array),
   path,
 });
@@ -158,7 +158,7 @@ export function encodeCertificate(certificate: Certificate): Uint8Array {
 
 /** Decodes a certificate. Code: `malformed-certificate`. */
 export function decodeCertificate(bytes: Uint8Array): Decoded<Certificate> {
-  return decodeAs(shape, bytes);
+  return decodeAs(certificateShape, bytes);
 }
 
 /** Encodes an override for a field that otherwise holds an encoded certificate. */
@@ -166,13 +166,13 @@ export function encodeOverride(override: Override): Uint8Array {
   return encode(override, { ignoreUndefinedProperties: true });
 }
 
-const proofShape = z.union([shape, overrideShape]);
+const proofShape = z.union([certificateShape, overrideShape]);
 /** Cache of `decodeProof`. The same bytes are decoded repeatedly, and never mutated. */
-const proofs = new WeakMap<Uint8Array, Decoded<Certificate | Override>>();
+const decodedProofCache = new WeakMap<Uint8Array, Decoded<Certificate | Override>>();
 
 /** Decodes a certificate or an override, without verifying signatures. Code: `malformed-certificate`. */
 export function decodeProof(bytes: Uint8Array): Decoded<Certificate | Override> {
-  return getOrCompute(proofs, bytes, () => decodeAs(proofShape, bytes));
+  return getOrCompute(decodedProofCache, bytes, () => decodeAs(proofShape, bytes));
 }
 
 type Decoded<T> = Result<T, Refusal<'malformed-certificate'>>;

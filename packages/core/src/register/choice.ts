@@ -7,7 +7,7 @@
  *    more of the other guardians report wins. If either may have been decided, the proposer waits for more promises.
  * 2. A guardian's own earlier proposal counts only if another guardian reports it or a later one, because the proposer
  *    forwards its own promise without the justification. What it can prove with votes or earlier promises still counts
- *    (`hasHigherBallot`, `prefersEarlierRound`).
+ *    (`hasHigherBallot`, `doEarlierPromisesPrevail`).
  *
  * Both rules need any two quorums to share two guardians, as in sets of four or six. In a set of three, a Byzantine
  * guardian and one other form a quorum.
@@ -17,7 +17,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
 import { compareBallots, sameBallot, seedBallot } from './ballot.ts';
 import type { Rules, Statement } from './cell.ts';
-import type { Basis, Proposal, Reading, Shown } from './messages.ts';
+import type { Basis, Proposal, QuorumPromises, Reading } from './messages.ts';
 import { guardianKey, isGuardian, quorumOf } from './quorum.ts';
 import { isDecided } from './seed.ts';
 import type { Ballot, Proof } from './types.ts';
@@ -39,7 +39,7 @@ export function selectPromises<R extends Reading>(
 ): readonly R[] {
   const { owner, set } = context;
   const equivocations = promises.filter(({ accepted }) =>
-    isContradicted(owner, accepted, promises),
+    hasConflictingReport(owner, accepted, promises),
   );
   const isByzantine = (member: MemberId): boolean =>
     equivocations.some(({ accepted }) => accepted.ballot.proposer === member);
@@ -83,7 +83,7 @@ export function isOnlySelfReported(
   if (!quorumsShareTwo || proposer === owner || ballot.proposer !== proposer) return false;
   return !promises.some(
     (each) =>
-      each.guardian.member !== proposer && compareBallots(evidencedBallot(each), ballot) >= 0,
+      each.guardian.member !== proposer && compareBallots(latestBallotProvenBy(each), ballot) >= 0,
   );
 }
 
@@ -92,11 +92,11 @@ export function isOnlySelfReported(
  * guardian proposed that cell itself, returns the ballot of the cell on which it based the proposal. Such a proposal
  * may exist only in the guardian's own store, and says nothing about other proposals between the two ballots.
  */
-function evidencedBallot({ guardian, accepted: { ballot, from } }: Reading): Ballot {
+function latestBallotProvenBy({ guardian, accepted: { ballot, from } }: Reading): Ballot {
   return ballot.proposer === guardian.member && from !== undefined ? from : ballot;
 }
 
-function isContradicted(
+function hasConflictingReport(
   owner: MemberId,
   { ballot, digest }: Reading['accepted'],
   promises: readonly Reading[],
@@ -132,7 +132,7 @@ export function verifyBasis<V, C>(
     const isProven = isDecided(rules.verify, { owner, set, ...proven }, proven.votes);
     return isProven && proven.digest === digest ? proven.ballot : undefined;
   }
-  const last = prefersEarlierRound(set, shown, basis.readings, highest)
+  const last = doEarlierPromisesPrevail(set, shown, basis.readings, highest)
     ? highestPromise(rules, context, shown.ballot, shown.readings)
     : highest;
   return last?.accepted.digest === digest ? last.accepted.ballot : undefined;
@@ -189,7 +189,7 @@ export function hasHigherBallot<P extends Pick<Proof, 'ballot'>>(
  * guardian that reported the cell is rolled back, and a third is unreachable. If all guardians answer, one of them
  * reports the cell, so the earlier round is not needed.
  */
-export function prefersEarlierRound<S extends Shown>(
+export function doEarlierPromisesPrevail<S extends QuorumPromises>(
   set: GuardianSet,
   shown: S | undefined,
   signedPromises: readonly Reading[],

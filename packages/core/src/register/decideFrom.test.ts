@@ -1,6 +1,6 @@
 // The numbered cases of decideFrom.ts: what follows from the highest cell that a quorum of promises showed.
 import { describe, expect, it } from 'vitest';
-import { decideFrom, findEquivocation } from './decideFrom.ts';
+import { continueFromHighestCell, findEquivocation } from './decideFrom.ts';
 import type { Cell, Goal } from './index.ts';
 import {
   newProposer,
@@ -33,7 +33,13 @@ function found(goal: Goal<string>, cell = base, { holders = 3, member = owner } 
       ? { ballot: before, digest, signature }
       : { ballot: { ...before, counter: 0 }, digest: 'older', signature },
   );
-  return decideFrom(rulesOf(member), { ...newProposer(member), goal }, now, top, reports);
+  return continueFromHighestCell(
+    rulesOf(member),
+    { ...newProposer(member), goal },
+    now,
+    top,
+    reports,
+  );
 }
 
 /** Describes the requests of a step and their kind of body, or its outcome. */

@@ -16,7 +16,13 @@ import type { MemberId } from '../crypto/types.ts';
 import { compareBallots, sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
 import type { Equivocation, Proposal } from './messages.ts';
-import type { DecidedCell, Goal, ProposerState, ProposerStep, Verdict } from './proposerState.ts';
+import type {
+  DecidedCell,
+  Goal,
+  ProposerState,
+  ProposerStep,
+  WriteVerdict,
+} from './proposerState.ts';
 import { quorumOf, sameSet } from './quorum.ts';
 import { finishGoal, proposeStep, repropose, sendRequests } from './rounds.ts';
 import type { Ballot } from './types.ts';
@@ -38,7 +44,7 @@ export function findEquivocation(
 }
 
 /** Continues after a quorum has promised `ballot`. `highest` is the highest accepted cell in the promises. */
-export function decideFrom<V, C>(
+export function continueFromHighestCell<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   ballot: Ballot,
@@ -51,7 +57,7 @@ export function decideFrom<V, C>(
     sameBallot(at, highest.ballot) && digest === highest.digest;
   const matchCount = reports.filter(isHighest).length;
   const hasQuorum = matchCount >= quorumOf(state.set);
-  const conclude = (verdict: Verdict): ProposerStep<V, C> => {
+  const conclude = (verdict: WriteVerdict): ProposerStep<V, C> => {
     if (!hasQuorum || (goal.kind === 'read' && goal.proof))
       return repropose(rules, state, { ...highest, ballot }, verdict);
     return finishGoal(
@@ -74,15 +80,20 @@ export function decideFrom<V, C>(
           phase: { kind: 'enlisting', next: goal.next, ready: [] },
         });
       return (
-        proposeStep(rules, state, ballot, highest, reconfigurationStep(highest, goal)) ??
+        proposeStep(rules, state, ballot, highest, cellStepForReconfiguration(highest, goal)) ??
         conclude('conflict')
       );
     case 'write': {
       const status = classifyWrite(state, goal, highest);
       if (status !== 'base') return conclude(status);
       return (
-        proposeStep(rules, state, ballot, highest, writeStep(state, goal, ballot, highest)) ??
-        conclude('conflict')
+        proposeStep(
+          rules,
+          state,
+          ballot,
+          highest,
+          cellStepForWrite(state, goal, ballot, highest),
+        ) ?? conclude('conflict')
       );
     }
   }
@@ -99,10 +110,16 @@ export function proposeWithoutPrepare<V, C>(
   const { goal, standing, current } = state;
   if (standing === undefined || current === undefined) return undefined;
   if (goal?.kind === 'move' && goal.ready && isNextEpoch(state, goal)) {
-    return proposeStep(rules, state, standing, current, reconfigurationStep(current, goal));
+    return proposeStep(rules, state, standing, current, cellStepForReconfiguration(current, goal));
   }
   if (goal?.kind !== 'write' || classifyWrite(state, goal, current) !== 'base') return undefined;
-  return proposeStep(rules, state, standing, current, writeStep(state, goal, standing, current));
+  return proposeStep(
+    rules,
+    state,
+    standing,
+    current,
+    cellStepForWrite(state, goal, standing, current),
+  );
 }
 
 /** True if the new guardians are for the epoch that directly follows the proposer's current one. */
@@ -121,7 +138,7 @@ function classifyWrite<V, C>(
   { owner, member }: ProposerState<V, C>,
   { base, sent }: WriteGoal<C>,
   { cell, digest }: DecidedCell<V>,
-): Verdict | 'base' {
+): WriteVerdict | 'base' {
   if (sent !== undefined) {
     if (digest === sent.digest) return 'decided';
     if (member === owner && cell.mark === sent.mark) return 'decided';
@@ -130,7 +147,7 @@ function classifyWrite<V, C>(
   return base === undefined || base === digest ? 'base' : 'conflict';
 }
 
-function reconfigurationStep<V, C>(
+function cellStepForReconfiguration<V, C>(
   { cell }: DecidedCell<V>,
   { next }: ReconfigureGoal,
 ): { readonly changes: readonly C[]; readonly mark: string; readonly next: typeof next } {
@@ -141,7 +158,7 @@ function reconfigurationStep<V, C>(
  * Returns the changes and the mark for the cell that a write proposes. Only the owner sets a new mark, by which it
  * recognizes its write even after guardians have written later cells.
  */
-function writeStep<V, C>(
+function cellStepForWrite<V, C>(
   { owner, member }: ProposerState<V, C>,
   { changes, sent }: WriteGoal<C>,
   ballot: Ballot,

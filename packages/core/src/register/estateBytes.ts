@@ -22,8 +22,8 @@ export function estateBytes(estate: Estate): Uint8Array {
   const parts = [cborHeader(arrayType, 2), estateTag, cborHeader(mapType, keys.length)];
   for (const key of keys) {
     parts.push(keyBytes(key));
-    if (key === 'holdings' || key === 'outbox') addList(parts, estate[key]);
-    else if (key === 'guardians') parts.push(partBytes(estate.guardians));
+    if (key === 'holdings' || key === 'outbox') appendCborList(parts, estate[key]);
+    else if (key === 'guardians') parts.push(cachedCborOf(estate.guardians));
     else parts.push(encode(estate[key]));
   }
   return concatAll(parts);
@@ -37,12 +37,12 @@ function compareKeys(one: string, other: string): number {
   return one < other ? -1 : 1;
 }
 
-function addList(parts: Uint8Array[], items: readonly object[]): void {
+function appendCborList(parts: Uint8Array[], items: readonly object[]): void {
   parts.push(cborHeader(arrayType, items.length));
-  for (const item of items) parts.push(partBytes(item));
+  for (const item of items) parts.push(cachedCborOf(item));
 }
 
-function partBytes(part: object): Uint8Array {
+function cachedCborOf(part: object): Uint8Array {
   return getOrCompute(encodingCache, part, (each) => encode(each));
 }
 

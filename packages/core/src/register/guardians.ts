@@ -23,15 +23,15 @@ export const manyZones = 3;
  * The size of the smallest set of guardians that survives a rolled-back disk or a Byzantine guardian: any two of its
  * quorums share two guardians.
  */
-export const smallSetSize = 4;
+export const smallGuardianSetSize = 4;
 
 /**
  * The size of a set of guardians that survives two simultaneous failures, as well as a rolled-back or Byzantine
  * guardian.
  */
-export const largeSetSize = 6;
+export const largeGuardianSetSize = 6;
 
-/** The cluster size from which every register has six guardians (`largeSetSize`). */
+/** The cluster size from which every register has six guardians (`largeGuardianSetSize`). */
 export const minMembersForLargeSet = 9;
 
 /**
@@ -67,8 +67,9 @@ export function chooseGuardians(
   const candidatesWithZone = others.filter(({ zone }) => zone !== '');
   const isLarge =
     members.length >= minMembersForLargeSet ||
-    new Set(inOffice.map(guardianKey)).size >= largeSetSize;
-  const size = isLarge && others.length >= largeSetSize ? largeSetSize : smallSetSize;
+    new Set(inOffice.map(guardianKey)).size >= largeGuardianSetSize;
+  const size =
+    isLarge && others.length >= largeGuardianSetSize ? largeGuardianSetSize : smallGuardianSetSize;
   return toGuardians(pickTwoPerZone(candidatesWithZone) ?? fillAcrossZones([], others, size));
 }
 
@@ -121,21 +122,21 @@ function rankByWeight(members: readonly Candidate[], seed: string): readonly Can
 }
 
 /** Cache of weights by seed and member. The same ones are needed whenever a member joins or leaves. */
-const weights = new Map<string, Map<MemberId, string>>();
+const weightCache = new Map<string, Map<MemberId, string>>();
 const maxCachedWeights = 1 << 16;
 let cachedWeightCount = 0;
 
 function weightOf(seed: string, member: MemberId): string {
-  const known = weights.get(seed)?.get(member);
+  const known = weightCache.get(seed)?.get(member);
   if (known !== undefined) return known;
   if (cachedWeightCount >= maxCachedWeights) {
-    weights.clear();
+    weightCache.clear();
     cachedWeightCount = 0;
   }
   cachedWeightCount += 1;
   const computeWeight = (): string => sha256Hex(utf8(`hedgerow/guardian/1\n${seed}\n${member}`));
   return getOrCompute(
-    getOrCompute(weights, seed, () => new Map<MemberId, string>()),
+    getOrCompute(weightCache, seed, () => new Map<MemberId, string>()),
     member,
     computeWeight,
   );

@@ -12,13 +12,13 @@ import { internString } from '../intern.ts';
 import { getOrCompute } from '../memoized.ts';
 import { inserted } from '../shortLists.ts';
 import { compareStrings } from './ballot.ts';
-import { computeSetText, guardianKey } from './quorum.ts';
+import { computeGuardianSetText, guardianKey } from './quorum.ts';
 
 /** The proven guardian sets of one owner. */
-interface SetHistory {
+interface GuardianSetHistory {
   /** The proven epochs, in ascending order. An epoch appears once for each of its proven sets. */
   epochs: readonly number[];
-  /** The guardian set for each element of `epochs`, written as indexes into `KnownSets.keys`, such as '12 45 7 9'. */
+  /** The guardian set for each element of `epochs`, written as indexes into `ProvenGuardianSets.keys`, such as '12 45 7 9'. */
   sets: readonly string[];
   /** Cache of the latest epoch's decoded set, which is read often. */
   latest: GuardianSet | undefined;
@@ -27,8 +27,8 @@ interface SetHistory {
 }
 
 /** A compact index of the proven guardian sets, by owner and epoch. */
-export class KnownSets {
-  private readonly chains = new Map<MemberId, SetHistory>();
+export class ProvenGuardianSets {
+  private readonly chains = new Map<MemberId, GuardianSetHistory>();
   private readonly guardians: Guardian[] = [];
   /** Each guardian's `guardianKey`, indexed by its number. */
   private readonly keys: string[] = [];
@@ -46,9 +46,9 @@ export class KnownSets {
     const next = lowerBound(chain.epochs, epoch + 1);
     for (let at = first; at < next; at += 1) if (chain.sets[at] === text) return false;
     // Compute the sort key only if the epoch already has another set, which never happens with an honest owner.
-    const sortKey = first === next ? '' : computeSetText(set);
+    const sortKey = first === next ? '' : computeGuardianSetText(set);
     const at = binarySearch(first, next, (each) => {
-      return compareStrings(computeSetText(this.setAt(chain, each)), sortKey) > 0;
+      return compareStrings(computeGuardianSetText(this.setAt(chain, each)), sortKey) > 0;
     });
     this.adjustCounts(chain, -1);
     chain.epochs = inserted(chain.epochs, at, epoch);
@@ -104,14 +104,14 @@ export class KnownSets {
     return chain.latest;
   }
 
-  private chainOf(owner: MemberId): SetHistory {
+  private chainOf(owner: MemberId): GuardianSetHistory {
     return getOrCompute(this.chains, internString(owner), () => {
       return { epochs: [], sets: [], latest: undefined, hasDeparted: false };
     });
   }
 
   /** For each guardian in this register's latest set, adds `delta` to the number of registers that it guards. */
-  private adjustCounts({ epochs, sets, hasDeparted }: SetHistory, delta: 1 | -1): void {
+  private adjustCounts({ epochs, sets, hasDeparted }: GuardianSetHistory, delta: 1 | -1): void {
     const text = sets[lowerBound(epochs, epochs.at(-1) ?? 0)];
     if (text === undefined || hasDeparted) return;
     for (const number of text.split(' ').map(Number)) {
@@ -119,7 +119,7 @@ export class KnownSets {
     }
   }
 
-  private setAt({ epochs, sets }: SetHistory, at: number): GuardianSet {
+  private setAt({ epochs, sets }: GuardianSetHistory, at: number): GuardianSet {
     return { epoch: epochs[at] as number, members: this.decodeSet(sets[at] as string) };
   }
 

@@ -27,7 +27,7 @@ export function merkleRoot(ids: readonly string[]): string {
 /** The path of an id, or undefined when it is not in the list. The list must not change afterwards. */
 export function merklePath(ids: readonly string[], id: string): MerklePath | undefined {
   const index = ids.indexOf(id);
-  return index < 0 ? undefined : pathOf(getOrCompute(trees, ids, treeOf), index);
+  return index < 0 ? undefined : pathOf(getOrCompute(treeCache, ids, treeOf), index);
 }
 
 /** A subtree with `size` leaves. */
@@ -41,7 +41,7 @@ interface Tree {
  * Caches the Merkle tree of each list. An heir asks for the path of every id in a list, and hashing the list for each
  * would take quadratic time.
  */
-const trees = new WeakMap<readonly string[], Tree>();
+const treeCache = new WeakMap<readonly string[], Tree>();
 
 function treeOf(ids: readonly string[]): Tree {
   if (ids.length === 1) return { hash: leafHash(ids[0] as string), size: 1 };
@@ -59,7 +59,7 @@ function pathOf({ halves }: Tree, index: number): MerklePath {
 
 /** The paths of all ids, in their order. */
 export function merklePaths(ids: readonly string[]): readonly MerklePath[] {
-  return ids.map((_, index) => pathOf(getOrCompute(trees, ids, treeOf), index));
+  return ids.map((_, index) => pathOf(getOrCompute(treeCache, ids, treeOf), index));
 }
 
 /** Does the path lead from this id to this root? */

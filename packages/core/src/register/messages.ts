@@ -27,7 +27,7 @@ export interface Reading {
 }
 
 /** A quorum's promises of one ballot. */
-export interface Shown {
+export interface QuorumPromises {
   readonly ballot: Ballot;
   readonly readings: readonly Reading[];
 }
@@ -44,7 +44,7 @@ export type Basis =
       readonly kind: 'promises';
       readonly readings: readonly Reading[];
       readonly proven?: Proof;
-      readonly shown?: Shown;
+      readonly shown?: QuorumPromises;
     }
   | { readonly kind: 'votes'; readonly votes: readonly Vote[] };
 

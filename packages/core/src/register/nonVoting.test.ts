@@ -44,7 +44,7 @@ describe('an acceptor', () => {
     const [seeded, answer] = deliverAndPersist(ready, sow);
     expect(answer).toMatchObject({ type: 'seeded' });
     expect(seeded.record.accepted).toMatchObject({ ballot: { counter: 0 }, cell: { version: 5 } });
-    // Ballot counters continue from that of the Stop.
+    // Ballot counters continue from that of the reconfiguration.
     expect(seeded.record.promised).toEqual({ ...seedBallot, counter: 7 });
     expect(deliverAndPersist(seeded, { ...sow })[0].record).toBe(seeded.record);
   });

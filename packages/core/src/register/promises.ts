@@ -2,16 +2,16 @@
 import { sameBallot, seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
 import {
+  doEarlierPromisesPrevail,
   hasHigherBallot,
   isOnlySelfReported,
-  prefersEarlierRound,
   promiseStatement,
   selectPromises,
 } from './choice.ts';
-import { decideFrom, findEquivocation } from './decideFrom.ts';
+import { continueFromHighestCell, findEquivocation } from './decideFrom.ts';
 import { verifyJustification } from './justification.ts';
 import type { Answer, Proposal, Reading, Report } from './messages.ts';
-import type { DecidedCell, Promised, ProposerState, ProposerStep } from './proposerState.ts';
+import type { DecidedCell, PromiseWithCell, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, quorumOf } from './quorum.ts';
 import { onFrozen } from './refusals.ts';
 import { noEffects, seedNextGuardians } from './rounds.ts';
@@ -45,7 +45,7 @@ export function onPromise<V, C>(
 
 /** Matches an earlier promise that reported the same proposal, whose justification then needs no second check. */
 function reportsSameProposal<V, C>({ ballot, digest, from }: Report<V, C>) {
-  return ({ accepted }: Promised<V>): boolean =>
+  return ({ accepted }: PromiseWithCell<V>): boolean =>
     accepted.digest === digest &&
     sameBallot(accepted.ballot, ballot) &&
     sameBallot(accepted.from ?? seedBallot, from ?? seedBallot);
@@ -87,7 +87,7 @@ export function finishPrepare<V, C>(
     digest: highest.accepted.digest,
     cell: highest.cell,
   };
-  if (member === owner) return decideFrom(rules, state, phase.ballot, cell, reports);
+  if (member === owner) return continueFromHighestCell(rules, state, phase.ballot, cell, reports);
   const { from, ...evidence } = chooseBaseCell(
     state,
     phase.ballot,
@@ -95,7 +95,7 @@ export function finishPrepare<V, C>(
     highest,
     cell,
   );
-  return decideFrom(rules, { ...state, ...evidence }, phase.ballot, from, reports);
+  return continueFromHighestCell(rules, { ...state, ...evidence }, phase.ballot, from, reports);
 }
 
 /**
@@ -112,7 +112,7 @@ function chooseBaseCell<V, C>(
   const basis = { kind: 'promises' as const, readings: signedPromises };
   const { proven, shown } = seen ?? {};
   if (
-    prefersEarlierRound(set, shown, signedPromises, highest) &&
+    doEarlierPromisesPrevail(set, shown, signedPromises, highest) &&
     shown.from.digest !== cell.digest
   ) {
     const { from, ...earlierRound } = shown;
@@ -130,7 +130,7 @@ function chooseBaseCell<V, C>(
 }
 
 /** A promise without the cell that came with it. */
-function withoutCell<V>({ guardian, accepted, signature }: Promised<V>): Reading {
+function withoutCell<V>({ guardian, accepted, signature }: PromiseWithCell<V>): Reading {
   return { guardian, accepted, signature };
 }
 

@@ -40,7 +40,7 @@ export const patience = 6;
  */
 export const lonePatience = 3;
 
-const triesBeforeBoost = 3;
+const triesBeforeBallotBoost = 3;
 const ownerBallotBoost = 1_024;
 
 type AnswerOf<V, C, T> = Extract<Answer<V, C>, { type: T }>;
@@ -103,7 +103,7 @@ export function proposerStep<V, C>(
   }
   switch (answer.type) {
     case 'ready':
-      return onReady(rules, state, answer);
+      return onGuardianReady(rules, state, answer);
     case 'promise':
       return onPromise(rules, state, answer);
     case 'accepted':
@@ -122,7 +122,7 @@ function epochOf<V, C>({ phase, set }: ProposerState<V, C>): number {
   return phase.kind === 'enlisting' ? phase.next.epoch : set.epoch;
 }
 
-function onReady<V, C>(
+function onGuardianReady<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   { guardian }: AnswerOf<V, C, 'ready'>,
@@ -203,7 +203,7 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
  * every round.
  */
 function withBallotBoost<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
-  const isStarved = state.member === state.owner && state.tries > triesBeforeBoost;
+  const isStarved = state.member === state.owner && state.tries > triesBeforeBallotBoost;
   return isStarved ? { ...state, highest: state.highest + ownerBallotBoost } : state;
 }
 

@@ -76,7 +76,7 @@ describe('a change of guardians', () => {
   });
 
   // Guardians of both sets died before all of the next were seeded: no quorum was left (nightly seed 160000767).
-  it('can be resumed from a single old guardian if the Stop is proven', () => {
+  it('can be resumed from a single old guardian if the reconfiguration is proven', () => {
     const [state, guardians] = readyProposer();
     const { seed } = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e').state;
     const { stop, ballot, votes } = seed as NonNullable<typeof seed>;
@@ -108,8 +108,8 @@ describe('a change of guardians', () => {
     expect(on.state.stops).toBeUndefined();
   });
 
-  // A disk that went back to before the Stop, and the votes for it in the set, are all that is left (nightly seed 940000024).
-  it('rebuilds a proven Stop from the cell directly before it, and from no other', () => {
+  // A disk that went back to before the reconfiguration, and the votes for it in the set, are all that is left (nightly seed 940000024).
+  it('rebuilds a proven reconfiguration from the cell directly before it, and from no other', () => {
     const [state, guardians] = readyProposer();
     const { seed } = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e').state;
     const { stop, ballot, votes } = seed as NonNullable<typeof seed>;

@@ -3,7 +3,16 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
 import type { Cell, Digest } from './cell.ts';
-import type { Answer, Ask, Basis, Body, Equivocation, Reading, Seed, Shown } from './messages.ts';
+import type {
+  Answer,
+  Ask,
+  Basis,
+  Body,
+  Equivocation,
+  QuorumPromises,
+  Reading,
+  Seed,
+} from './messages.ts';
 import type { Ballot, Proof, StopProof, Vote } from './types.ts';
 
 /** A cell, its digest, and the ballot that decided it. */
@@ -23,11 +32,11 @@ export interface Seen<V> {
   /** The last cell that the guardian saw decided, with the votes. */
   readonly proven?: DecidedCell<V> & Proof;
   /** The promises of a prepare round after `proven`, and the cell that the guardian chose from them (`from`). */
-  readonly shown?: Shown & { readonly from: DecidedCell<V> };
+  readonly shown?: QuorumPromises & { readonly from: DecidedCell<V> };
 }
 
 /** Identifies the cell that a write last proposed, so that a retry can tell whether it took effect. */
-interface Sent {
+interface LastProposedCell {
   readonly digest: Digest;
   readonly version: number;
   readonly mark: string;
@@ -47,16 +56,16 @@ export type Goal<C> =
       readonly kind: 'write';
       readonly changes: readonly C[];
       readonly base?: Digest;
-      readonly sent?: Sent;
+      readonly sent?: LastProposedCell;
     }
   /** Changes the guardians to `next`. `ready` is set once all of them have enlisted. */
   | { readonly kind: 'move'; readonly next: GuardianSet; readonly ready?: true };
 
 /** How the proposer's operation ends once the cell of this round is decided. */
-export type Verdict = 'decided' | 'conflict' | 'uncertain';
+export type WriteVerdict = 'decided' | 'conflict' | 'uncertain';
 
 /** A guardian's promise, with the accepted cell that it reported. */
-export interface Promised<V> extends Reading {
+export interface PromiseWithCell<V> extends Reading {
   readonly cell: Cell<V>;
 }
 
@@ -69,7 +78,7 @@ export type Phase<V, C> =
   | {
       readonly kind: 'preparing';
       readonly ballot: Ballot;
-      readonly promises: Readonly<Record<string, Promised<V>>>;
+      readonly promises: Readonly<Record<string, PromiseWithCell<V>>>;
       readonly outbid: readonly string[];
       /** The ballot counters that the refusing guardians (`outbid`) said they had promised, highest first. */
       readonly named?: readonly number[];
@@ -84,7 +93,7 @@ export type Phase<V, C> =
       readonly outbid: readonly string[];
       /** The ballot counters that the refusing guardians (`outbid`) said they had promised, highest first. */
       readonly named?: readonly number[];
-      readonly verdict: Verdict;
+      readonly verdict: WriteVerdict;
     }
   | { readonly kind: 'seeding'; readonly seeded: readonly string[] };
 
@@ -133,7 +142,7 @@ export interface ProposerState<V, C> {
  * - `frozen`: the owner signed two cells under one ballot, so the register accepts no more writes.
  */
 export type ProposerOutcome<V> =
-  | { readonly kind: Verdict; readonly value: DecidedCell<V> }
+  | { readonly kind: WriteVerdict; readonly value: DecidedCell<V> }
   | { readonly kind: 'unreachable'; readonly reason: string }
   | { readonly kind: 'frozen'; readonly proof: Equivocation };
 

@@ -48,18 +48,18 @@ export function sameSet(a: GuardianSet, b: GuardianSet): boolean {
   const isIdentical = a.members.every(
     ({ member, store }, at) => member === b.members[at]?.member && store === b.members[at].store,
   );
-  return isIdentical || setText(a) === setText(b);
+  return isIdentical || guardianSetText(a) === guardianSetText(b);
 }
 
 /** A set's canonical string: equal sets give equal strings. Cached for the lifetime of the set object. */
-export function setText(set: GuardianSet): string {
-  return getOrCompute(texts, set, computeSetText);
+export function guardianSetText(set: GuardianSet): string {
+  return getOrCompute(guardianSetTextCache, set, computeGuardianSetText);
 }
 
-/** `setText` without the cache, which would waste memory on long-lived sets that are rarely compared. */
-export function computeSetText({ epoch, members }: GuardianSet): string {
+/** `guardianSetText` without the cache, which would waste memory on long-lived sets that are rarely compared. */
+export function computeGuardianSetText({ epoch, members }: GuardianSet): string {
   return [`${epoch}`, ...members.map(guardianKey).sort()].join(' ');
 }
 
-/** Cache of `setText`. Sets are immutable, and compared often. */
-const texts = new WeakMap<GuardianSet, string>();
+/** Cache of `guardianSetText`. Sets are immutable, and compared often. */
+const guardianSetTextCache = new WeakMap<GuardianSet, string>();

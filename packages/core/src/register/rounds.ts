@@ -11,7 +11,7 @@ import type {
   ProposerOutcome,
   ProposerState,
   ProposerStep,
-  Verdict,
+  WriteVerdict,
 } from './proposerState.ts';
 import { guardianKey } from './quorum.ts';
 import type { Ballot } from './types.ts';
@@ -114,7 +114,7 @@ export function repropose<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   proposal: DecidedCell<V>,
-  verdict: Verdict,
+  verdict: WriteVerdict,
 ): ProposerStep<V, C> {
   if (state.goal?.kind === 'read' && state.goal.sendsValue)
     return startAccept(rules, state, proposal, { kind: 'whole', cell: proposal.cell }, verdict);
@@ -148,7 +148,7 @@ function startAccept<V, C>(
   { standing: _, helped: __, ...state }: ProposerState<V, C>,
   proposal: DecidedCell<V>,
   body: Body<V, C>,
-  verdict: Verdict,
+  verdict: WriteVerdict,
   parent?: Cell<V>,
 ): ProposerStep<V, C> {
   const phase = {
@@ -198,7 +198,8 @@ export function seedNextGuardians<V, C>(
   seed: Seed<V>,
 ): ProposerStep<V, C> {
   const { next } = seed.stop;
-  if (next === undefined) throw new Error('register: a cell that is no Stop names no next set');
+  if (next === undefined)
+    throw new Error('register: a cell that is no reconfiguration names no next set');
   return sendRequests(rules, { ...state, set: next, seed, phase: { kind: 'seeding', seeded: [] } });
 }
 

@@ -13,10 +13,10 @@ import type { GiveUpOrder } from '../entries/order.ts';
 import { merkleRoot } from './merkle.ts';
 import { type Override, type OverrideBody, overrideBytes } from './override.ts';
 
-const stuckTag = utf8('hedgerow/stuck-signature/1\n');
+const lostQuorumTag = utf8('hedgerow/stuck-signature/1\n');
 
 /** The register's owner, the epoch that is to end, and the owner's store id. */
-type StuckFields = Omit<Stuck, 'signature'>;
+type LostQuorumFields = Omit<Stuck, 'signature'>;
 
 /** A member's signed statement that its register has lost its quorum in this epoch. */
 export interface Stuck {
@@ -31,19 +31,22 @@ export interface Stuck {
 export function signStuck(
   network: NetworkId,
   signer: Signer,
-  { epoch, store }: Omit<StuckFields, 'member'>,
+  { epoch, store }: Omit<LostQuorumFields, 'member'>,
 ): Stuck {
   const fields = { member: signer.member, epoch, store };
-  return { ...fields, signature: signer.sign(stuckBytes(network, fields)) };
+  return { ...fields, signature: signer.sign(lostQuorumSigningBytes(network, fields)) };
 }
 
 /** True if the member that the statement names signed it. */
 export function isStuckSigned(network: NetworkId, verify: Verify, stuck: Stuck): boolean {
-  return verify(stuck.member, stuckBytes(network, stuck), stuck.signature);
+  return verify(stuck.member, lostQuorumSigningBytes(network, stuck), stuck.signature);
 }
 
-function stuckBytes(network: NetworkId, { member, epoch, store }: StuckFields): Uint8Array {
-  return concat(stuckTag, encode([network, member, epoch, store]));
+function lostQuorumSigningBytes(
+  network: NetworkId,
+  { member, epoch, store }: LostQuorumFields,
+): Uint8Array {
+  return concat(lostQuorumTag, encode([network, member, epoch, store]));
 }
 
 /** Signs the owner's consent to continue as its register's only guardian. */
@@ -58,7 +61,7 @@ export function consented(stuck: Stuck, signature: Uint8Array, order: GiveUpOrde
   return { kind: 'override', ...selfOverrideBody(stuck), order, signature };
 }
 
-function selfOverrideBody({ member, epoch, store }: StuckFields): OverrideBody {
+function selfOverrideBody({ member, epoch, store }: LostQuorumFields): OverrideBody {
   const next = { epoch: epoch + 1, members: [{ member, store }] };
   return { owner: member, epoch, heir: member, records: merkleRoot([]), next };
 }

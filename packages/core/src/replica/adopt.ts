@@ -4,9 +4,9 @@
  */
 
 import {
-  type Base,
   buildCheckpoint,
   type Checkpoint,
+  type CheckpointBase,
   maxCheckpointBytes,
 } from '../checkpoint/index.ts';
 import { equalBytes } from '../crypto/index.ts';
@@ -16,25 +16,25 @@ import {
   type SignedEntry,
   type SignedRegister,
 } from '../entries/index.ts';
-import { isPinStatement, memberOfPins } from '../membership/pins.ts';
-import { setText } from '../register/quorum.ts';
+import { isPinStatement, memberOfPinStatement } from '../membership/pins.ts';
+import { guardianSetText } from '../register/quorum.ts';
 import { runToEnd, type Work } from '../work.ts';
 import { basePositions } from './basePositions.ts';
-import { type Content, OwnContent } from './content.ts';
+import { type ReplicaContent, UnsharedContent } from './content.ts';
 import { livingMembers, mustRetain } from './fold.ts';
 import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 import type { Place } from './types.ts';
 
-type SetAndLog = Pick<Content, 'set' | 'log'>;
+type SetAndLog = Pick<ReplicaContent, 'set' | 'log'>;
 
 /**
  * The content that continues from a checkpoint. It is built beside the replica's own, which it does not change, and
  * which may receive entries meanwhile. It is void once the replica has adopted any checkpoint.
  */
-export class Successor {
+export class SuccessorContent {
   readonly checkpoint: Checkpoint;
-  readonly content: OwnContent;
+  readonly content: UnsharedContent;
   /** The positions that are no longer in the logs. */
   readonly dropped: Place[] = [];
   readonly #previous: SetAndLog;
@@ -47,17 +47,17 @@ export class Successor {
     const { logs, tombstones } = checkpoint.base;
     this.checkpoint = checkpoint;
     this.#previous = { set, log };
-    this.content = new OwnContent({
+    this.content = new UnsharedContent({
       set: EntrySet.emptyFrom(set, checkpoint),
       log: Log.startingAt(logs.filter(({ publisher }) => !tombstones.has(publisher))),
     });
   }
 
   /** Builds the content. Throws if the base contradicts itself or the genesis. */
-  static *build(previous: SetAndLog, checkpoint: Checkpoint): Work<Successor> {
+  static *build(previous: SetAndLog, checkpoint: Checkpoint): Work<SuccessorContent> {
     const { base } = checkpoint;
     yield base.records.length;
-    const successor = new Successor(previous, checkpoint);
+    const successor = new SuccessorContent(previous, checkpoint);
     yield base.records.length;
     for (const position of basePositions(base)) {
       successor.content.set.add(position, position.entry);
@@ -75,7 +75,7 @@ export class Successor {
     const { tombstones } = this.checkpoint.base;
     for (const position of this.#previous.log.missing(new Map(this.#nextClocks))) {
       this.#nextClocks.set(position.client, position.clock + 1);
-      const isKept = !tombstones.has(position.publisher) && OwnContent.keep(content, position);
+      const isKept = !tombstones.has(position.publisher) && UnsharedContent.keep(content, position);
       if (!isKept) this.dropped.push(position);
       if (!content.set.has(position.id)) this.#missingEntries.set(position.id, position);
       yield 1;
@@ -92,7 +92,7 @@ export class Successor {
     const { set } = this.content;
     const lost: SignedEntry[] = [];
     for (const [id, { entry }] of this.#missingEntries) {
-      if (!set.has(id) && isLost(this.#previous.set, set, entry)) lost.push(entry);
+      if (!set.has(id) && isNeededButDropped(this.#previous.set, set, entry)) lost.push(entry);
       else this.#missingEntries.delete(id);
       yield 1;
     }
@@ -100,7 +100,11 @@ export class Successor {
   }
 }
 
-function isLost({ ledger: { view } }: EntrySet, after: EntrySet, entry: SignedEntry): boolean {
+function isNeededButDropped(
+  { ledger: { view } }: EntrySet,
+  after: EntrySet,
+  entry: SignedEntry,
+): boolean {
   if (entry.type === 'register' && isPinStatement(entry)) return isPinLost(after, entry);
   const status = entry.type === 'ownership' ? view.status(recordId(entry.body)) : undefined;
   return status !== 'void' && status !== 'fallen' && mustRetain(after, entry);
@@ -111,16 +115,16 @@ function isLost({ ledger: { view } }: EntrySet, after: EntrySet, entry: SignedEn
  * has dropped it together with the confirmation that ended it.
  */
 function isPinLost({ ledger }: EntrySet, entry: SignedRegister): boolean {
-  const member = memberOfPins(entry);
+  const member = memberOfPinStatement(entry);
   if (member === undefined || ledger.registers.isGone(member)) return false;
   return ledger.admissions.wasAdmitted(member) && ledger.pins?.of(member) === undefined;
 }
 
 /** True if taking this base would change neither the view, nor the living members, nor their guardians. */
-export function* preservesState(previous: SetAndLog, base: Base): Work<boolean> {
+export function* basePreservesState(previous: SetAndLog, base: CheckpointBase): Work<boolean> {
   const trialCheckpoint = buildCheckpoint(base, 1, new Map());
   if (trialCheckpoint.bytes.length > maxCheckpointBytes) return false;
-  const successor = yield* Successor.build(previous, trialCheckpoint);
+  const successor = yield* SuccessorContent.build(previous, trialCheckpoint);
   yield* successor.catchUp();
   // Both sides must have the same entries, so no pause comes between the next two lines.
   runToEnd(successor.catchUp());
@@ -136,7 +140,7 @@ export function* preservesState(previous: SetAndLog, base: Base): Work<boolean> 
 function membersFingerprint(set: EntrySet): string {
   const lines = livingMembers(set).map((member) => {
     const guardians = set.ledger.registers.latest(member);
-    return `${member} ${guardians && setText(guardians)}`;
+    return `${member} ${guardians && guardianSetText(guardians)}`;
   });
   return lines.join('\n');
 }

@@ -1,9 +1,9 @@
 // Entries whose bytes are on a disk, and not in the doc.
 import { describe, expect, test } from 'vitest';
 import { encodeStateVector } from 'yjs';
-import { type Base, buildCheckpoint } from '../checkpoint/index.ts';
+import { buildCheckpoint, type CheckpointBase } from '../checkpoint/index.ts';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { adoptCheckpoint, baseAt, currentCut } from './checkpoints.ts';
+import { adoptCheckpoint, computeBaseAt, currentCut } from './checkpoints.ts';
 import { freshLedger, network } from './fixtures.ts';
 import { makeYjs as make, publishSamples as publish } from './testReplicas.ts';
 import { bytesOf } from './types.ts';
@@ -99,7 +99,11 @@ describe('an update that was stored', () => {
     };
     stored.length = 0;
     store(0, 3);
-    const checkpoint = buildCheckpoint(baseAt(replica, currentCut(replica)) as Base, 1, new Map());
+    const checkpoint = buildCheckpoint(
+      computeBaseAt(replica, currentCut(replica)) as CheckpointBase,
+      1,
+      new Map(),
+    );
     for (const each of [source, replica]) adoptCheckpoint(each, checkpoint);
     expect([...replica.snapshot()]).toEqual([]);
     stored.length = 0;

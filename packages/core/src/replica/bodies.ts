@@ -11,37 +11,37 @@ import { decodeEntry, type RecordId, type SignedEntry } from '../entries/index.t
 import type { Work } from '../work.ts';
 import { positionKey, readEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
-import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
+import { decodeUpdate, encodeUpdate, rootMapName, type YjsItem } from './wire.ts';
 
 // Entries stay encoded, in the document or on disk, and are decoded on each access. In a large set, decoded entries
 // would take more memory than everything else that the replica keeps about them.
 
 /** Supplies the bytes at a log position, from memory or from disk. */
-interface BodyStore {
-  get(position: DocPosition): Uint8Array;
+interface EntryBytesSource {
+  get(position: LazyLogPosition): Uint8Array;
 }
 
 /** The fields that all positions of one log share. Keeping them once per log saves memory. */
-interface LogSource {
+interface SharedLogFields {
   readonly client: number;
   readonly publisher: MemberId;
-  readonly bodyStore: BodyStore;
+  readonly bodyStore: EntryBytesSource;
 }
 
-/** The value of `DocPosition.updateNumber` while the entry's bytes are in the Yjs document. */
+/** The value of `LazyLogPosition.updateNumber` while the entry's bytes are in the Yjs document. */
 export const notEvicted = -1;
 
 /** A log position whose entry is looked up under `positionKey(position)`, and decoded on demand. */
-export class DocPosition implements Place {
+export class LazyLogPosition implements Place {
   readonly id: RecordId;
   readonly clock: number;
   readonly bytes: number;
   /** The number of the stored update that contains this entry's bytes, or `notEvicted`. */
   updateNumber: number = notEvicted;
-  readonly #source: LogSource;
+  readonly #source: SharedLogFields;
 
-  /** `first` is the same log's first position, if any. The two share their `LogSource`. */
-  constructor(position: Place, bodyStore: BodyStore, first: DocPosition | undefined) {
+  /** `first` is the same log's first position, if any. The two share their `SharedLogFields`. */
+  constructor(position: Place, bodyStore: EntryBytesSource, first: LazyLogPosition | undefined) {
     const { client, publisher, clock, id, bytes = 0 } = position;
     this.id = id;
     this.clock = clock;
@@ -73,7 +73,7 @@ export class DocPosition implements Place {
 export type ReadAgain = (stored: number) => Uint8Array;
 
 /** The disk failed, or its database was closed. */
-class UnreadableError extends Error {}
+class UnreadableDiskError extends Error {}
 
 /**
  * How many stored updates the read cache holds. Consecutive entries are often read together, from several logs in turn.
@@ -87,14 +87,14 @@ interface CachedUpdate {
 }
 
 /** A run of consecutive Yjs items in one log. */
-interface Run {
+interface ItemRun {
   readonly client: number;
   readonly clock: number;
   readonly length: number;
 }
 
 /** The bytes of all accepted entries, whether in the Yjs document's root map or evicted to disk. */
-export class Bodies implements BodyStore {
+export class EntryBytesStore implements EntryBytesSource {
   readonly #doc: Doc;
   readonly #root: YMap<Uint8Array>;
   readonly #readStored: ReadAgain | undefined;
@@ -107,12 +107,12 @@ export class Bodies implements BodyStore {
   /** `readStored` reads evicted entries from disk. Without it, all entries stay in memory. */
   constructor(doc: Doc, readStored: ReadAgain | undefined) {
     this.#doc = doc;
-    this.#root = doc.getMap(rootName);
+    this.#root = doc.getMap(rootMapName);
     this.#readStored = readStored;
   }
 
   /** Adds accepted structs to the document, and returns them as an update. Pass `bytes` if they are already encoded. */
-  add(structs: readonly Struct[], bytes: Uint8Array = encodeUpdate(structs)): Uint8Array {
+  add(structs: readonly YjsItem[], bytes: Uint8Array = encodeUpdate(structs)): Uint8Array {
     const { clients } = this.#doc.store;
     let previousClient: number | undefined;
     for (const { client, clock } of structs) {
@@ -125,7 +125,7 @@ export class Bodies implements BodyStore {
   }
 
   /** The encoded entry at an accepted log position. */
-  get(position: DocPosition): Uint8Array {
+  get(position: LazyLogPosition): Uint8Array {
     const key = positionKey(position);
     const value =
       position.updateNumber === notEvicted
@@ -133,7 +133,7 @@ export class Bodies implements BodyStore {
         : this.#valuesOf(position.updateNumber).get(key);
     if (value !== undefined) return value;
     if (position.updateNumber !== notEvicted)
-      throw new UnreadableError(`update ${position.updateNumber} lacks ${key}`);
+      throw new UnreadableDiskError(`update ${position.updateNumber} lacks ${key}`);
     throw new Error(`the doc lacks ${key}: who else writes to it?`);
   }
 
@@ -145,7 +145,7 @@ export class Bodies implements BodyStore {
   evict(
     update: Uint8Array,
     { stored, isMoved }: { readonly stored: number; readonly isMoved: boolean },
-    positionAt: (client: number, clock: number) => DocPosition | undefined,
+    positionAt: (client: number, clock: number) => LazyLogPosition | undefined,
   ): void {
     const structs = this.#readStored === undefined ? undefined : decodeUpdate(update);
     if (!structs?.ok) return;
@@ -171,7 +171,7 @@ export class Bodies implements BodyStore {
   }
 
   /** Removes positions that a checkpoint has replaced. */
-  drop(positions: readonly DocPosition[]): void {
+  drop(positions: readonly LazyLogPosition[]): void {
     for (const position of positions) {
       const { client, clock } = position;
       if (this.#root._map.delete(positionKey(position)))
@@ -180,7 +180,7 @@ export class Bodies implements BodyStore {
   }
 
   /** Replaces a run of structs with one `GC` struct, merged with any adjacent ones. */
-  #garbageCollect({ client, clock, length }: Run): void {
+  #garbageCollect({ client, clock, length }: ItemRun): void {
     if (length === 0) return;
     const structs = this.#doc.store.clients.get(client) ?? [];
     let from = findIndexSS(structs, clock);
@@ -207,7 +207,7 @@ export class Bodies implements BodyStore {
       if (structs.ok) return new Map(structs.value.map(({ key, value }) => [key, value]));
       throw new Error(structs.error.message);
     } catch (error) {
-      throw new UnreadableError((error as Error).message);
+      throw new UnreadableDiskError((error as Error).message);
     }
   }
 }
@@ -217,7 +217,7 @@ export function readOrFallback<T>(read: () => T, fallback: T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof UnreadableError) return fallback;
+    if (error instanceof UnreadableDiskError) return fallback;
     throw error;
   }
 }
@@ -227,7 +227,7 @@ export function* workOrFallback<T>(work: Work<T>, fallback: T): Work<T> {
   try {
     return yield* work;
   } catch (error) {
-    if (error instanceof UnreadableError) return fallback;
+    if (error instanceof UnreadableDiskError) return fallback;
     throw error;
   }
 }

@@ -4,9 +4,9 @@ import { decode, encode } from 'cborg';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  type Base,
   baseId,
   buildCheckpoint,
+  type CheckpointBase,
   type EncodedEntries,
   readCheckpoint,
   Tombstones,
@@ -25,7 +25,7 @@ import { runSlice, type Work } from '../work.ts';
 import {
   adoptCheckpoint,
   adoptSuccessor,
-  baseAt,
+  computeBaseAt,
   computeBaseInSlices,
   currentCut,
   entriesAfterCut,
@@ -41,7 +41,11 @@ import type { Replica } from './types.ts';
 
 /** The next checkpoint, as it comes back from a disk. */
 function next(replica: Replica, cut = currentCut(replica)) {
-  return must(readCheckpoint(buildCheckpoint(baseAt(replica, cut) as Base, 1, new Map()).bytes));
+  return must(
+    readCheckpoint(
+      buildCheckpoint(computeBaseAt(replica, cut) as CheckpointBase, 1, new Map()).bytes,
+    ),
+  );
 }
 
 /** The owner of `before` grants a prefix of it. */
@@ -111,7 +115,7 @@ describe.each(kinds)('a %s replica', (_, make) => {
     }
     while (count < 20) grow();
     const checkpoint = next(a);
-    const base = interrupted(computeBaseInSlices(a, currentCut(a))) as Base;
+    const base = interrupted(computeBaseInSlices(a, currentCut(a))) as CheckpointBase;
     expect(baseId(base)).toBe(checkpoint.id);
     expect(interrupted(isSafeToAdopt(a, base))).toBe(true);
     const successor = interrupted(prepareSuccessor(a, checkpoint));
@@ -146,9 +150,9 @@ describe.each(kinds)('a %s replica', (_, make) => {
   it('computes no checkpoint while addresses are disputed, or entries before the cut are missing', () => {
     const [a, b] = [make('a'), make('b')];
     publish(a, grant(1, 'x'));
-    expect(baseAt(b, currentCut(a))).toBeUndefined();
+    expect(computeBaseAt(b, currentCut(a))).toBeUndefined();
     publish(a, grant(1, 'y'));
-    expect(baseAt(a, currentCut(a))).toBeUndefined();
+    expect(computeBaseAt(a, currentCut(a))).toBeUndefined();
   });
 
   it('that was rolled back returns its own entry for republishing if a checkpoint covers that log position', () => {
@@ -224,7 +228,7 @@ describe('the id of a checkpoint', () => {
     const [plain, yjs] = [makePlain('a'), makeYjs('a')];
     publish(plain, grant(1), proof(0, 'one'));
     publish(yjs, grant(1), proof(0, 'other'));
-    expect(baseId(baseAt(plain, currentCut(plain)) as Base)).toBe(next(yjs).id);
+    expect(baseId(computeBaseAt(plain, currentCut(plain)) as CheckpointBase)).toBe(next(yjs).id);
   });
 
   it('changes, or the checkpoint is refused, when a byte of its base changes', () => {
@@ -258,7 +262,7 @@ describe('the bytes of a checkpoint', () => {
   const replica = makePlain('a');
   publish(replica, ...Array.from({ length: 300 }, (_, at) => admission(`m${at}`)), grant(1));
   const made = buildCheckpoint(
-    baseAt(replica, currentCut(replica)) as Base,
+    computeBaseAt(replica, currentCut(replica)) as CheckpointBase,
     1,
     new Map([['a', new Uint8Array(64)]]),
   );

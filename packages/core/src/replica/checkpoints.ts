@@ -2,16 +2,21 @@
  * Checkpoint operations on a replica. They are functions, because new methods would change the released replica types.
  */
 
-import { type Base, type Checkpoint, hashBaseInSlices, verifyQuorum } from '../checkpoint/index.ts';
+import {
+  type Checkpoint,
+  type CheckpointBase,
+  hashBaseInSlices,
+  verifyQuorum,
+} from '../checkpoint/index.ts';
 import type { MemberId, Verify } from '../crypto/index.ts';
 import { entryId, type RecordId, type SignedEntry, verifyEntry } from '../entries/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import { runToEnd, type Work } from '../work.ts';
-import { preservesState, Successor } from './adopt.ts';
+import { basePreservesState, SuccessorContent } from './adopt.ts';
 import { workOrFallback } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { CoreReplica } from './coreReplica.ts';
-import { type Cut, canFold, foldIntoBase } from './fold.ts';
+import { type CheckpointCut, canCheckpointAt, computeCheckpointBase } from './fold.ts';
 import { Log } from './log.ts';
 import type { Replica, Update } from './types.ts';
 
@@ -28,56 +33,62 @@ export function entriesAfterCut(replica: Replica): number {
 }
 
 /** The cut at the current end of all the replica's logs. */
-export function currentCut(replica: Replica): Cut {
+export function currentCut(replica: Replica): CheckpointCut {
   return CoreReplica.coreOf(replica).log.vector();
 }
 
 /** The log positions up to which a base replaces the entries. */
-export function cutOf({ logs }: Base): Cut {
+export function cutOf({ logs }: CheckpointBase): CheckpointCut {
   return new Map(logs.map(({ client, next }) => [client, next]));
 }
 
 /** The publishers of the logs that a cut names, as far as the replica has those logs. */
-export function publishersAt(replica: Replica, cut: Cut): ReadonlySet<MemberId> {
+export function publishersAt(replica: Replica, cut: CheckpointCut): ReadonlySet<MemberId> {
   const { log } = CoreReplica.coreOf(replica);
   return new Set([...cut.keys()].flatMap((client) => Log.publisherOf(log, client) ?? []));
 }
 
 /** How many entries the logs would still hold after this base's cut. */
-export function entriesAfterBase(replica: Replica, base: Base): number {
+export function entriesAfterBase(replica: Replica, base: CheckpointBase): number {
   return CoreReplica.coreOf(replica).log.countMissing(cutOf(base));
 }
 
 /** True if the replica has all entries before this cut. */
-export function hasCut(replica: Replica, cut: Cut): boolean {
-  return canFold(CoreReplica.coreOf(replica), cut);
+export function hasEntriesUpToCut(replica: Replica, cut: CheckpointCut): boolean {
+  return canCheckpointAt(CoreReplica.coreOf(replica), cut);
 }
 
 /** The next base at a cut. Undefined if entries are missing or unreadable, or addresses are disputed. */
-export function baseAt(replica: Replica, cut: Cut): Base | undefined {
+export function computeBaseAt(replica: Replica, cut: CheckpointCut): CheckpointBase | undefined {
   return runToEnd(computeBaseInSlices(replica, cut));
 }
 
-/** `baseAt`, with pauses. It also computes the base's id, so that `baseId` returns at once. */
-export function* computeBaseInSlices(replica: Replica, cut: Cut): Work<Base | undefined> {
+/** `computeBaseAt`, with pauses. It also computes the base's id, so that `baseId` returns at once. */
+export function* computeBaseInSlices(
+  replica: Replica,
+  cut: CheckpointCut,
+): Work<CheckpointBase | undefined> {
   const core = CoreReplica.coreOf(replica);
-  const base = canFold(core, cut)
-    ? yield* workOrFallback(foldIntoBase(core, cut), undefined)
+  const base = canCheckpointAt(core, cut)
+    ? yield* workOrFallback(computeCheckpointBase(core, cut), undefined)
     : undefined;
   if (base !== undefined) yield* hashBaseInSlices(base);
   return base;
 }
 
 /** True if adopting this base would not change the ownership view, the living members or their guardians. */
-export function isSafeToAdopt(replica: Replica, base: Base): Work<boolean> {
-  return workOrFallback(preservesState(CoreReplica.coreOf(replica), base), false);
+export function isSafeToAdopt(replica: Replica, base: CheckpointBase): Work<boolean> {
+  return workOrFallback(basePreservesState(CoreReplica.coreOf(replica), base), false);
 }
 
 /**
  * Returns the ids of entries that are still needed, but that this checkpoint would drop because their publishers are
  * retired.
  */
-export function strandedEntryIds(replica: Replica, successor: Successor): readonly RecordId[] {
+export function strandedEntryIds(
+  replica: Replica,
+  successor: SuccessorContent,
+): readonly RecordId[] {
   const { checkpoint } = successor;
   const core = CoreReplica.coreOf(replica);
   const retiredEntryIds = new Set<RecordId>();
@@ -89,7 +100,7 @@ export function strandedEntryIds(replica: Replica, successor: Successor): readon
 }
 
 /** What a node stores together with a checkpoint. It must publish nothing else until it has adopted that checkpoint. */
-export interface CarryOver {
+export interface CheckpointCarryOver {
   /** The entries that the checkpoint would drop, at the next positions of this node's log after the cut. */
   readonly update?: Update;
 }
@@ -98,7 +109,10 @@ export interface CarryOver {
  * Returns what the replica must carry over to its successor. Undefined if the checkpoint drops neither a needed entry nor
  * the next one that this node publishes, or if this node has no log to continue.
  */
-export function carryOverFor(replica: Replica, successor: Successor): CarryOver | undefined {
+export function carryOverFor(
+  replica: Replica,
+  successor: SuccessorContent,
+): CheckpointCarryOver | undefined {
   const core = CoreReplica.coreOf(replica);
   const lost = runToEnd(workOrFallback(successor.lostEntries(), []));
   const clock = successor.content.log.next(core.client);
@@ -113,11 +127,11 @@ export function carryOverFor(replica: Replica, successor: Successor): CarryOver 
  */
 export function followsCheckpoint(
   { checkpoint }: Replica,
-  { logs, tombstones, generation }: Base,
+  { logs, tombstones, generation }: CheckpointBase,
 ): boolean {
   if (checkpoint === undefined) return true;
   const cut = new Map(logs.map(({ client, next }) => [client, next]));
-  const isCutCovered = ({ client, publisher, next }: Base['logs'][number]): boolean =>
+  const isCutCovered = ({ client, publisher, next }: CheckpointBase['logs'][number]): boolean =>
     tombstones.has(publisher) || (cut.get(client) ?? 0) >= next;
   if (generation <= checkpoint.generation) return false;
   return (
@@ -130,7 +144,10 @@ export function followsCheckpoint(
  * count as one, because it could have generated their keys. Members that a founder or an authority admitted count
  * separately.
  */
-export function countIndependent(admissions: Admissions, members: Iterable<MemberId>): number {
+export function countIndependentMembers(
+  admissions: Admissions,
+  members: Iterable<MemberId>,
+): number {
   const { authorities, roots } = admissions;
   const trusted = new Set([...authorities.current, ...roots.founders.map(({ member }) => member)]);
   const groups = new Set<MemberId>();
@@ -145,7 +162,7 @@ export function countIndependent(admissions: Admissions, members: Iterable<Membe
 /**
  * Verifies a downloaded checkpoint as far as is possible without its history. Its entries must be signed, an ownership
  * view must be able to start from it, and a quorum of admitted members must have voted for it. Returns those voters and
- * their `countIndependent`, or undefined if a check fails.
+ * their `countIndependentMembers`, or undefined if a check fails.
  */
 export function* verifiedVoters(
   replica: Replica,
@@ -162,9 +179,9 @@ export function* verifiedVoters(
     yield 1;
   }
   try {
-    const { admissions } = (yield* Successor.build(core, checkpoint)).content.set.ledger;
+    const { admissions } = (yield* SuccessorContent.build(core, checkpoint)).content.set.ledger;
     if (!voters.every((member) => admissions.wasAdmitted(member))) return undefined;
-    return { voters, independent: countIndependent(admissions, voters) };
+    return { voters, independent: countIndependentMembers(admissions, voters) };
   } catch {
     return undefined;
   }
@@ -180,8 +197,11 @@ export function adoptCheckpoint(replica: Replica, checkpoint: Checkpoint): reado
 }
 
 /** Does nearly all the work of `adoptCheckpoint` in advance, without changing the replica. */
-export function* prepareSuccessor(replica: Replica, checkpoint: Checkpoint): Work<Successor> {
-  const successor = yield* Successor.build(CoreReplica.coreOf(replica), checkpoint);
+export function* prepareSuccessor(
+  replica: Replica,
+  checkpoint: Checkpoint,
+): Work<SuccessorContent> {
+  const successor = yield* SuccessorContent.build(CoreReplica.coreOf(replica), checkpoint);
   yield* successor.lostEntries();
   yield* successor.catchUp();
   // The set caches its hash, which the next `hello` needs.
@@ -191,6 +211,9 @@ export function* prepareSuccessor(replica: Replica, checkpoint: Checkpoint): Wor
 }
 
 /** `adoptCheckpoint` after `prepareSuccessor`. It handles only the entries that have arrived since. */
-export function adoptSuccessor(replica: Replica, successor: Successor): readonly SignedEntry[] {
+export function adoptSuccessor(
+  replica: Replica,
+  successor: SuccessorContent,
+): readonly SignedEntry[] {
   return CoreReplica.adopt(replica, successor.checkpoint, successor);
 }

@@ -5,26 +5,26 @@ import type { MemberId } from '../crypto/types.ts';
 import type { SignedEntry } from '../entries/index.ts';
 import type { ViewChange } from '../ownership/index.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
-import { findNonMemberLogs, Log, type Offer } from './log.ts';
-import type { Packer } from './outgoing.ts';
+import { type AppendOutcome, findNonMemberLogs, Log } from './log.ts';
+import type { UpdatePacker } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place } from './types.ts';
 
-/** Why a log position was rejected: see `Content.take`. */
-export type LeftOut = 'gap' | 'taken' | 'stranger';
+/** Why a log position was rejected: see `ReplicaContent.take`. */
+export type PositionRejection = 'gap' | 'taken' | 'stranger';
 
-/** The result of `Content.take`. */
-export interface Taken {
+/** The result of `ReplicaContent.take`. */
+export interface TakenPositions {
   /** The newly accepted positions, in order. Their entries may already be known from other positions. */
   readonly places: readonly Place[];
   readonly added: readonly SignedEntry[];
   readonly change: ViewChange;
   /** The number of rejected positions, by reason. */
-  readonly left: Readonly<Record<LeftOut, number>>;
+  readonly left: Readonly<Record<PositionRejection, number>>;
 }
 
 /** A replica's set of entries, and its logs. */
-export interface Content {
+export interface ReplicaContent {
   readonly set: EntrySet;
   readonly log: Log;
   /**
@@ -34,27 +34,27 @@ export interface Content {
    */
   take(
     positions: readonly Place[],
-    keep: Packer['keep'],
-    onOffer: (place: Place, offer: Offer) => void,
-  ): Taken;
+    keep: UpdatePacker['keep'],
+    onOffer: (place: Place, offer: AppendOutcome) => void,
+  ): TakenPositions;
 }
 
 /** The content of one replica. */
-export class OwnContent implements Content {
+export class UnsharedContent implements ReplicaContent {
   set: EntrySet;
   log: Log;
 
-  constructor({ set, log }: Pick<Content, 'set' | 'log'>) {
+  constructor({ set, log }: Pick<ReplicaContent, 'set' | 'log'>) {
     this.set = set;
     this.log = log;
   }
 
   /** Creates empty content. It takes ownership of `ledger`, which must be empty. */
-  static empty(ledger: Ledger, digest?: Digest): OwnContent {
-    return new OwnContent({ set: new EntrySet(ledger, digest), log: new Log() });
+  static empty(ledger: Ledger, digest?: Digest): UnsharedContent {
+    return new UnsharedContent({ set: new EntrySet(ledger, digest), log: new Log() });
   }
 
-  take(...[positions, keep, onOffer]: Parameters<Content['take']>): Taken {
+  take(...[positions, keep, onOffer]: Parameters<ReplicaContent['take']>): TakenPositions {
     const { set, log } = this;
     const accepted: Place[] = [];
     const added: SignedEntry[] = [];
@@ -91,7 +91,7 @@ export class OwnContent implements Content {
    * Copies an already accepted log position into `content`. Returns false if it is not the next position of its log
    * there.
    */
-  static keep(content: OwnContent, position: Place): boolean {
+  static keep(content: UnsharedContent, position: Place): boolean {
     if (content.log.offer(position) !== 'new') return false;
     const { client, publisher, clock, id, entry } = position;
     const isNew = content.set.add(position, entry) !== undefined;

@@ -4,28 +4,33 @@ import type { Digest } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import { type Refusal, refuse } from '../result.ts';
 import { runToEnd } from '../work.ts';
-import type { Successor } from './adopt.ts';
-import { type Content, type LeftOut, OwnContent, type Taken } from './content.ts';
+import type { SuccessorContent } from './adopt.ts';
+import {
+  type PositionRejection,
+  type ReplicaContent,
+  type TakenPositions,
+  UnsharedContent,
+} from './content.ts';
 import type { Ledger } from './ledger.ts';
-import { isHalfFull } from './limits.ts';
-import { findNonMemberLogs, Log, leadingMemberships, type Offer } from './log.ts';
-import { Outgoing, type Packer } from './outgoing.ts';
+import { hasUsedHalfOfLimit } from './limits.ts';
+import { type AppendOutcome, findNonMemberLogs, Log, leadingMembershipEntries } from './log.ts';
+import { PreparedUpdateQueue, type UpdatePacker } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Update } from './types.ts';
 
 /** The result of `ReplicaCore.accept`: the new positions, and the reason if some were rejected. */
-export interface Accepted extends Omit<Taken, 'left'> {
-  readonly refused?: Refusal<LeftOut>;
+export interface Accepted extends Omit<TakenPositions, 'left'> {
+  readonly refused?: Refusal<PositionRejection>;
 }
 
 /** The part of a replica that survives a restart. */
-export type Stored = Pick<Content, 'set' | 'log'>;
+export type StoredContent = Pick<ReplicaContent, 'set' | 'log'>;
 
 /** The state of a replica. */
 export class ReplicaCore {
-  readonly outgoing: Outgoing;
-  readonly #content: Content;
-  readonly #packer: Packer;
+  readonly outgoing: PreparedUpdateQueue;
+  readonly #content: ReplicaContent;
+  readonly #packer: UpdatePacker;
   #isRolledBack = false;
   /**
    * The entries that this node has republished, each with its clock in this node's log. An entry is removed when peers
@@ -38,18 +43,20 @@ export class ReplicaCore {
    */
   readonly #republishedTwice: Set<RecordId>;
 
-  constructor(packer: Packer, content: Content, from?: ReplicaCore) {
+  constructor(packer: UpdatePacker, content: ReplicaContent, from?: ReplicaCore) {
     this.#packer = packer;
     this.#content = content;
     this.outgoing =
-      from === undefined ? new Outgoing(packer, content) : Outgoing.copy(from.outgoing, content);
+      from === undefined
+        ? new PreparedUpdateQueue(packer, content)
+        : PreparedUpdateQueue.copy(from.outgoing, content);
     this.#republished = new Map(from === undefined ? [] : from.#republished);
     this.#republishedTwice = new Set(from === undefined ? [] : from.#republishedTwice);
   }
 
   /** Creates an empty replica state. It takes ownership of `ledger`, which must be empty. */
-  static empty(packer: Packer, ledger: Ledger, digest?: Digest): ReplicaCore {
-    return new ReplicaCore(packer, OwnContent.empty(ledger, digest));
+  static empty(packer: UpdatePacker, ledger: Ledger, digest?: Digest): ReplicaCore {
+    return new ReplicaCore(packer, UnsharedContent.empty(ledger, digest));
   }
 
   get set(): EntrySet {
@@ -63,11 +70,11 @@ export class ReplicaCore {
   /** Creates an independent copy of this state. `ledger` must be empty, and receives all entries. */
   copy(ledger: Ledger): ReplicaCore {
     const stored = { set: EntrySet.copy(this.set, ledger), log: Log.copy(this.log) };
-    return new ReplicaCore(this.#packer, new OwnContent(stored), this);
+    return new ReplicaCore(this.#packer, new UnsharedContent(stored), this);
   }
 
   /** A snapshot of the set and the logs. The ledger is not copied, and keeps changing. O(members and publishers). */
-  stored(): Stored {
+  stored(): StoredContent {
     return { set: EntrySet.withLedger(this.set, this.set.ledger), log: Log.copy(this.log) };
   }
 
@@ -75,18 +82,19 @@ export class ReplicaCore {
    * Returns the state after a restart from a snapshot, with no prepared updates. `ledger` must already have the
    * snapshot's entries.
    */
-  reopened({ set, log }: Stored, ledger: Ledger): ReplicaCore {
+  reopened({ set, log }: StoredContent, ledger: Ledger): ReplicaCore {
     const stored = { set: EntrySet.withLedger(set, ledger), log: Log.copy(log) };
-    return new ReplicaCore(this.#packer, new OwnContent(stored));
+    return new ReplicaCore(this.#packer, new UnsharedContent(stored));
   }
 
   /** Makes a replica's state continue from a checkpoint: see `adoptCheckpoint`. */
   static adopt(
     core: ReplicaCore,
-    after: Successor,
+    after: SuccessorContent,
   ): { dropped: readonly Place[]; lost: readonly SignedEntry[] } {
     const content = core.#content;
-    if (!(content instanceof OwnContent)) throw new Error('shared replicas take no checkpoints');
+    if (!(content instanceof UnsharedContent))
+      throw new Error('shared replicas take no checkpoints');
     const lost = runToEnd(after.lostEntries());
     const published = content.log.next(core.client);
     core.#isRolledBack ||= published > 0 && after.content.log.next(core.client) > published;
@@ -118,7 +126,7 @@ export class ReplicaCore {
   }
 
   republish(ids: Iterable<RecordId>): Update | undefined {
-    if (isHalfFull(this.log.published(this.#packer.publisher))) return undefined;
+    if (hasUsedHalfOfLimit(this.log.published(this.#packer.publisher))) return undefined;
     return this.#prepareUpdate(this.set.some([...ids].filter((id) => !this.#republished.has(id))));
   }
 
@@ -155,11 +163,11 @@ export class ReplicaCore {
     // If a checkpoint has replaced the start of this log, that checkpoint proves the membership instead.
     return Log.firstClockOf(this.log, client) > 0
       ? []
-      : leadingMemberships(this.log.of(client), client);
+      : leadingMembershipEntries(this.log.of(client), client);
   }
 
   /**
-   * Accepts each position that is next in its log: see `Content.take`. `own`: this node prepared the positions.
+   * Accepts each position that is next in its log: see `ReplicaContent.take`. `own`: this node prepared the positions.
    * `isTold`: they come from a peer, not from disk.
    */
   accept(places: readonly Place[], own: boolean, isTold: boolean): Accepted {
@@ -168,7 +176,7 @@ export class ReplicaCore {
       this.#trackOwnLog(position, offer, own, isTold);
     });
     if (result.places.length > 0) this.outgoing.settle();
-    const refused = refusal(left);
+    const refused = refusalForRejected(left);
     return { ...result, ...(refused && { refused }) };
   }
 
@@ -176,7 +184,7 @@ export class ReplicaCore {
    * Tracks the positions of this node's own log. If a peer sends a new or conflicting one, this node was rolled back.
    * Its republished entries may then be at positions where peers have other entries, so they may be republished again.
    */
-  #trackOwnLog(position: Place, offer: Offer, isOwn: boolean, isFromPeer: boolean): void {
+  #trackOwnLog(position: Place, offer: AppendOutcome, isOwn: boolean, isFromPeer: boolean): void {
     if (position.client !== this.#packer.client || offer === 'known' || offer === 'gap') return;
     if (!isOwn || offer === 'taken') {
       this.#isRolledBack ||= isFromPeer && !isOwn;
@@ -186,7 +194,9 @@ export class ReplicaCore {
   }
 }
 
-function refusal(rejected: Readonly<Record<LeftOut, number>>): Refusal<LeftOut> | undefined {
+function refusalForRejected(
+  rejected: Readonly<Record<PositionRejection, number>>,
+): Refusal<PositionRejection> | undefined {
   const { gap, taken, stranger } = rejected;
   if (taken > 0) {
     return refuse(

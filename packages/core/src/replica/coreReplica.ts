@@ -6,7 +6,7 @@ import { type RecordId, recordId, type SignedEntry } from '../entries/index.ts';
 import type { MemberBody } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
-import type { Levels } from '../membership/levels.ts';
+import type { FeatureLevels } from '../membership/levels.ts';
 import type { Pins } from '../membership/pins.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/resolutions.ts';
@@ -14,9 +14,9 @@ import type { OwnershipView } from '../ownership/index.ts';
 import type { RegisterBook } from '../register/types.ts';
 import { type Refusal, refuse } from '../result.ts';
 import { runToEnd } from '../work.ts';
-import { Successor } from './adopt.ts';
+import { SuccessorContent } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
-import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
+import { defaultDiffBytes, maxLogsPerMember, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import { Log, logChecksumLength, withoutPartialProof } from './log.ts';
 import { Roster } from './roster.ts';
 import { EntrySet } from './set.ts';
@@ -43,10 +43,10 @@ export abstract class CoreReplica implements Replica {
   static adopt(
     replica: Replica,
     checkpoint: Checkpoint,
-    prepared?: Successor,
+    prepared?: SuccessorContent,
   ): readonly SignedEntry[] {
     const core = CoreReplica.coreOf(replica);
-    const successor = prepared ?? runToEnd(Successor.build(core, checkpoint));
+    const successor = prepared ?? runToEnd(SuccessorContent.build(core, checkpoint));
     const { dropped, lost } = ReplicaCore.adopt(core, successor);
     (replica as CoreReplica).dropBodies?.(dropped);
     return lost;
@@ -84,7 +84,7 @@ export abstract class CoreReplica implements Replica {
     return this.core.set.ledger.fences;
   }
 
-  get levels(): Levels | undefined {
+  get levels(): FeatureLevels | undefined {
     return this.core.set.ledger.levels;
   }
 
@@ -251,8 +251,8 @@ export abstract class CoreReplica implements Replica {
         'a publisher presents entries of other members as its own; nothing was changed';
       return refuse('invalid', message).error;
     }
-    if (this.core.log.countWith(member, senderPositions) <= maxLogs) return undefined;
-    const message = `a member started more than ${maxLogs} logs, but needs only one per state directory; nothing was changed`;
+    if (this.core.log.countWith(member, senderPositions) <= maxLogsPerMember) return undefined;
+    const message = `a member started more than ${maxLogsPerMember} logs, but needs only one per state directory; nothing was changed`;
     return refuse('invalid', message).error;
   }
 

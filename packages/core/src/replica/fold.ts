@@ -4,7 +4,7 @@
  */
 
 import {
-  type Base,
+  type CheckpointBase,
   EncodedEntries,
   type LogCut,
   Tombstones,
@@ -22,13 +22,13 @@ import {
   type SignedRegister,
 } from '../entries/index.ts';
 import type { GuardianSet } from '../estate/index.ts';
-import { Fences, isStatement } from '../fence/index.ts';
-import { isLevelEntry, memberOfLevel } from '../membership/levels.ts';
+import { Fences, isFenceStatementEntry } from '../fence/index.ts';
+import { isLevelEntry, memberOfLevelEntry } from '../membership/levels.ts';
 import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Work } from '../work.ts';
 import { basePositions } from './basePositions.ts';
-import type { Content } from './content.ts';
+import type { ReplicaContent } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
 import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
@@ -44,16 +44,16 @@ export const retentionGenerations = 4;
  * How many sets of guardians a checkpoint keeps per register. Verifying a record that is published late needs the
  * guardians that voted for it.
  */
-const retainedSets = 8;
+const retainedGuardianSets = 8;
 
 /** How many reconfiguration proofs a checkpoint keeps per register, to seed guardians that missed one. */
-const retainedProofs = 2;
+const retainedReconfigurations = 2;
 
 /** The boundary of a checkpoint: for each log's client id, the first clock that the checkpoint does not cover. */
-export type Cut = ReadonlyMap<number, number>;
+export type CheckpointCut = ReadonlyMap<number, number>;
 
 /** True if the logs have every position before the cut, and the cut does not go back behind their checkpoint. */
-export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
+export function canCheckpointAt({ log }: Pick<ReplicaContent, 'log'>, cut: CheckpointCut): boolean {
   for (const [client, next] of cut) if (next < 1 || next > log.next(client)) return false;
   for (const client of log.vector().keys())
     if ((cut.get(client) ?? 0) < Log.firstClockOf(log, client)) return false;
@@ -61,13 +61,13 @@ export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
 }
 
 /**
- * Computes the next checkpoint's base at a cut, which must pass `canFold`. Undefined if addresses are disputed before
+ * Computes the next checkpoint's base at a cut, which must pass `canCheckpointAt`. Undefined if addresses are disputed before
  * the cut. The logs may grow during a pause, because positions before the cut never change.
  */
-export function* foldIntoBase(
-  content: Pick<Content, 'set' | 'log'>,
-  cut: Cut,
-): Work<Base | undefined> {
+export function* computeCheckpointBase(
+  content: Pick<ReplicaContent, 'set' | 'log'>,
+  cut: CheckpointCut,
+): Work<CheckpointBase | undefined> {
   const previous = content.set.ledger.checkpoint;
   const logs = [...cut]
     .sort(([a], [b]) => a - b)
@@ -95,7 +95,7 @@ export function* foldIntoBase(
     generation,
     parent: previous?.id ?? '',
     logs,
-    guardians: new Map(listedOwners.map((owner) => [owner, latestSets(set.ledger, owner)])),
+    guardians: new Map(listedOwners.map((owner) => [owner, latestGuardianSets(set.ledger, owner)])),
     ended,
     voters: livingMembers(set),
     tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retired),
@@ -121,7 +121,7 @@ interface ReplayResult {
 }
 
 function* replay(
-  content: Pick<Content, 'set' | 'log'>,
+  content: Pick<ReplicaContent, 'set' | 'log'>,
   logs: readonly LogCut[],
 ): Work<ReplayResult> {
   const { checkpoint } = content.set.ledger;
@@ -184,9 +184,12 @@ function membersToRetire(
   return retiring;
 }
 
-function latestSets({ registers }: Ledger, owner: MemberId): readonly GuardianSet[] {
+function latestGuardianSets({ registers }: Ledger, owner: MemberId): readonly GuardianSet[] {
   const latest = registers.latest(owner)?.epoch ?? 1;
-  const epochs = Array.from({ length: retainedSets }, (_, at) => latest - retainedSets + 1 + at);
+  const epochs = Array.from(
+    { length: retainedGuardianSets },
+    (_, at) => latest - retainedGuardianSets + 1 + at,
+  );
   return epochs.flatMap((epoch) => registers.setOf(owner, epoch) ?? []);
 }
 
@@ -200,7 +203,7 @@ export function mustRetain(
     !retiring.has(member) && !isRetiredIn(ledger, member);
   switch (entry.type) {
     case 'ownership':
-      return isUnsettled(ledger, recordId(entry.body), entry.body);
+      return isRecordUnresolved(ledger, recordId(entry.body), entry.body);
     case 'member': {
       const { member, sequence } = entry.body;
       const latestSequence = roster.lists.members.get(member)?.sequence ?? 0;
@@ -218,21 +221,21 @@ export function mustRetain(
 }
 
 /** True if a record waits for a predecessor or a proof, or is unknown to the view and newer than the checkpoint. */
-function isUnsettled({ view }: Ledger, id: RecordId, body: RecordBody): boolean {
+function isRecordUnresolved({ view }: Ledger, id: RecordId, body: RecordBody): boolean {
   const status = view.status(id);
   return status === 'pending' || (status === undefined && view.isOld?.(body) !== true);
 }
 
 function mustRetainProof({ registers, pins }: Ledger, entry: SignedRegister): boolean {
   if (entry.body.owner === voteEnvelopeOwner) return false;
-  if (isStatement(entry)) return true;
+  if (isFenceStatementEntry(entry)) return true;
   if (isPinStatement(entry)) return pins?.isNeeded(entry) === true;
   if (isLevelEntry(entry)) {
-    const member = memberOfLevel(entry);
+    const member = memberOfLevelEntry(entry);
     return member !== undefined && !registers.isGone(member);
   }
   const proof = decodeProof(entry.body.certificate);
   if (!proof.ok) return false;
   const latest = registers.latest(entry.body.owner)?.epoch ?? 0;
-  return 'kind' in proof.value || proof.value.epoch >= latest - retainedProofs;
+  return 'kind' in proof.value || proof.value.epoch >= latest - retainedReconfigurations;
 }

@@ -11,9 +11,9 @@ import type {
   SignedRecord,
   SignedRegister,
 } from '../entries/index.ts';
-import { Fences, isStatement } from '../fence/index.ts';
+import { Fences, isFenceStatementEntry } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
-import { checkpointLevel, isLevelEntry, Levels } from '../membership/levels.ts';
+import { checkpointLevel, FeatureLevels, isLevelEntry } from '../membership/levels.ts';
 import { isPinEntry, Pins } from '../membership/pins.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/resolutions.ts';
@@ -29,7 +29,7 @@ export interface Ledger {
   readonly pools: Pools;
   readonly rulings: Rulings;
   readonly fences?: Fences | undefined;
-  readonly levels?: Levels | undefined;
+  readonly levels?: FeatureLevels | undefined;
   readonly pins?: Pins | undefined;
   /** The cluster id. This field and those below are not a stable API. */
   readonly network?: NetworkId | undefined;
@@ -82,7 +82,7 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
-  const levels = new Levels(trust.pools, verify, base === undefined ? 0 : checkpointLevel);
+  const levels = new FeatureLevels(trust.pools, verify, base === undefined ? 0 : checkpointLevel);
   const pins = new Pins({ admissions, registers, verify });
   const proposals = new Proposals((base?.generation ?? 0) + 1, verify);
   const restart = (next: Checkpoint | undefined): Ledger => ledgerFrom(options, next);
@@ -136,7 +136,7 @@ function addProof(
     proposals?.add(entry);
     return noChange;
   }
-  if (isStatement(entry)) {
+  if (isFenceStatementEntry(entry)) {
     fences?.add(entry);
     return noChange;
   }

@@ -32,7 +32,7 @@ export const publishingLimit: Volume = { entries: 262_144, bytes: 268_435_456 };
  * Maximum number of logs per member, which needs one for each database that it ever had. Every log takes room in every
  * state vector, and beyond `maxVectorClients` logs replicas could no longer synchronize.
  */
-export const maxLogs = 64;
+export const maxLogsPerMember = 64;
 
 /** True when a member has published as much as it may. */
 export function isFull({ entries, bytes }: Volume): boolean {
@@ -43,7 +43,7 @@ export function isFull({ entries, bytes }: Volume): boolean {
  * True once a member has used half of its publishing limit. It then stops republishing for peers, so that a peer which
  * falsely reports missing entries cannot exhaust the limit.
  */
-export function isHalfFull({ entries, bytes }: Volume): boolean {
+export function hasUsedHalfOfLimit({ entries, bytes }: Volume): boolean {
   return isFull({ entries: 2 * entries, bytes: 2 * bytes });
 }
 

@@ -2,13 +2,13 @@
 // are mostly stored in log order. A struct that is read before its predecessors waits here.
 import type { Result } from '../result.ts';
 import type { Log } from './log.ts';
-import type { Struct } from './wire.ts';
+import type { YjsItem } from './wire.ts';
 
 /** Maximum bytes and updates per batch. Loading them singly would be slow: each Yjs transaction visits all logs. */
 export const loadBatchLimits = { size: 131_072, count: 512 } as const;
 
 /** A store whose updates are loaded. */
-export interface Source {
+export interface StoredUpdateSource {
   /** The number that an update is stored under. */
   numberOf(update: Uint8Array): number;
   /** Called when the replica no longer needs this update's buffer. */
@@ -16,7 +16,7 @@ export interface Source {
 }
 
 /** One Yjs item, and the number of the stored update that has it. */
-export interface StoredStruct extends Struct {
+export interface StoredStruct extends YjsItem {
   readonly stored: number;
 }
 

@@ -5,7 +5,7 @@ import { entryId, type SignedEntry, signAdmission, signRevocation } from '../ent
 import type { Role } from '../entries/types.ts';
 import { announcement, authority, grant, network } from './fixtures.ts';
 import { plainEncoding, yjsEncoding } from './index.ts';
-import { maxLogs } from './limits.ts';
+import { maxLogsPerMember } from './limits.ts';
 import { contents, kinds, publish, pull } from './testReplicas.ts';
 
 const admitted = (by: Signer, member: string, role: Role = 'member') =>
@@ -94,7 +94,7 @@ describe.each(kinds)('%s replica', (kind, make) => {
 
   test("a member's log beyond the limit on its number of logs is refused from it, but accepted if another relays it", () => {
     const [known, other] = [make('a'), make('b')];
-    const begun = Array.from({ length: maxLogs + 1 }, (_, n) =>
+    const begun = Array.from({ length: maxLogsPerMember + 1 }, (_, n) =>
       encoding.update({
         network,
         signer: fakeSigner('newcomer'),
@@ -107,7 +107,7 @@ describe.each(kinds)('%s replica', (kind, make) => {
     const codes = begun.map(
       (update) => known.receive(update, { member: 'newcomer' }).refused?.code,
     );
-    expect(codes).toEqual([...Array(maxLogs).fill(undefined), 'invalid']);
+    expect(codes).toEqual([...Array(maxLogsPerMember).fill(undefined), 'invalid']);
     const last = begun.at(-1) ?? published('a', grant(1));
     expect(other.receive(last, { member: 'newcomer' }).refused).toBeUndefined();
     expect(known.receive(last, { member: 'b' }).refused).toBeUndefined();

@@ -17,7 +17,7 @@ interface PublisherLog {
 }
 
 /** The result of `Log.offer`. `gap`: earlier positions are missing. `taken`: the position has another entry. */
-export type Offer = 'new' | 'known' | 'gap' | 'taken';
+export type AppendOutcome = 'new' | 'known' | 'gap' | 'taken';
 
 /** The length of the checksum that `Log.mark` returns, in hex digits. */
 export const logChecksumLength = 16;
@@ -78,7 +78,7 @@ export class Log {
   }
 
   /** Appends a position if it is next in its log, and returns `new`. Any other result changes nothing. */
-  offer(place: Place): Offer {
+  offer(place: Place): AppendOutcome {
     const { client, publisher } = place;
     const run = this.#logs.get(client) ?? { positions: [], length: 0, firstClock: 0, publisher };
     if (place.clock < run.firstClock) return 'known';
@@ -208,7 +208,7 @@ function positionHash({ client, clock }: Place, salt: number): number {
 const maxProofEntries = 64;
 
 /** True for entries that say who is a member. */
-function isMembership(entry: SignedEntry): entry is MembershipEntry {
+function isMembershipEntry(entry: SignedEntry): entry is MembershipEntry {
   const { type } = entry;
   return type === 'admission' || type === 'revocation' || type === 'authorities';
 }
@@ -222,8 +222,8 @@ export function findNonMemberLogs(
   const found = new Set<number>();
   for (const [at, { client, clock, publisher }] of positions.entries()) {
     if (clock > 0 || log.next(client) > 0) continue;
-    const head = leadingMemberships(positions.slice(at, at + maxProofEntries), client);
-    const proof = head.map(({ entry }) => entry).filter(isMembership);
+    const head = leadingMembershipEntries(positions.slice(at, at + maxProofEntries), client);
+    const proof = head.map(({ entry }) => entry).filter(isMembershipEntry);
     if (!provesAdmission(roots, publisher, proof)) found.add(client);
   }
   return found;
@@ -232,16 +232,20 @@ export function findNonMemberLogs(
 /** Trims a partial update so that it does not end inside a log's proof of admission, which must arrive whole. */
 export function withoutPartialProof(part: readonly Place[]): readonly Place[] {
   const last = part.at(-1);
-  if (last === undefined || last.clock >= maxProofEntries || !isMembership(last.entry)) return part;
+  if (last === undefined || last.clock >= maxProofEntries || !isMembershipEntry(last.entry))
+    return part;
   const first = part.length - 1 - last.clock;
   return first > 0 && part[first]?.client === last.client ? part.slice(0, first) : part;
 }
 
 /** The membership entries at the start of a log. */
-export function leadingMemberships(positions: Iterable<Place>, client: number): readonly Place[] {
+export function leadingMembershipEntries(
+  positions: Iterable<Place>,
+  client: number,
+): readonly Place[] {
   const head: Place[] = [];
   for (const position of positions) {
-    if (position.client !== client || !isMembership(position.entry)) break;
+    if (position.client !== client || !isMembershipEntry(position.entry)) break;
     head.push(position);
   }
   return head;

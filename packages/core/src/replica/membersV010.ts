@@ -32,7 +32,7 @@ const entry = z.discriminatedUnion('type', [
  * Parses a certificate or an override into true if it ends its register. A seal does, and so does an override without
  * `next`. An override with `next` returns the register to its owner.
  */
-const endsRegister = z.union([
+const endsRegisterShape = z.union([
   z.object({ head: z.object({ sealed: z.boolean() }) }).transform(({ head }) => head.sealed),
   z
     .object({ kind: z.literal('override'), next: z.unknown().optional() })
@@ -48,7 +48,7 @@ export function readV010Members(updates: readonly Uint8Array[]): Result<V010Memb
   const departed = new Set<string>();
   try {
     for (const { type, body } of updates.flatMap(entriesIn)) {
-      if (type === 'register' && endsRegister.parse(decode(body.certificate)))
+      if (type === 'register' && endsRegisterShape.parse(decode(body.certificate)))
         departed.add(body.owner);
       const [member, announcement] =
         type === 'member' ? [body.member, body] : [body.owner, { sequence: 0, name: '' }];

@@ -6,7 +6,7 @@ import type { Log } from './log.ts';
 import type { Place, Update } from './types.ts';
 
 /** The encoding-specific operations that create updates and retain log positions. */
-export interface Packer {
+export interface UpdatePacker {
   /** The client id of this replica's own log. */
   readonly client: number;
   /** The member in whose name this replica publishes. */
@@ -42,19 +42,19 @@ interface LogHolder {
 }
 
 /** Prepared updates that were not received yet, oldest first. */
-export class Outgoing {
-  readonly #packer: Packer;
+export class PreparedUpdateQueue {
+  readonly #packer: UpdatePacker;
   readonly #content: LogHolder;
   #pending: PendingUpdate[] = [];
 
-  constructor(packer: Packer, content: LogHolder) {
+  constructor(packer: UpdatePacker, content: LogHolder) {
     this.#packer = packer;
     this.#content = content;
   }
 
   /** Copies the prepared updates for a copy of the replica. */
-  static copy(other: Outgoing, content: LogHolder): Outgoing {
-    const outgoing = new Outgoing(other.#packer, content);
+  static copy(other: PreparedUpdateQueue, content: LogHolder): PreparedUpdateQueue {
+    const outgoing = new PreparedUpdateQueue(other.#packer, content);
     outgoing.#pending = [...other.#pending];
     return outgoing;
   }

@@ -4,14 +4,14 @@ import type { Digest, Verify } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { checkEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import { type Refusal, type Result, refuse } from '../result.ts';
-import { ReplicaCore, type Stored } from './core.ts';
+import { ReplicaCore, type StoredContent } from './core.ts';
 import { acceptedResult, CoreReplica, rejectedResult } from './coreReplica.ts';
 import { clientIdOf } from './envelope.ts';
 import type { Ledger } from './ledger.ts';
 import { maxUpdateEntries } from './limits.ts';
-import type { Packer } from './outgoing.ts';
+import type { UpdatePacker } from './outgoing.ts';
 import type { Place, PlainUpdate, PlainVector, Received, Sender, Update, Vector } from './types.ts';
-import { checkSigned } from './validation.ts';
+import { checkClusterAndSignature } from './validation.ts';
 
 /** The size that `diff` assumes for each entry: about what a record takes in the Yjs replica. */
 const nominalEntryBytes = 700;
@@ -40,7 +40,7 @@ export function createEntryCheck(network: NetworkId, verify: Verify): EntryCheck
     const cached = cache.get(entry);
     if (cached !== undefined) return cached;
     const shape = checkEntry(entry);
-    const result = shape.ok ? checkSigned(entry, { network, verify }) : shape;
+    const result = shape.ok ? checkClusterAndSignature(entry, { network, verify }) : shape;
     if (typeof entry === 'object' && entry !== null) cache.set(entry, result);
     return result;
   };
@@ -60,7 +60,7 @@ export function createPlainReplica(options: PlainReplicaOptions): PlainReplica {
 export interface PlainSnapshot {
   has(id: RecordId): boolean;
   /** @internal */
-  readonly stored: Stored;
+  readonly stored: StoredContent;
 }
 
 /** The replica for simulations, which encodes nothing. Create one with `createPlainReplica`. */
@@ -147,7 +147,7 @@ function wrongEncodingRefusal(): Refusal<'invalid'> {
 }
 
 /** @internal */
-export function plainPacker(client: number, publisher: MemberId, check: EntryCheck): Packer {
+export function plainPacker(client: number, publisher: MemberId, check: EntryCheck): UpdatePacker {
   return {
     client,
     publisher,

@@ -5,7 +5,7 @@ import { contents, kinds, publish, pull } from './testReplicas.ts';
 
 vi.mock(import('./limits.ts'), async (original) => ({
   ...(await original()),
-  isHalfFull: ({ entries }) => entries >= 4,
+  hasUsedHalfOfLimit: ({ entries }) => entries >= 4,
 }));
 
 test.each(kinds)(

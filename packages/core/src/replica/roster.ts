@@ -6,7 +6,7 @@ import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Ledger } from './ledger.ts';
 
 /** The lists behind `Replica.members`, `Replica.present` and `Replica.zones`. */
-interface Lists {
+interface MemberLists {
   readonly members: Map<MemberId, MemberBody>;
   readonly present: Map<MemberId, MemberBody>;
   readonly zones: Map<string, number>;
@@ -18,7 +18,7 @@ export class Roster {
   /** The latest announcement of every key, admitted or not. */
   readonly #announced: Map<MemberId, MemberBody>;
   /** The cached lists of members. Undefined when they must be rebuilt. */
-  #lists: Lists | undefined;
+  #lists: MemberLists | undefined;
   #changeCount = 0;
 
   /** `from` is a roster to copy. `ledger` must already have the same entries. */
@@ -27,7 +27,7 @@ export class Roster {
     this.#announced = new Map(from === undefined ? [] : from.#announced);
   }
 
-  get lists(): Lists {
+  get lists(): MemberLists {
     if (this.#lists !== undefined) return this.#lists;
     this.#lists = { members: new Map(), present: new Map(), zones: new Map() };
     for (const member of this.#announced.keys()) this.#updateLists(member);

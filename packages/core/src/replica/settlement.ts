@@ -64,7 +64,7 @@ function conflictsWith(one: RankedContender, other: RankedContender): boolean {
   return overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }
 
-const ranks = ['taken', 'certified', 'against', 'nobody'] as const;
+const contenderRanks = ['taken', 'certified', 'against', 'nobody'] as const;
 
 interface RankedContender extends Contender {
   /**
@@ -72,7 +72,7 @@ interface RankedContender extends Contender {
    * guardians voted for it (`certified`), its owner must yield (`yielding`), or no trusted member is known to hold it
    * (`nobody`).
    */
-  readonly rank: (typeof ranks)[number];
+  readonly rank: (typeof contenderRanks)[number];
 }
 
 function rankContenders(
@@ -95,7 +95,9 @@ function rankContenders(
     .contenders(new Set([...donors, ...revoked]))
     .map((each) => ({ ...each, rank: rankOf(each) }))
     .sort(
-      (a, b) => ranks.indexOf(a.rank) - ranks.indexOf(b.rank) || a.byDistrusted - b.byDistrusted,
+      (a, b) =>
+        contenderRanks.indexOf(a.rank) - contenderRanks.indexOf(b.rank) ||
+        a.byDistrusted - b.byDistrusted,
     );
 }
 

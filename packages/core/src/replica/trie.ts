@@ -13,7 +13,7 @@ const fanOut = 16;
 const idLength = 32;
 const headerBytes = 4;
 /** Scratch buffer for the hash input of one branch. */
-const scratch = new Uint8Array(headerBytes + fanOut * idLength);
+const hashInputBuffer = new Uint8Array(headerBytes + fanOut * idLength);
 
 /** A value in the trie, which serves as its own leaf node. `id` is 64 lower-case hex digits. */
 interface Leaf {
@@ -102,11 +102,11 @@ function hashOf<V extends Leaf>(trie: Trie<V>, digest: Digest): string {
     } else writeHash(hashOf(child, digest), length);
     length += idLength;
   }
-  scratch[0] = childBitmap >> 8;
-  scratch[1] = childBitmap & 0xff;
-  scratch[2] = leafBitmap >> 8;
-  scratch[3] = leafBitmap & 0xff;
-  trie.hash = String.fromCharCode(...digest(scratch.subarray(0, length)));
+  hashInputBuffer[0] = childBitmap >> 8;
+  hashInputBuffer[1] = childBitmap & 0xff;
+  hashInputBuffer[2] = leafBitmap >> 8;
+  hashInputBuffer[3] = leafBitmap & 0xff;
+  trie.hash = String.fromCharCode(...digest(hashInputBuffer.subarray(0, length)));
   return trie.hash;
 }
 
@@ -154,19 +154,19 @@ function digitAt(id: string, depth: number): number {
   return code < 58 ? code - 48 : code - 87;
 }
 
-/** Writes a branch's hash into the scratch buffer `scratch`, at offset `at`. */
+/** Writes a branch's hash into the scratch buffer, at offset `at`. */
 function writeHash(hash: string, at: number): void {
-  for (let byte = 0; byte < idLength; byte += 1) scratch[at + byte] = hash.charCodeAt(byte);
+  for (let byte = 0; byte < idLength; byte += 1) hashInputBuffer[at + byte] = hash.charCodeAt(byte);
 }
 
-/** Decodes a hexadecimal entry id into the scratch buffer `scratch`, at offset `at`. */
+/** Decodes a hexadecimal entry id into the scratch buffer, at offset `at`. */
 function writeId(id: string, at: number): void {
   let invalidBits = id.length ^ (2 * idLength);
   for (let byte = 0; byte < idLength; byte += 1) {
     const high = digitAt(id, 2 * byte);
     const low = digitAt(id, 2 * byte + 1);
     invalidBits |= (high | low) & ~15;
-    scratch[at + byte] = (high << 4) | low;
+    hashInputBuffer[at + byte] = (high << 4) | low;
   }
   if (invalidBits !== 0) throw new Error(`not an entry id: ${id}`);
 }

@@ -3,7 +3,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
-import type { Levels } from '../membership/levels.ts';
+import type { FeatureLevels } from '../membership/levels.ts';
 import type { Pins } from '../membership/pins.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/resolutions.ts';
@@ -124,7 +124,7 @@ export interface Replica {
    */
   readonly fences?: Fences | undefined;
   /** The feature levels that the members' agents have announced. Not stable; optional for compatibility. */
-  readonly levels?: Levels | undefined;
+  readonly levels?: FeatureLevels | undefined;
   /** The blocks that members have pinned. Not stable; optional for compatibility. */
   readonly pins?: Pins | undefined;
   /** The checkpoint that the set continues from; undefined before the first. Not stable. */
@@ -167,7 +167,7 @@ export interface Replica {
   /**
    * Validates an update and merges it into the set. Invalid input changes nothing. An introduction
    * (`sender.introduces`) is rejected whole if the sender is revoked or did not publish all of it. So is an update that
-   * takes its sender beyond `maxLogs` logs.
+   * takes its sender beyond `maxLogsPerMember` logs.
    */
   receive(update: Update, sender?: Sender): Received;
   /**

@@ -5,8 +5,8 @@ import { encodeEntry, entryId, type SignedEntry } from '../entries/index.ts';
 import { must } from '../result.ts';
 import { clientIdOf, decodeEnvelope, positionKey, wrapInEnvelope } from './envelope.ts';
 import { announcement, grant, network, proof } from './fixtures.ts';
-import { decodeTrusted, validateUpdate } from './validation.ts';
-import { decodeUpdate, encodeUpdate, type Struct } from './wire.ts';
+import { decodeStoredItem, validateUpdate } from './validation.ts';
+import { decodeUpdate, encodeUpdate, type YjsItem } from './wire.ts';
 
 const rules = { network, verify: fakeVerify };
 const elsewhere = `sha256:${'11'.repeat(32)}`;
@@ -22,7 +22,10 @@ interface Lie {
 }
 
 /** The update that `a` publishes for an entry, with the given fields falsified. */
-function update(lie: Lie = {}, after: (struct: Struct) => Struct = (struct) => struct): Uint8Array {
+function update(
+  lie: Lie = {},
+  after: (struct: YjsItem) => YjsItem = (struct) => struct,
+): Uint8Array {
   const entry = lie.entry ?? grant(1);
   const signer = lie.signer ?? fakeSigner('a');
   const client = lie.client ?? clientIdOf('a', 'store');
@@ -33,7 +36,7 @@ function update(lie: Lie = {}, after: (struct: Struct) => Struct = (struct) => s
 }
 
 /** The value with a longer CBOR header than it needs: 0x98 0x04 is a list of four, as 0x84 is. */
-function longer({ value, ...rest }: Struct): Struct {
+function longer({ value, ...rest }: YjsItem): YjsItem {
   return { ...rest, value: Uint8Array.of(0x98, 4, ...value.subarray(1)) };
 }
 
@@ -156,9 +159,9 @@ test('stored entries are read without signature checks, but are refused with the
   const struct = { client: 5, clock: 3, key: positionKey(place), value };
   const opened = { ...place, publisher: 'a', entry: grant(1) };
   const bytes = struct.key.length + value.length;
-  expect(decodeTrusted(struct)).toEqual({ ok: true, value: { ...opened, bytes } });
-  expect(decodeTrusted({ ...struct, clock: 4 })).toMatchObject({ ok: false });
-  expect(decodeTrusted({ ...struct, value: new Uint8Array(9) })).toMatchObject({ ok: false });
+  expect(decodeStoredItem(struct)).toEqual({ ok: true, value: { ...opened, bytes } });
+  expect(decodeStoredItem({ ...struct, clock: 4 })).toMatchObject({ ok: false });
+  expect(decodeStoredItem({ ...struct, value: new Uint8Array(9) })).toMatchObject({ ok: false });
 });
 
 test('the client ids of logs have 53 bits, and differ by member and by store', () => {

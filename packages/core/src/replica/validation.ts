@@ -15,7 +15,7 @@ import { idShape } from '../entries/shapeFields.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { decodeEnvelope, idOfKey, positionKey, readEnvelope, verifyEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
-import { decodeUpdate, type Struct } from './wire.ts';
+import { decodeUpdate, type YjsItem } from './wire.ts';
 
 /** The cluster id and the signature check that validation uses. */
 export interface ValidationRules {
@@ -42,7 +42,7 @@ export function validateUpdate(
 
 /** Like `validateUpdate`, for an update that is already decoded. */
 export function validateStructs(
-  structs: readonly Struct[],
+  structs: readonly YjsItem[],
   rules: ValidationRules,
 ): Result<readonly Place[], InvalidUpdate> {
   const positions: Place[] = [];
@@ -56,7 +56,12 @@ export function validateStructs(
 }
 
 /** Decodes a Yjs item from this node's own database. Skips the signatures, which were verified before it was stored. */
-export function decodeTrusted({ client, clock, key, value }: Struct): Result<Place, InvalidUpdate> {
+export function decodeStoredItem({
+  client,
+  clock,
+  key,
+  value,
+}: YjsItem): Result<Place, InvalidUpdate> {
   const envelope = readEnvelope(value);
   const id = idOfKey(key);
   if (envelope === undefined) return refuseEntry(id, 'has a malformed envelope');
@@ -70,7 +75,7 @@ export function decodeTrusted({ client, clock, key, value }: Struct): Result<Pla
 }
 
 /** Returns an entry's id, or refuses the entry if it belongs to another cluster or its writer did not sign it. */
-export function checkSigned(
+export function checkClusterAndSignature(
   entry: SignedEntry,
   rules: ValidationRules,
   id: RecordId = entryId(entry),
@@ -84,7 +89,7 @@ export function checkSigned(
  * Validates one Yjs item of an update. A peer may omit the key, which can be computed from the entry and its position.
  */
 function validateStruct(
-  struct: Struct,
+  struct: YjsItem,
   rules: ValidationRules,
   verified: VerifiedEntries,
 ): Result<Place, InvalidUpdate> {
@@ -97,7 +102,7 @@ function validateStruct(
   const id = entryId(entry.value);
   const verifiedBytes = verified.get(id);
   if (verifiedBytes === undefined || !equalBytes(verifiedBytes, envelope.payload)) {
-    const signed = checkSigned(entry.value, rules, id);
+    const signed = checkClusterAndSignature(entry.value, rules, id);
     if (!signed.ok) return signed;
     verified.set(id, envelope.payload);
   }

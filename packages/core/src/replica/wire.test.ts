@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, mergeUpdates } from 'yjs';
 import { maxUpdateBytes, maxValueBytes } from './limits.ts';
-import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
+import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type YjsItem } from './wire.ts';
 
 const clients = fc.constantFrom(0, 1, 127, 128, 2 ** 31, 2 ** 32 + 5, Number.MAX_SAFE_INTEGER);
 const values = fc.uint8Array({ maxLength: 300 });
@@ -20,7 +20,7 @@ function keyAt(client: number, clock: number): string {
 function byYjs(history: readonly { client: number; value: Uint8Array }[]) {
   const doc = new Doc();
   const updates: Uint8Array[] = [];
-  const structs: Struct[] = [];
+  const structs: YjsItem[] = [];
   const clocks = new Map<number, number>();
   doc.on('update', (update: Uint8Array) => updates.push(update));
   for (const { client, value } of history) {
@@ -33,7 +33,7 @@ function byYjs(history: readonly { client: number; value: Uint8Array }[]) {
   return { doc, updates, structs, clocks };
 }
 
-function ordered(structs: readonly Struct[]): Struct[] {
+function ordered(structs: readonly YjsItem[]): YjsItem[] {
   return [...structs].sort((a, b) => b.client - a.client || a.clock - b.clock);
 }
 

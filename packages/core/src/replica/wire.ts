@@ -21,14 +21,14 @@ import {
 } from './limits.ts';
 
 /** Name of the root map that holds the entries. */
-export const rootName = 'entries';
+export const rootMapName = 'entries';
 
 const keyedBinaryTag = 0x23;
-const parentByRootName = 1;
-const maxClient = Number.MAX_SAFE_INTEGER;
+const parentIsRootNameFlag = 1;
+const maxClientId = Number.MAX_SAFE_INTEGER;
 
 /** One Yjs item of an update: a key and a value at a log position. */
-export interface Struct {
+export interface YjsItem {
   readonly client: number;
   readonly clock: number;
   readonly key: string;
@@ -36,8 +36,8 @@ export interface Struct {
 }
 
 /** The update with these structs, which must be ordered: clients from high to low, clocks without holes. */
-export function encodeUpdate(structs: readonly Struct[]): Uint8Array {
-  const parts = new Map<number, Struct[]>();
+export function encodeUpdate(structs: readonly YjsItem[]): Uint8Array {
+  const parts = new Map<number, YjsItem[]>();
   for (const struct of structs) {
     const part = parts.get(struct.client);
     if (part === undefined) parts.set(struct.client, [struct]);
@@ -48,31 +48,31 @@ export function encodeUpdate(structs: readonly Struct[]): Uint8Array {
   for (const [client, part] of parts) {
     writer.uint(part.length);
     writer.uint(client);
-    writer.uint((part[0] as Struct).clock);
+    writer.uint((part[0] as YjsItem).clock);
     for (const struct of part) writeStruct(writer, struct);
   }
   writer.uint(0);
   return writer.finish();
 }
 
-function writeStruct(writer: ByteWriter, struct: Struct): void {
+function writeStruct(writer: ByteWriter, struct: YjsItem): void {
   writer.byte(keyedBinaryTag);
-  writer.uint(parentByRootName);
-  writer.ascii(rootName);
+  writer.uint(parentIsRootNameFlag);
+  writer.ascii(rootMapName);
   writer.ascii(struct.key);
   writer.bytes(struct.value);
 }
 
-/** Decodes an update into its structs, in order. Values are views into `bytes`. Code: `refuseInvalid`, also beyond a limit. */
-export function decodeUpdate(bytes: Uint8Array): Result<readonly Struct[], Refusal<'invalid'>> {
+/** Decodes an update into its structs, in order. Values are views into `bytes`. Code: `invalid`, also beyond a limit. */
+export function decodeUpdate(bytes: Uint8Array): Result<readonly YjsItem[], Refusal<'invalid'>> {
   if (bytes.length > maxUpdateBytes) {
     return refuseInvalid(`it has ${bytes.length} bytes, and ${maxUpdateBytes} are allowed`);
   }
   const reader = new ByteReader(bytes);
-  const structs: Struct[] = [];
+  const structs: YjsItem[] = [];
   let previousClient = Number.POSITIVE_INFINITY;
   for (let parts = reader.uint(maxUpdateEntries); parts > 0; parts -= 1) {
-    const client = readPart(reader, structs);
+    const client = readClientItems(reader, structs);
     if (reader.problem !== undefined) return refuseInvalid(reader.problem);
     if (client >= previousClient) return refuseInvalid('its publishers are not in order');
     previousClient = client;
@@ -84,17 +84,17 @@ export function decodeUpdate(bytes: Uint8Array): Result<readonly Struct[], Refus
   return ok(structs);
 }
 
-function readPart(reader: ByteReader, structs: Struct[]): number {
+function readClientItems(reader: ByteReader, structs: YjsItem[]): number {
   const count = reader.uint(maxUpdateEntries - structs.length);
   if (count === 0) reader.problem ??= 'a publisher has no entries in it';
-  const client = reader.uint(maxClient);
+  const client = reader.uint(maxClientId);
   const first = reader.uint(maxClock - count);
   for (let i = 0; i < count && reader.problem === undefined; i += 1) {
     const shape = reader.byte();
     if (shape !== keyedBinaryTag) reader.problem ??= `it has a struct of shape ${shape}`;
     const root =
-      reader.uint(parentByRootName) === parentByRootName ? reader.ascii(maxKeyBytes) : '';
-    if (root !== rootName) reader.problem ??= `it writes outside of '${rootName}'`;
+      reader.uint(parentIsRootNameFlag) === parentIsRootNameFlag ? reader.ascii(maxKeyBytes) : '';
+    if (root !== rootMapName) reader.problem ??= `it writes outside of '${rootMapName}'`;
     const key = reader.ascii(maxKeyBytes);
     structs.push({ client, clock: first + i, key, value: reader.bytes(maxValueBytes) });
   }
@@ -112,7 +112,7 @@ export function encodeVector(next: ReadonlyMap<number, number>): Uint8Array {
   return writer.finish();
 }
 
-/** Decodes a state vector into each client's first missing clock. Code: `refuseInvalid`, also beyond a limit. */
+/** Decodes a state vector into each client's first missing clock. Code: `invalid`, also beyond a limit. */
 export function decodeVector(
   bytes: Uint8Array,
 ): Result<ReadonlyMap<number, number>, Refusal<'invalid'>> {
@@ -121,7 +121,7 @@ export function decodeVector(
   const next = new Map<number, number>();
   let previousClient = Number.POSITIVE_INFINITY;
   for (let left = reader.uint(maxVectorClients); left > 0; left -= 1) {
-    const client = reader.uint(maxClient);
+    const client = reader.uint(maxClientId);
     const clock = reader.uint(maxClock);
     if (reader.problem !== undefined) break;
     if (client >= previousClient) return refuseInvalid('its publishers are not in order');

@@ -8,7 +8,13 @@ import { equalBytes, type Signer, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import { checkEntry, encodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { Bodies, DocPosition, notEvicted, type ReadAgain, readOrFallback } from './bodies.ts';
+import {
+  EntryBytesStore,
+  LazyLogPosition,
+  notEvicted,
+  type ReadAgain,
+  readOrFallback,
+} from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { acceptedResult, CoreReplica, rejectedResult } from './coreReplica.ts';
 import { clientIdOf, positionKey, wrapInEnvelope } from './envelope.ts';
@@ -19,13 +25,18 @@ import {
   inBatches,
   LoadQueue,
   loadBatchLimits,
-  type Source,
   type StoredStruct,
+  type StoredUpdateSource,
 } from './loading.ts';
-import type { Packer } from './outgoing.ts';
+import type { UpdatePacker } from './outgoing.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
-import { checkSigned, decodeTrusted, type ValidationRules, validateStructs } from './validation.ts';
-import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
+import {
+  checkClusterAndSignature,
+  decodeStoredItem,
+  type ValidationRules,
+  validateStructs,
+} from './validation.ts';
+import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type YjsItem } from './wire.ts';
 
 // The Yjs replica publishes each entry in an envelope that this node signs, at the next position of its own log.
 
@@ -41,32 +52,33 @@ interface Publisher {
   readonly client: number;
 }
 
-/** The `Packer` of the Yjs replica. Accepted positions read their bytes from `bodies`. */
-function yjsPacker(publisher: Publisher, bodies: Bodies): Packer {
+/** The `UpdatePacker` of the Yjs replica. Accepted positions read their bytes from `bodies`. */
+function yjsPacker(publisher: Publisher, bodies: EntryBytesStore): UpdatePacker {
   return {
     client: publisher.client,
     publisher: publisher.signer.member,
-    keep: (position, first) => new DocPosition(position, bodies, first as DocPosition | undefined),
+    keep: (position, first) =>
+      new LazyLogPosition(position, bodies, first as LazyLogPosition | undefined),
     idOf: (entry) => {
       const shape = checkEntry(entry);
-      const checked = shape.ok ? checkSigned(entry, publisher) : shape;
+      const checked = shape.ok ? checkClusterAndSignature(entry, publisher) : shape;
       if (checked.ok) return checked.value;
       throw new Error(
         `about to publish an entry that all members would reject: ${checked.error.message}`,
       );
     },
-    pack: (clock, entries) => pack(publisher, clock, entries),
+    pack: (clock, entries) => packUpdate(publisher, clock, entries),
   };
 }
 
-function pack(
+function packUpdate(
   publisher: Publisher,
   first: number,
   entries: ReadonlyMap<string, SignedEntry>,
 ): { readonly update: Uint8Array; readonly places: readonly Place[] } {
   const { network, signer, storeId, client } = publisher;
   const positions: Place[] = [];
-  const structs: Struct[] = [];
+  const structs: YjsItem[] = [];
   let bytes = 0;
   for (const [id, entry] of entries) {
     const publisher = signer.member;
@@ -112,7 +124,7 @@ export function createYjsReplica(options: YjsReplicaOptions): YjsReplica {
 /** The replica that real agents use, which encodes updates for Yjs. Create one with `createYjsReplica`. */
 export class YjsReplica extends CoreReplica {
   readonly doc: Doc;
-  readonly #bodies: Bodies;
+  readonly #bodies: EntryBytesStore;
   readonly #rules: ValidationRules;
   #proof: Update | undefined;
 
@@ -124,7 +136,7 @@ export class YjsReplica extends CoreReplica {
     // Do not use this node's client id. Its own entries also arrive as updates, and Yjs warns and picks a new id when
     // an update has the document's id. Yjs never writes under this id itself.
     doc.clientID = 0;
-    const bodies = new Bodies(doc, options.readAgain);
+    const bodies = new EntryBytesStore(doc, options.readAgain);
     const client = clientIdOf(signer.member, storeId);
     const packer = yjsPacker({ network, signer, storeId, verify, client }, bodies);
     super(ReplicaCore.empty(packer, ledger));
@@ -141,8 +153,8 @@ export class YjsReplica extends CoreReplica {
     if (!structs.ok) return rejectedResult(structs.error);
     // Count the omitted keys towards the size limit, because they are added before storing. A stored update above the
     // limit could not be loaded again.
-    const keyless = structs.value.filter(({ key }) => key === '');
-    if (update.length + maxKeyBytes * keyless.length > maxUpdateBytes) {
+    const keylessItems = structs.value.filter(({ key }) => key === '');
+    if (update.length + maxKeyBytes * keylessItems.length > maxUpdateBytes) {
       return rejectedResult(refuse('invalid', 'an update is too long; nothing was changed').error);
     }
     const prepared = this.core.outgoing.placesOf(update);
@@ -184,17 +196,17 @@ export class YjsReplica extends CoreReplica {
    * change the database also has the node's key. With `source`, the entries' bytes stay on disk; the document must then
    * be empty.
    */
-  load(updates: Iterable<Uint8Array>, source?: Source): Loaded {
+  load(updates: Iterable<Uint8Array>, source?: StoredUpdateSource): Loaded {
     if (source !== undefined && this.doc.store.clients.size > 0)
       throw new Error('what is shelved is loaded before anything else');
     const problems = new Set<string>();
     const queue = new LoadQueue(this.core.log);
     let positions = 0;
     const appendStructs = (structs: readonly StoredStruct[]): void => {
-      const decoded = collectValues(structs.map(decodeTrusted), problems);
+      const decoded = collectValues(structs.map(decodeStoredItem), problems);
       const newStructs = structsAt(structs, this.core.accept(decoded, false, false).places);
       for (const { client, clock, stored } of newStructs)
-        (this.#positionAt(client, clock) as DocPosition).updateNumber = stored;
+        (this.#positionAt(client, clock) as LazyLogPosition).updateNumber = stored;
       const inMemory = newStructs.filter(({ stored }) => stored === notEvicted);
       for (const part of inBatches(inMemory, () => 0, { size: 0, count: maxUpdateEntries }))
         this.#bodies.add(part);
@@ -259,7 +271,7 @@ export class YjsReplica extends CoreReplica {
 
   protected override dropBodies(positions: readonly Place[]): void {
     this.#proof = undefined;
-    this.#bodies.drop(positions as readonly DocPosition[]);
+    this.#bodies.drop(positions as readonly LazyLogPosition[]);
   }
 
   protected override sizeOf({ bytes = 0 }: Place): number {
@@ -280,27 +292,27 @@ export class YjsReplica extends CoreReplica {
   }
 
   /** Validates structs. Skips those already held byte for byte, because gossip delivers most of them twice. */
-  #validate(structs: readonly Struct[]): Result<readonly Place[], Refusal<'invalid'>> {
+  #validate(structs: readonly YjsItem[]): Result<readonly Place[], Refusal<'invalid'>> {
     return validateStructs(
       structs.filter((struct) => !this.#hasIdentical(struct)),
       this.#rules,
     );
   }
 
-  #hasIdentical({ client, clock, key, value }: Struct): boolean {
+  #hasIdentical({ client, clock, key, value }: YjsItem): boolean {
     const position = this.#positionAt(client, clock);
     if (position === undefined || (key !== '' && key !== positionKey(position))) return false;
     const storedBytes = readOrFallback(() => position.value, undefined);
     return storedBytes !== undefined && equalBytes(storedBytes, value);
   }
 
-  #positionAt(client: number, clock: number): DocPosition | undefined {
-    return this.core.log.at(client, clock) as DocPosition | undefined;
+  #positionAt(client: number, clock: number): LazyLogPosition | undefined {
+    return this.core.log.at(client, clock) as LazyLogPosition | undefined;
   }
 }
 
 /** The structs at these log positions, in order, with their keys. */
-function structsAt<S extends Struct>(structs: readonly S[], positions: readonly Place[]): S[] {
+function structsAt<S extends YjsItem>(structs: readonly S[], positions: readonly Place[]): S[] {
   const keys = new Map(
     positions.map((position) => [positionName(position), positionKey(position)]),
   );
@@ -310,12 +322,12 @@ function structsAt<S extends Struct>(structs: readonly S[], positions: readonly 
   });
 }
 
-function positionName({ client, clock }: Pick<Struct, 'client' | 'clock'>): string {
+function positionName({ client, clock }: Pick<YjsItem, 'client' | 'clock'>): string {
   return `${client}/${clock}`;
 }
 
-/** The struct at an accepted position. The cast is safe, because `yjsPacker` keeps every position as a `DocPosition`. */
-function structOf(position: Place, key: string): Struct {
-  const { client, clock, value } = position as DocPosition;
+/** The struct at an accepted position. The cast is safe, because `yjsPacker` keeps every position as a `LazyLogPosition`. */
+function structOf(position: Place, key: string): YjsItem {
+  const { client, clock, value } = position as LazyLogPosition;
   return { client, clock, key, value };
 }

@@ -3,7 +3,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { plural } from '../../src/support/text.ts';
-import { furtherStepsHint, harmlessSteps } from '../../src/wording/outageSteps.ts';
+import { furtherStepsHint, safeStepsIfCutOff } from '../../src/wording/outageSteps.ts';
 import { clockText, nameOf } from '../text/names.ts';
 
 type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }> & { readonly risk?: string };
@@ -44,7 +44,7 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
 
 /** The steps of `hedgerow status`. A command never appears without its condition and its risk. */
 function Recovery({ steps }: Plan) {
-  const harmless = harmlessSteps(steps);
+  const harmless = safeStepsIfCutOff(steps);
   return (
     <article class="recovery">
       <h3>Recovery steps</h3>

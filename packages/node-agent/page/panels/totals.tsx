@@ -1,6 +1,6 @@
 /** How full the shown pool is on all nodes, as in `hedgerow pool ls`. */
 import { useEffect, useState } from 'preact/hooks';
-import { missingMemberText, totalLabels } from '../../src/contract/clusterTexts.ts';
+import { missingMemberText, poolTotalLabels } from '../../src/contract/clusterTexts.ts';
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
 import { formatList } from '../../src/support/text.ts';
 import { useFetch } from '../feed/fetchJson.ts';
@@ -23,7 +23,7 @@ export function Totals({ pool, members }: { readonly pool: string; readonly memb
         Addresses <small>{BigInt(totals.size).toLocaleString('en')}</small>
       </h2>
       <ul>
-        {totalLabels.map(([key, label]) => (
+        {poolTotalLabels.map(([key, label]) => (
           <li key={key}>
             <small>{label}</small> <span>{BigInt(totals[key]).toLocaleString('en')}</span>
           </li>

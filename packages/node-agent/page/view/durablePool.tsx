@@ -1,6 +1,6 @@
 /** The address view of a pool with `durable=only`. It has no blocks to draw, so this lists its names. */
 import { useMemo } from 'preact/hooks';
-import { staleText } from '../../src/contract/clusterTexts.ts';
+import { staleDurableNamesText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { plural } from '../../src/support/text.ts';
 import { HolderList } from '../hosts/holderList.tsx';
@@ -32,7 +32,7 @@ export function DurablePool({ pool, listing, isPast, choice, onAddress }: Props)
         Pool {pool}: {plural(holders.length, 'durable name')}
       </h2>
       <p>These addresses belong to names, and to no host.</p>
-      {listing.areNamesStale && <p class="fault">Warning: {staleText}.</p>}
+      {listing.areNamesStale && <p class="fault">Warning: {staleDurableNamesText}.</p>}
       {address !== undefined && (
         <output class="card" aria-current="true">
           {address}: {chosen?.name ?? 'no name'}

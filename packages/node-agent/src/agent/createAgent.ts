@@ -6,9 +6,9 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
-import { checkInterfaces } from '../host/machine/host.ts';
+import { checkCanListInterfaces } from '../host/machine/host.ts';
 import { noBootId, stopAddTimings } from '../rundir/index.ts';
-import { openState, type State } from '../store/index.ts';
+import { type OpenedState, openState } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
 import { assembleParts, runLocation } from './runtime/assemble.ts';
@@ -20,19 +20,19 @@ import { portSharingOf } from './runtime/portSharing.ts';
 import { endRouting } from './runtime/routing.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
-import { buildStartInput, loadStarts, type StartInput } from './setup/start.ts';
+import { buildStartInput, loadBootNonces, type StartInput } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
 import { compareArchives } from './tasks/compareArchives.ts';
 import { maintainContacts } from './tasks/contacts.ts';
-import { watchCopies } from './tasks/copies.ts';
-import { serveNames } from './tasks/dns.ts';
+import { watchClonesAndCopies } from './tasks/copies.ts';
+import { serveDnsNames } from './tasks/dns.ts';
 import { createDrainTask } from './tasks/draining.ts';
 import { createDurableTask } from './tasks/durable.ts';
 import { runEffects, startReducer } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
-import { endFormerPins } from './tasks/formerPins.ts';
+import { releaseFormerMemberPins } from './tasks/formerPins.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
-import { watchNames } from './tasks/names.ts';
+import { watchStickyNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
 import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
@@ -40,7 +40,7 @@ import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
 import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
 import { replicateNames } from './tasks/sharedNames.ts';
 import { createStatusPublisher } from './tasks/statusPublisher.ts';
-import { sweepProbes } from './tasks/sweepProbes.ts';
+import { sweepKilledProbes } from './tasks/sweepProbes.ts';
 import { watchDuplicates } from './tasks/watchDuplicates.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
@@ -55,7 +55,7 @@ import { watchSlowness } from './tasks/watchSlowness.ts';
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
-  const interfaces = checkInterfaces();
+  const interfaces = checkCanListInterfaces();
   if (!interfaces.ok) return interfaces;
   const state = openState(options.stateDir);
   if (!state.ok) return state;
@@ -97,29 +97,29 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   );
 }
 
-async function openParts(options: AgentOptions, state: State): Promise<Result<Parts>> {
-  const starts = loadStarts(state.store);
-  if (!starts.ok) return starts;
-  const kind = checkStateKind(options, state.store, starts.value.length > 0);
-  return kind.ok ? assembleParts(options, state, createTasks) : kind;
+async function openParts(options: AgentOptions, state: OpenedState): Promise<Result<Parts>> {
+  const earlierStarts = loadBootNonces(state.store);
+  if (!earlierStarts.ok) return earlierStarts;
+  const stateKindCheck = checkStateKind(options, state.store, earlierStarts.value.length > 0);
+  return stateKindCheck.ok ? assembleParts(options, state, createTasks) : stateKindCheck;
 }
 
 /** Creates the tasks that other code reads or calls. @internal */
 export function createTasks(parts: Parts): Tasks {
-  const kernel = watchKernel(parts);
+  const kernelWatcher = watchKernel(parts);
   const statusPublisher = createStatusPublisher(parts);
-  const lan = watchLan(parts, { kernel, telling: statusPublisher });
+  const lan = watchLan(parts, { kernel: kernelWatcher, telling: statusPublisher });
   const announcer = announceAddresses(parts);
   const baseTasks = {
     announcer,
-    kernel,
+    kernel: kernelWatcher,
     statusPublisher,
-    copies: watchCopies(parts),
+    copies: watchClonesAndCopies(parts),
     draining: createDrainTask(parts),
     hints: createOwnerHints(parts),
     lan,
-    names: watchNames(parts),
-    dns: serveNames(parts),
+    names: watchStickyNames(parts),
+    dns: serveDnsNames(parts),
     durable: createDurableTask(parts),
     host: watchHost(parts, {
       onScan() {
@@ -155,7 +155,7 @@ function startTasks(
     startReducer(parts, start, existingBlocks);
     tasks.names.check();
   };
-  const order: readonly Task[] = [
+  const startOrder: readonly Task[] = [
     // The following tasks start first, because the reducer's first effect may need them.
     logAllocations(parts),
     keepPreviousAddresses(parts),
@@ -181,14 +181,14 @@ function startTasks(
     tasks.unreachable,
     tasks.isolation,
     probeHoldDowns(parts),
-    endFormerPins(parts),
+    releaseFormerMemberPins(parts),
     resendKeys(parts),
-    sweepProbes(parts),
+    sweepKilledProbes(parts),
     reserveDiskSpace(parts),
     compareArchives(parts),
     watchSlowness(parts),
   ];
-  for (const task of order) task.start?.();
+  for (const task of startOrder) task.start?.();
   // These tasks stop last, because the reducer's effects call them.
   const lastToStop: readonly Task[] = [
     tasks.statusPublisher,
@@ -198,7 +198,7 @@ function startTasks(
     tasks.lan,
   ];
   return () => {
-    for (const task of [...order.filter((each) => !lastToStop.includes(each)), ...lastToStop])
+    for (const task of [...startOrder.filter((each) => !lastToStop.includes(each)), ...lastToStop])
       task.stop?.();
   };
 }

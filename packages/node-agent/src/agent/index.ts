@@ -3,24 +3,24 @@ export type { Log } from '../contract/log.ts';
 export type { Prepared } from '../contract/tokens.ts';
 export { authorityKeyPath } from '../store/index.ts';
 export { createAgent } from './createAgent.ts';
-export { renewMember } from './operations/members.ts';
+export { applyTokenToMember } from './operations/members.ts';
 export { reconnectAtStart } from './operations/reconnect.ts';
-export { acceptRestart } from './setup/containerNode.ts';
+export { acceptContainerRestart } from './setup/containerNode.ts';
 export type { Born } from './setup/createMember.ts';
 export {
   type Founded,
-  foundingPath,
   initCluster,
   initStagedCluster,
   initWithKey,
   resolveStagedCluster,
+  stagedClusterPath,
 } from './setup/initCluster.ts';
 export { joinCluster } from './setup/joinCluster.ts';
 export { openLossHandler } from './setup/openLoss.ts';
 export {
   archiveMember,
   findStoredMember,
-  finishReplacing,
+  finishStateReplacement,
   joinAsNewMember,
   liveContainerNames,
   liveHolders,

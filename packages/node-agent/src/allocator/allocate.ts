@@ -33,25 +33,25 @@ import {
   agentSocketPath,
   noSpaceMessage,
   noSpaceNotes,
-  type Pause,
   requestChain,
+  type SearchPause,
   WaitBudget,
 } from '@hedgerow/core/internal/noSpace';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
 import { nameToLabel } from '../support/holderNames.ts';
 import { isSocketListening } from '../support/sockets.ts';
-import { checkChains, readPoolChains } from './chains.ts';
+import { checkFallbackPools, readPoolsWithFallbacks } from './chains.ts';
 import {
   type AllocatorContext,
   allocationOf,
   attachmentOf,
   openRunDir,
   poolForRequests,
-  type Refused,
+  type RefusedAllocation,
   refuseWithAdvice,
 } from './context.ts';
-import { createRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
+import { createBlockRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
 
 /**
  * The result of one attempt to allocate. If waiting may help, `pause` says how to sleep before the next attempt, and
@@ -62,8 +62,8 @@ type AttemptResult =
   | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
   | {
       readonly ok: false;
-      readonly pause: Pause<WatchedTicket> | 'agent' | undefined;
-      readonly refusal: () => Refused | Promise<Refused>;
+      readonly pause: SearchPause<WatchedTicket> | 'agent' | undefined;
+      readonly refusal: () => RefusedAllocation | Promise<RefusedAllocation>;
     };
 
 /** The validated request, which is the same for all attempts. */
@@ -110,7 +110,7 @@ export async function allocate(
   if (!attachment.ok) return attachment;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
-  const chains = readPoolChains(options);
+  const chains = readPoolsWithFallbacks(options);
   if (!chains.ok) return chains;
   const { attachment: name } = options;
   const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
@@ -128,7 +128,7 @@ export async function allocate(
     netns,
     names,
   };
-  const requester = createRequester(context.host.files);
+  const requester = createBlockRequester(context.host.files);
   try {
     const budget = new WaitBudget(context.host, () => performance.now(), requester, waitMs);
     return await retryAllocation(context, validated, budget, signal);
@@ -146,10 +146,10 @@ async function retryAllocation(
   const earlier: EarlierChoices = new Map();
   for (let waitedMs = 0; ; waitedMs = budget.recordWake()) {
     if (signal?.aborted) return refuseAborted();
-    const result = attempt(context, validated, budget, earlier);
+    const result = attemptAllocation(context, validated, budget, earlier);
     if (result.ok) {
       budget.requester.end();
-      return waitUntilListed(result.isListed).then(() => ok(result.value));
+      return waitForNameAnnouncement(result.isListed).then(() => ok(result.value));
     }
     const { pause } = result;
     const leftMs = budget.waitMs - waitedMs;
@@ -160,16 +160,16 @@ async function retryAllocation(
 }
 
 /** Waits briefly for the agent to tell other nodes of a new sticky name. */
-async function waitUntilListed(isListed: () => boolean): Promise<void> {
+async function waitForNameAnnouncement(isListed: () => boolean): Promise<void> {
   const untilMs = performance.now() + announceTimeoutMs;
   while (!isListed() && performance.now() < untilMs) await sleep(2);
 }
 
-function refuseAborted(): Refused {
+function refuseAborted(): RefusedAllocation {
   return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
-function attempt(
+function attemptAllocation(
   context: AllocatorContext,
   validated: ValidatedRequest,
   budget: WaitBudget<WatchedTicket>,
@@ -184,7 +184,7 @@ function attempt(
   const { place, pools, agent, onlyBlocks } = found.value;
   const requests = buildPoolRequests(context, pools, validated);
   if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
-  let pause: Pause<WatchedTicket> | undefined;
+  let pause: SearchPause<WatchedTicket> | undefined;
   let unmetRequest: PoolWish | undefined;
   const held = attach(
     {
@@ -215,7 +215,8 @@ function attempt(
   );
   if (!held.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
-    if (earlier.delete(held.error.pool ?? '')) return attempt(context, validated, budget, earlier);
+    if (earlier.delete(held.error.pool ?? ''))
+      return attemptAllocation(context, validated, budget, earlier);
     const shortage = () => unmetRequest && budget.shortageOf(place, unmetRequest);
     const refusal = () => explainRefusal(context, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
@@ -273,7 +274,7 @@ function buildPoolRequests(
   if (!inZone.ok) return refuse(inZone.error.code, `${inZone.error.message}: ${zoneAdvice}`);
   const { chains, requested } = inZone.value;
   const pools = chains.flat();
-  const valid = checkChains(chains);
+  const valid = checkFallbackPools(chains);
   if (!valid.ok) return valid;
   const checked = checkRequested(
     pools.map((pool) => poolForRequests(context, pool)),
@@ -300,13 +301,13 @@ async function explainRefusal(
   refused: AttachRefusal,
   requests: readonly PoolWish[],
   shortage: string | undefined,
-): Promise<Refused> {
+): Promise<RefusedAllocation> {
   const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
       if (refused.advice !== undefined) return refuse(code, `${message}: ${refused.advice}`);
       const chains = requests.map(requestChain);
-      const what =
+      const noSpaceText =
         noSpaceMessage(host, place, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);
       const excluded = requests[0]?.excluded ?? [];
       // Call the pool full only if the request excluded nothing, because excluded addresses may be free.
@@ -316,7 +317,7 @@ async function explainRefusal(
           .some((each) => each.pool.name === pool && each.pool.ranges !== undefined);
         return refuse(
           code,
-          `${what}: release addresses, or ${addAddressesAdvice({ pool, hasRanges })}`,
+          `${noSpaceText}: release addresses, or ${addAddressesAdvice({ pool, hasRanges })}`,
         );
       }
       const isAgentListening = await isSocketListening(agentSocketPath(place.root));
@@ -326,7 +327,7 @@ async function explainRefusal(
         pool,
         excluded,
       );
-      return refuse(code, `${what}: ${why}`);
+      return refuse(code, `${noSpaceText}: ${why}`);
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);

@@ -51,10 +51,10 @@ import {
   refuseWithAdvice,
 } from './context.ts';
 
-type Outcome<T> = Result<T, AllocationRefusal>;
+type AllocatorResult<T> = Result<T, AllocationRefusal>;
 
 /** See `Allocator.list`. */
-export function list(context: AllocatorContext): Outcome<readonly Held[]> {
+export function list(context: AllocatorContext): AllocatorResult<readonly Held[]> {
   const opened = openRunDir(context);
   // Without a run directory, nothing has been allocated.
   if (!opened.ok)
@@ -68,7 +68,7 @@ export function list(context: AllocatorContext): Outcome<readonly Held[]> {
 }
 
 /** See `Allocator.pools`. */
-export function poolInfos(context: AllocatorContext): Outcome<readonly OpenPoolInfo[]> {
+export function poolInfos(context: AllocatorContext): AllocatorResult<readonly OpenPoolInfo[]> {
   const opened = openRunDir(context);
   const pools = opened.ok ? allPools(context, opened.value) : refuseWithAdvice(opened.error);
   if (!pools.ok) return pools;
@@ -89,7 +89,7 @@ export function poolInfos(context: AllocatorContext): Outcome<readonly OpenPoolI
 
 /** See `Allocator.probe`. */
 export function probe(context: AllocatorContext, text: string): ReturnType<Allocator['probe']> {
-  const found = locate(context, text);
+  const found = locateRequestedAddress(context, text);
   if (!found.ok) return found;
   const { place, pool, address } = found.value;
   if (pool.outsideZone) return refuse('outside', `${outsideZoneText([pool])}: ${zoneAdvice}`);
@@ -104,10 +104,14 @@ export function probe(context: AllocatorContext, text: string): ReturnType<Alloc
 }
 
 /** Checks that an address may be requested, and finds the pool that contains it. */
-export function locate(
+export function locateRequestedAddress(
   context: AllocatorContext,
   text: string,
-): Outcome<{ readonly place: RunPlace; readonly pool: OpenPool; readonly address: Address }> {
+): AllocatorResult<{
+  readonly place: RunPlace;
+  readonly pool: OpenPool;
+  readonly address: Address;
+}> {
   const opened = openRunDir(context);
   if (!opened.ok) return refuseWithAdvice(opened.error);
   const place = opened.value;
@@ -133,7 +137,7 @@ interface ReleaseTarget {
 export function release(
   context: AllocatorContext,
   held: Parameters<Allocator['release']>[0],
-): Outcome<readonly Held[]> {
+): AllocatorResult<readonly Held[]> {
   const attachmentKind =
     held?.address === undefined ? 'a text or an object' : 'a text or an object?';
   const checked = checkOptions<ReleaseTarget>(held, {
@@ -168,7 +172,10 @@ interface RunDirPools {
   readonly pools: readonly OpenPool[];
 }
 
-function allPools({ host }: AllocatorContext, place: RunPlace): Outcome<readonly OpenPool[]> {
+function allPools(
+  { host }: AllocatorContext,
+  place: RunPlace,
+): AllocatorResult<readonly OpenPool[]> {
   const agent = readAgent(host, place);
   if (!agent.ok) return refuseWithAdvice(agent.error);
   const pools = readPools(host.files, place, openPoolNames(host.files, place), agent.value);
@@ -202,7 +209,7 @@ function releaseAll(
   { host }: AllocatorContext,
   { place, pools }: RunDirPools,
   attachment: Attachment,
-): Outcome<readonly Held[]> {
+): AllocatorResult<readonly Held[]> {
   const pathCheck = checkPlain(host, wayToAttachment(place, attachment));
   if (!pathCheck.ok) return refuseWithAdvice(pathCheck.error);
   const listed = listAttachment(host.files, place, attachment);
@@ -212,7 +219,10 @@ function releaseAll(
 }
 
 /** See `Allocator.holder`. */
-export function holderOf(context: AllocatorContext, text: string): Outcome<Holder | undefined> {
+export function holderOf(
+  context: AllocatorContext,
+  text: string,
+): AllocatorResult<Holder | undefined> {
   const opened = openRunDir(context);
   if (!opened.ok) {
     return opened.error.code === 'not-started' ? ok(undefined) : refuseWithAdvice(opened.error);
@@ -234,7 +244,7 @@ function findClaim(
   context: AllocatorContext,
   { place, pools }: RunDirPools,
   text: string,
-): Outcome<AddressClaim | undefined> {
+): AllocatorResult<AddressClaim | undefined> {
   const address = parseAddress(text);
   if (!address.ok) return refuse('bad-request', address.error.message);
   const pool = pools.find(({ prefix }) => contains(prefix, address.value));
@@ -250,7 +260,7 @@ function releaseAddress(
   { place, pools }: RunDirPools,
   text: string,
   expectedHolder: Attachment | undefined,
-): Outcome<readonly Held[]> {
+): AllocatorResult<readonly Held[]> {
   const found = findClaim(context, { place, pools }, text);
   if (!found.ok) return found;
   if (
@@ -283,7 +293,7 @@ function isExpectedHolder(
   );
 }
 
-function refuseIo(code: FileErrorCode): Outcome<never> {
+function refuseIo(code: FileErrorCode): AllocatorResult<never> {
   return refuse(
     'io',
     `Cannot access the run directory (${code}); existing allocations are unchanged.`,

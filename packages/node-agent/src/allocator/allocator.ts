@@ -13,11 +13,18 @@ import {
 } from '@hedgerow/core/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
-import { warnOfUnknown } from '../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../support/unknownOptions.ts';
 import { allocate, allocateOptions } from './allocate.ts';
-import { holderOf, list, locate, poolInfos, probe, release } from './allocations.ts';
+import {
+  holderOf,
+  list,
+  locateRequestedAddress,
+  poolInfos,
+  probe,
+  release,
+} from './allocations.ts';
 import { type AllocatorContext, nodeHost } from './context.ts';
-import { createRequester, sleepOnTicket } from './ticket.ts';
+import { createBlockRequester, sleepOnTicket } from './ticket.ts';
 
 /**
  * Creates an allocator. It holds no resources and reads the run directory on each call, so the directory need not exist yet. Codes:
@@ -32,7 +39,7 @@ export function openAllocator(
     isAdopting: 'true or false?',
   });
   if (!checked.ok) return checked;
-  warnOfUnknown('openAllocator', options, ['network', 'runDir', 'isAdopting']);
+  warnOfUnknownOptions('openAllocator', options, ['network', 'runDir', 'isAdopting']);
   const { network, runDir = defaultRunDir, isAdopting = false } = options;
   const name = checkNetworkName(network);
   if (!name.ok) return name;
@@ -42,18 +49,19 @@ export function openAllocator(
   return ok({
     runDir: root.value,
     allocate(request) {
-      warnOfUnknown('allocate', request, allocateOptions);
+      warnOfUnknownOptions('allocate', request, allocateOptions);
       return allocate(context, request);
     },
     release(held) {
       // Do not warn about the extra fields of an entry from `list`, which is a valid argument.
-      if (!('cidr' in Object(held))) warnOfUnknown('release', held, ['attachment', 'address']);
+      if (!('cidr' in Object(held)))
+        warnOfUnknownOptions('release', held, ['attachment', 'address']);
       return release(context, held);
     },
     list: () => list(context),
     holder: (address) => holderOf(context, address),
     probe: (address) => probe(context, address),
-    prepare: (addresses) => prepare(context, addresses),
+    prepare: (addresses) => prepareBlocks(context, addresses),
     pools: () => poolInfos(context),
   });
 }
@@ -70,11 +78,14 @@ interface MissingBlock {
 const prepareTimeoutMs = 2_000;
 
 /** Asks the agent to open the blocks of these addresses before they are allocated. See `Allocator.prepare`. */
-async function prepare(context: AllocatorContext, addresses: readonly string[]): Promise<void> {
+async function prepareBlocks(
+  context: AllocatorContext,
+  addresses: readonly string[],
+): Promise<void> {
   const { files } = context.host;
   const missing = new Map<string, MissingBlock>();
   for (const text of addresses) {
-    const found = locate(context, text);
+    const found = locateRequestedAddress(context, text);
     if (!found.ok) continue;
     const { place, pool, address } = found.value;
     const block = blockOf(pool, address);
@@ -85,7 +96,7 @@ async function prepare(context: AllocatorContext, addresses: readonly string[]):
       sendRequest: () => askForBlock(files, place, pool.name, { requested: address }),
     });
   }
-  const requester = createRequester(files);
+  const requester = createBlockRequester(files);
   const sinceMs = context.host.wallMs();
   let lastOpenedAtMs = performance.now();
   let nextRequestAtMs = lastOpenedAtMs;

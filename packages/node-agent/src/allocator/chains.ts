@@ -3,13 +3,13 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { OpenPool } from '@hedgerow/core/claims';
 import type { Wish } from '../contract/allocator.ts';
 
-type Checked<T> = Result<T, Refusal<'bad-option'>>;
+type OptionResult<T> = Result<T, Refusal<'bad-option'>>;
 
 /** Returns one list of names for each requested pool: that pool, followed by its fallback pools. */
-export function readPoolChains({
+export function readPoolsWithFallbacks({
   pools,
   fallbackPools = {},
-}: Pick<Wish, 'pools' | 'fallbackPools'>): Checked<readonly (readonly string[])[]> {
+}: Pick<Wish, 'pools' | 'fallbackPools'>): OptionResult<readonly (readonly string[])[]> {
   const fallbacks = new Map(Object.entries(fallbackPools));
   const isList = (list: unknown): boolean =>
     Array.isArray(list) && list.every((name) => typeof name === 'string');
@@ -19,7 +19,7 @@ export function readPoolChains({
 }
 
 /** Refuses fallbacks that repeat a pool, or are of another address family than their pool. */
-export function checkChains(chains: readonly (readonly OpenPool[])[]): Checked<void> {
+export function checkFallbackPools(chains: readonly (readonly OpenPool[])[]): OptionResult<void> {
   const pools = chains.flat();
   if (pools.length > chains.length && new Set(pools.map(({ name }) => name)).size < pools.length)
     return refuse('bad-option', '`pools` and `fallbackPools` must name each pool only once');

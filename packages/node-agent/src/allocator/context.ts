@@ -61,7 +61,7 @@ export function poolForRequests(
 }
 
 /** A failed `Result` that carries the refusal of an allocation. */
-export type Refused = { readonly ok: false; readonly error: AllocationRefusal };
+export type RefusedAllocation = { readonly ok: false; readonly error: AllocationRefusal };
 
 /** Finds the current boot's part of the run directory. Codes: those of `HostRefusal`. */
 export function openRunDir({ host, root }: AllocatorContext): Result<RunPlace, HostRefusal> {
@@ -73,7 +73,7 @@ export function openRunDir({ host, root }: AllocatorContext): Result<RunPlace, H
 }
 
 /** Converts a `HostRefusal` into a refusal whose message includes the advice. */
-export function refuseWithAdvice({ code, message, advice }: HostRefusal): Refused {
+export function refuseWithAdvice({ code, message, advice }: HostRefusal): RefusedAllocation {
   return refuse(code, `${message}: ${advice}`);
 }
 

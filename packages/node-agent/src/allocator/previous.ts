@@ -1,15 +1,15 @@
 /** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
 import { nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
-  previousPath,
+  previousAddressPath,
   readPreviousAddress,
   rememberHolder,
 } from '@hedgerow/core/internal/previous';
-import { locate } from './allocations.ts';
+import { locateRequestedAddress } from './allocations.ts';
 import { type AllocatorContext, nodeHost, openRunDir } from './context.ts';
 
 /** The previous addresses of the containers of one network. */
-export class PreviousNames {
+export class NetworkPreviousAddresses {
   readonly #context: AllocatorContext;
 
   constructor(runDir: string, network: string) {
@@ -27,12 +27,12 @@ export class PreviousNames {
 
   /** Records the names of the container that has this address now. */
   record(address: string, names: readonly string[]): void {
-    const found = locate(this.#context, address);
+    const found = locateRequestedAddress(this.#context, address);
     if (!found.ok) return;
     const { place, pool } = found.value;
     const keys = names.map((name) => this.#keyOf(name));
     // During an upgrade from 0.3.0, the driver gets here before the agent has created this directory.
-    nodeHost.files.mkdir(previousPath(place, pool.name));
+    nodeHost.files.mkdir(previousAddressPath(place, pool.name));
     rememberHolder(nodeHost.files, place, pool.name, found.value.address, keys);
   }
 

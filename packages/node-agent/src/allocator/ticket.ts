@@ -5,16 +5,16 @@
 import { randomBytes } from 'node:crypto';
 import { type FSWatcher, statSync, watch, writeFileSync } from 'node:fs';
 import type { Files } from '@hedgerow/core/claims';
-import { BlockRequester, type Ticket } from '@hedgerow/core/internal/noSpace';
+import { BlockRequester, type WakeupTicket } from '@hedgerow/core/internal/noSpace';
 
 /** A ticket on which a program sleeps without blocking its event loop. */
-export interface WatchedTicket extends Ticket {
+export interface WatchedTicket extends WakeupTicket {
   /** Calls `wake` when the agent writes to the ticket, or at once if the agent has written since the last call. */
   onWake(wake: () => void): void;
 }
 
 /** Creates the object through which one library call requests blocks from the agent. The caller must call its `end`. */
-export function createRequester(files: Files): BlockRequester<WatchedTicket> {
+export function createBlockRequester(files: Files): BlockRequester<WatchedTicket> {
   return new BlockRequester({
     files,
     nowMs: () => performance.now(),

@@ -10,7 +10,7 @@ import type {
   LossReport,
   ReleaseReport,
 } from '../contract/addresses.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
 const addressInput = z.strictObject({ address: z.string().min(2).max(64) });
 const blockInput = z.strictObject({ block: z.string().min(2).max(64) });
@@ -22,7 +22,7 @@ const gcInput = z.strictObject({ dryRun: z.boolean().optional() });
 
 /** The routes for addresses. */
 export interface AddressRoutes {
-  'GET /v1/addresses': Route<EmptyObject, readonly AddressReport[]>;
+  'GET /v1/addresses': Route<Nothing, readonly AddressReport[]>;
   'GET /v1/address': Route<{ readonly address: string }, AddressDetail>;
   'GET /v1/block': Route<{ readonly block: string }, BlockReport>;
   'POST /v1/address/release': Route<
@@ -31,12 +31,12 @@ export interface AddressRoutes {
   >;
   'POST /v1/address/drop-name': Route<{ readonly address: string }, DroppedName>;
   'POST /v1/gc': Route<{ readonly dryRun?: boolean | undefined }, GcReport>;
-  'GET /v1/run-dir/loss': Route<EmptyObject, LossReport>;
+  'GET /v1/run-dir/loss': Route<Nothing, LossReport>;
   'POST /v1/run-dir/loss': Route<{ readonly ignoreBlind?: boolean | undefined }, LossReport>;
 }
 
 /** The handlers of the routes for addresses. */
-export const addresses: Handlers<AddressRoutes> = {
+export const addressHandlers: Handlers<AddressRoutes> = {
   'GET /v1/addresses': {
     id: 'listAddresses',
     summary: 'The allocations on this node',

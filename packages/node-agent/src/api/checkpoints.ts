@@ -9,7 +9,7 @@ export interface CheckpointRoutes {
 }
 
 /** The handlers of the routes for checkpoints. */
-export const checkpoints: Handlers<CheckpointRoutes> = {
+export const checkpointHandlers: Handlers<CheckpointRoutes> = {
   'POST /v1/checkpoint/take': {
     id: 'takeCheckpoint',
     summary: 'Take a checkpoint that other members offer and this node cannot confirm',

@@ -7,7 +7,7 @@ import { readAgentFile } from '@hedgerow/core/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
 import type { JournalEntry } from '../contract/journal.ts';
-import { ordinaryReasons } from '../rundir/heartbeat.ts';
+import { startAndStopReasons } from '../rundir/heartbeat.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { version } from '../support/version.ts';
 import { joinFileBody } from './fileBody.ts';
@@ -171,7 +171,7 @@ function refuseNotRunning(runDir: string, socket: string): Result<never> {
   const { ready = false, reasons = [] } =
     typeof agentFile !== 'string' && agentFile.ok ? agentFile.value : {};
   const [reason] = reasons;
-  if (ready || reason === undefined || ordinaryReasons.includes(reason))
+  if (ready || reason === undefined || startAndStopReasons.includes(reason))
     return refusal('agent-down', 'not-running', { socket });
   // agent.json has only the text of a reason, and no code. Releases up to 0.5.0 wrote "node".
   if (/^This (host|node) has left its cluster/.test(reason))

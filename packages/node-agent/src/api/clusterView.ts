@@ -6,7 +6,7 @@ import type {
   DuplicateReport,
   PoolTotals,
 } from '../contract/clusterView.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
 /** The routes for cluster-wide address reports. */
 export interface ClusterViewRoutes {
@@ -15,12 +15,12 @@ export interface ClusterViewRoutes {
     { readonly name?: string | undefined; readonly cursor?: string | undefined },
     AddressPage
   >;
-  'GET /v1/cluster/totals': Route<EmptyObject, readonly PoolTotals[]>;
-  'POST /v1/cluster/duplicates': Route<EmptyObject, DuplicateReport>;
+  'GET /v1/cluster/totals': Route<Nothing, readonly PoolTotals[]>;
+  'POST /v1/cluster/duplicates': Route<Nothing, DuplicateReport>;
 }
 
 /** The handlers of the routes for cluster-wide address reports. */
-export const clusterView: Handlers<ClusterViewRoutes> = {
+export const clusterViewHandlers: Handlers<ClusterViewRoutes> = {
   'GET /v1/cluster/address': {
     id: 'showClusterAddress',
     summary: 'One address, as its owner reports it',

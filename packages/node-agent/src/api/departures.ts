@@ -12,34 +12,39 @@ import type {
 import type { NamedMember } from '../contract/members.ts';
 import {
   base64,
-  type EmptyObject,
-  type Encoded,
   emptyInput,
   fromBase64,
   type Handlers,
+  type Nothing,
   type Route,
+  type WithBase64Signature,
 } from './operation.ts';
 
-const text = z.string().min(1).max(253);
-const memberInput = z.strictObject({ member: text });
-const forceForgetOrder = z.strictObject({ member: text, heir: text, by: text, signature: base64 });
-const releaseDurable = z.int().min(0).optional();
+const textSchema = z.string().min(1).max(253);
+const memberInput = z.strictObject({ member: textSchema });
+const forceForgetOrderSchema = z.strictObject({
+  member: textSchema,
+  heir: textSchema,
+  by: textSchema,
+  signature: base64,
+});
+const releaseDurableSchema = z.int().min(0).optional();
 const forgetInput = z.strictObject({
-  member: text,
+  member: textSchema,
   now: z.boolean().optional(),
-  releaseDurable,
+  releaseDurable: releaseDurableSchema,
   /** For a force-forget: an authority's orders for this member and for the others that were lost with it. */
   unsafe: z
     .strictObject({
-      orders: z.array(forceForgetOrder).min(1).max(256),
+      orders: z.array(forceForgetOrderSchema).min(1).max(256),
       allDestroyed: z.boolean().optional(),
     })
     .optional(),
   /** An authority's signed order. Required unless this node is an operator. */
-  order: z.strictObject({ by: text, signature: base64 }).optional(),
+  order: z.strictObject({ by: textSchema, signature: base64 }).optional(),
 });
 
-const leaveOrder = z.strictObject({ member: text, order: forgetInput.shape.order });
+const leaveOrderInput = z.strictObject({ member: textSchema, order: forgetInput.shape.order });
 
 function decodeSignature<T extends { readonly signature: string }>(
   order: T,
@@ -53,11 +58,11 @@ interface ForgetRequest extends LeaveOptions {
   readonly now?: boolean | undefined;
   readonly unsafe?:
     | {
-        readonly orders: readonly Encoded<GiveUpOrder>[];
+        readonly orders: readonly WithBase64Signature<GiveUpOrder>[];
         readonly allDestroyed?: boolean | undefined;
       }
     | undefined;
-  readonly order?: Encoded<Order> | undefined;
+  readonly order?: WithBase64Signature<Order> | undefined;
 }
 
 /** The routes for `forget` and `leave`. */
@@ -65,16 +70,16 @@ export interface DepartureRoutes {
   'GET /v1/forget': Route<{ readonly member: string }, ForgetReport>;
   'POST /v1/forget': Route<ForgetRequest, ForgetReport>;
   'POST /v1/forget/plan': Route<RemovalRequest, RemovalReport>;
-  'GET /v1/leave': Route<EmptyObject, LeaveReport>;
+  'GET /v1/leave': Route<Nothing, LeaveReport>;
   'POST /v1/leave': Route<LeaveOptions, LeaveReport>;
   'POST /v1/members/leave': Route<
-    { readonly member: string; readonly order?: Encoded<Order> | undefined },
+    { readonly member: string; readonly order?: WithBase64Signature<Order> | undefined },
     NamedMember
   >;
 }
 
-/** The handlers of the routes for `forgetInput` and `leave`. */
-export const departures: Handlers<DepartureRoutes> = {
+/** The handlers of the routes for `forget` and `leave`. */
+export const departureHandlers: Handlers<DepartureRoutes> = {
   'GET /v1/forget': {
     id: 'getForget',
     summary: 'What a member owns, and the result of the last attempt to forget it',
@@ -95,7 +100,7 @@ export const departures: Handlers<DepartureRoutes> = {
   'POST /v1/forget/plan': {
     id: 'planRemoval',
     summary: 'The commands that would remove lost members; changes nothing',
-    input: z.strictObject({ lost: z.array(text).optional() }),
+    input: z.strictObject({ lost: z.array(textSchema).optional() }),
     run: (agent, request) => agent.planRemoval(request),
   },
   'GET /v1/leave': {
@@ -107,13 +112,13 @@ export const departures: Handlers<DepartureRoutes> = {
   'POST /v1/leave': {
     id: 'leave',
     summary: 'Start to leave the cluster; returns at once, so poll with GET',
-    input: z.strictObject({ releaseDurable }),
+    input: z.strictObject({ releaseDurable: releaseDurableSchema }),
     run: (agent, options) => agent.leave(options),
   },
   'POST /v1/members/leave': {
     id: 'orderLeave',
     summary: 'Order another node to leave, as an operator or an authority',
-    input: leaveOrder,
+    input: leaveOrderInput,
     run: (agent, { member, order }) => agent.orderLeave(member, order && decodeSignature(order)),
   },
 };

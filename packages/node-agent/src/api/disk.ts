@@ -2,15 +2,15 @@
 import { refuse } from '@hedgerow/core';
 import * as z from 'zod';
 import type { DiskOverride } from './handle.ts';
-import type { EmptyObject, Handlers, Route } from './operation.ts';
+import type { Handlers, Nothing, Route } from './operation.ts';
 
 /** The route that confirms the state directory. */
 export interface DiskRoutes {
-  'POST /v1/disk/confirm': Route<{ readonly override: DiskOverride }, EmptyObject>;
+  'POST /v1/disk/confirm': Route<{ readonly override: DiskOverride }, Nothing>;
 }
 
 /** The handler of that route. */
-export const disk: Handlers<DiskRoutes> = {
+export const diskHandlers: Handlers<DiskRoutes> = {
   'POST /v1/disk/confirm': {
     id: 'confirmDisk',
     summary: 'Confirm the state directory, and restart the node with this override',

@@ -3,11 +3,11 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { DisputesReport, RulingPlan } from '../contract/disputes.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
 /** The routes for disputes. */
 export interface DisputeRoutes {
-  'GET /v1/disputes': Route<EmptyObject, DisputesReport>;
+  'GET /v1/disputes': Route<Nothing, DisputesReport>;
   'GET /v1/disputes/ruling': Route<
     { readonly against: string; readonly writer: string },
     RulingPlan
@@ -15,7 +15,7 @@ export interface DisputeRoutes {
 }
 
 /** The handlers of the routes for disputes. */
-export const disputes: Handlers<DisputeRoutes> = {
+export const disputeHandlers: Handlers<DisputeRoutes> = {
   'GET /v1/disputes': {
     id: 'listDisputes',
     summary: 'Addresses that a member granted more than once, and who has them',

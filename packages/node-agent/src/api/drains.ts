@@ -3,18 +3,18 @@ import { ok } from '@hedgerow/core';
 import { maxDrainMembers } from '@hedgerow/core/internal/drains';
 import * as z from 'zod';
 import type { DrainReport, DrainRequest } from '../contract/drains.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
-const members = z.array(z.string().min(1).max(64)).max(maxDrainMembers);
+const memberListSchema = z.array(z.string().min(1).max(64)).max(maxDrainMembers);
 
 /** The routes for drains. */
 export interface DrainRoutes {
-  'GET /v1/drains': Route<EmptyObject, DrainReport>;
+  'GET /v1/drains': Route<Nothing, DrainReport>;
   'POST /v1/drains': Route<DrainRequest, DrainReport>;
 }
 
 /** The handlers of the routes for drains. */
-export const drains: Handlers<DrainRoutes> = {
+export const drainHandlers: Handlers<DrainRoutes> = {
   'GET /v1/drains': {
     id: 'getDrains',
     summary: 'What the draining and deleted members still guard and own',
@@ -24,7 +24,11 @@ export const drains: Handlers<DrainRoutes> = {
   'POST /v1/drains': {
     id: 'orderDrains',
     summary: 'Name all draining and deleted members, as an operator; repeat it, or it lapses',
-    input: z.strictObject({ draining: members, cordoned: members.optional(), deleted: members }),
+    input: z.strictObject({
+      draining: memberListSchema,
+      cordoned: memberListSchema.optional(),
+      deleted: memberListSchema,
+    }),
     run: (agent, request) => agent.orderDrains(request),
   },
 };

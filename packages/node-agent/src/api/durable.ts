@@ -7,9 +7,9 @@ import type {
   DurableRelease,
   DurableUpdate,
 } from '../contract/durable.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
-interface Request {
+interface DurableRequestBody {
   readonly name: string;
   readonly pools: readonly string[];
   readonly requested?: readonly string[] | undefined;
@@ -20,8 +20,8 @@ interface Request {
 
 /** The routes for durable allocations. */
 export interface DurableRoutes {
-  'GET /v1/durable': Route<EmptyObject, readonly DurableAllocation[]>;
-  'POST /v1/durable': Route<Request, readonly DurableAllocation[]>;
+  'GET /v1/durable': Route<Nothing, readonly DurableAllocation[]>;
+  'POST /v1/durable': Route<DurableRequestBody, readonly DurableAllocation[]>;
   'POST /v1/durable/update': Route<
     Omit<DurableUpdate, 'signal' | 'waitMs'>,
     readonly DurableAllocation[]
@@ -30,10 +30,10 @@ export interface DurableRoutes {
   'POST /v1/durable/release': Route<Omit<DurableRelease, 'signal'>, readonly DurableAllocation[]>;
 }
 
-const text = z.string();
+const textSchema = z.string();
 
 /** The handlers of the routes for durable allocations. */
-export const durable: Handlers<DurableRoutes> = {
+export const durableHandlers: Handlers<DurableRoutes> = {
   'GET /v1/durable': {
     id: 'listDurable',
     summary: 'The durable allocations of this node and of the durable=only pools',
@@ -44,10 +44,10 @@ export const durable: Handlers<DurableRoutes> = {
     id: 'allocateDurable',
     summary: 'Allocate an address of each pool to a name until it is released; safe to repeat',
     input: z.strictObject({
-      name: text,
-      pools: z.array(text),
-      requested: z.array(text).optional(),
-      fallbackPools: z.record(text, z.array(text)).optional(),
+      name: textSchema,
+      pools: z.array(textSchema),
+      requested: z.array(textSchema).optional(),
+      fallbackPools: z.record(textSchema, z.array(textSchema)).optional(),
       adopt: z.boolean().optional(),
       value: z.unknown().optional(),
     }),
@@ -67,10 +67,10 @@ export const durable: Handlers<DurableRoutes> = {
     summary:
       'Change the value, the name or the addresses of a name in the durable=only pools, atomically',
     input: z.strictObject({
-      name: text,
-      newName: text.optional(),
+      name: textSchema,
+      newName: textSchema.optional(),
       value: z.unknown().optional(),
-      requested: z.array(text).optional(),
+      requested: z.array(textSchema).optional(),
       ifRevision: z.number().optional(),
     }),
     run: (agent, update, signal) => agent.updateDurable({ ...update, signal }),
@@ -79,9 +79,9 @@ export const durable: Handlers<DurableRoutes> = {
     id: 'findDurable',
     summary: 'Look up durable allocations by name, address or pool; changes nothing',
     input: z.strictObject({
-      name: text.optional(),
-      pools: z.array(text).optional(),
-      address: text.optional(),
+      name: textSchema.optional(),
+      pools: z.array(textSchema).optional(),
+      address: textSchema.optional(),
       allowStale: z.boolean().optional(),
     }),
     run: (agent, query) => agent.findDurable(query),
@@ -90,9 +90,9 @@ export const durable: Handlers<DurableRoutes> = {
     id: 'releaseDurable',
     summary: 'Release durable allocations by name or address; safe to repeat',
     input: z.strictObject({
-      name: text.optional(),
-      pools: z.array(text).optional(),
-      address: text.optional(),
+      name: textSchema.optional(),
+      pools: z.array(textSchema).optional(),
+      address: textSchema.optional(),
       ifRevision: z.number().optional(),
     }),
     run: (agent, selector, signal) => agent.releaseDurable({ ...selector, signal }),

@@ -22,8 +22,8 @@ export interface DurableFileRoutes {
   >;
 }
 
-const pools = z.array(z.string()).optional();
-const flag = z.boolean().optional();
+const poolListSchema = z.array(z.string()).optional();
+const flagSchema = z.boolean().optional();
 const columnTitle = z.string().optional();
 const columns = z
   .strictObject({
@@ -36,15 +36,15 @@ const columns = z
   .optional();
 
 /** The handlers of the routes for files of durable allocations. */
-export const durableFiles: Handlers<DurableFileRoutes> = {
+export const durableFileHandlers: Handlers<DurableFileRoutes> = {
   'POST /v1/durable/export': {
     id: 'exportDurable',
     summary: 'The durable allocations as a JSON or CSV file',
     input: z.strictObject({
       format: z.enum(['json', 'csv']).optional(),
-      pools,
-      allowStale: flag,
-      discarded: flag,
+      pools: poolListSchema,
+      allowStale: flagSchema,
+      discarded: flagSchema,
     }),
     async run(agent, options) {
       const text = await agent.exportDurable(options);
@@ -56,10 +56,10 @@ export const durableFiles: Handlers<DurableFileRoutes> = {
     summary: 'Allocate the addresses of a file, unless any row conflicts; safe to repeat',
     input: z.strictObject({
       data: z.string(),
-      pools,
-      adopt: flag,
-      dryRun: flag,
-      complete: flag,
+      pools: poolListSchema,
+      adopt: flagSchema,
+      dryRun: flagSchema,
+      complete: flagSchema,
       columns,
     }),
     run: (agent, { data, ...options }, signal, file) =>

@@ -10,7 +10,7 @@ import { listenOn, parseEndpoint } from './listen.ts';
 import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 
-const plainText = { 'content-type': 'text/plain; charset=utf-8' };
+const plainTextHeaders = { 'content-type': 'text/plain; charset=utf-8' };
 
 /**
  * Listens on `host:port`. Refusals: `http`.
@@ -33,13 +33,15 @@ export async function startHealth(
       response.writeHead(200, { 'content-type': metrics.contentType }).end(text);
       return;
     }
-    const { status, text } = hasFailed() ? { status: 503, text: 'failed' } : answer(path, agent);
-    response.writeHead(status, plainText).end(`${text}\n`);
+    const { status, text } = hasFailed()
+      ? { status: 503, text: 'failed' }
+      : healthResponse(path, agent);
+    response.writeHead(status, plainTextHeaders).end(`${text}\n`);
   }
   const server = createServer(({ url = '' }, response) => {
     respond(url, response).catch((error: unknown) => {
       // The client is not authenticated, so only the program learns the cause.
-      response.writeHead(500, plainText).end('internal error\n');
+      response.writeHead(500, plainTextHeaders).end('internal error\n');
       process.emitWarning(`Hedgerow could not answer a monitoring request: ${error}`, {
         code: 'HEDGEROW_INTERNAL',
       });
@@ -55,7 +57,7 @@ export async function startHealth(
   return ok({ port: port.value, close });
 }
 
-function answer(
+function healthResponse(
   path: string,
   agent: Pick<AgentHandle, 'status'>,
 ): { readonly status: number; readonly text: string } {

@@ -9,5 +9,5 @@ export {
 export type { DiskOverride } from './handle.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, listenOn, parseEndpoint } from './listen.ts';
-export type { Encoded } from './operation.ts';
+export type { WithBase64Signature } from './operation.ts';
 export type { TokenRequest } from './tokens.ts';

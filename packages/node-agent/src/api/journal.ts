@@ -15,7 +15,7 @@ export interface JournalRoutes {
 }
 
 /** The handlers of the routes for the event log. */
-export const journal: Handlers<JournalRoutes> = {
+export const journalHandlers: Handlers<JournalRoutes> = {
   'GET /v1/events': {
     id: 'listEvents',
     summary: 'The last 1,000 events since the agent started; /v1/events/stream follows new ones',

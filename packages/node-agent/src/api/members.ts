@@ -10,30 +10,30 @@ import type {
 } from '../contract/members.ts';
 import {
   base64,
-  type EmptyObject,
   emptyInput,
   fromBase64,
   type Handlers,
+  type Nothing,
   type Route,
 } from './operation.ts';
 
-const member = z.string().min(1).max(253);
+const memberSchema = z.string().min(1).max(253);
 
 /** The routes for members and keys. */
 export interface MemberRoutes {
-  'GET /v1/members': Route<EmptyObject, readonly MemberReport[]>;
+  'GET /v1/members': Route<Nothing, readonly MemberReport[]>;
   'GET /v1/members/revocation': Route<{ readonly member: string }, RevocationPlan>;
-  'GET /v1/authorities': Route<EmptyObject, AuthoritiesReport>;
+  'GET /v1/authorities': Route<Nothing, AuthoritiesReport>;
   'GET /v1/authorities/vote': Route<
     { readonly keys: string; readonly voter: string },
     AuthoritiesPlan
   >;
   'POST /v1/key': Route<{ readonly end?: boolean; readonly force?: boolean }, KeyChangeReport>;
-  'POST /v1/members': Route<{ readonly entries: readonly string[] }, EmptyObject>;
+  'POST /v1/members': Route<{ readonly entries: readonly string[] }, Nothing>;
 }
 
 /** The handlers of the routes for members and keys. */
-export const members: Handlers<MemberRoutes> = {
+export const memberHandlers: Handlers<MemberRoutes> = {
   'GET /v1/members': {
     id: 'listMembers',
     summary: 'All members, with their roles and sponsors',
@@ -43,7 +43,7 @@ export const members: Handlers<MemberRoutes> = {
   'GET /v1/members/revocation': {
     id: 'getRevocation',
     summary: 'What an authority signs to revoke a member',
-    input: z.strictObject({ member }),
+    input: z.strictObject({ member: memberSchema }),
     run: (agent, input) => agent.planRevocation(input.member),
   },
   'GET /v1/authorities': {
@@ -55,7 +55,7 @@ export const members: Handlers<MemberRoutes> = {
   'GET /v1/authorities/vote': {
     id: 'getVote',
     summary: 'What an authority signs to vote for the next authorities',
-    input: z.strictObject({ keys: z.string().max(1024), voter: member }),
+    input: z.strictObject({ keys: z.string().max(1024), voter: memberSchema }),
     run: (agent, { keys, voter }) => agent.planAuthorities(keys.split(','), voter),
   },
   'POST /v1/key': {

@@ -6,7 +6,7 @@ import type { PodUse, PoolCounts } from '../contract/addresses.ts';
 import type { Counts, Status } from '../contract/status.ts';
 import { detach } from '../support/bugs.ts';
 import { loopDelays } from '../support/loopDelay.ts';
-import { syncTimes } from '../support/timings.ts';
+import { diskSyncTimes } from '../support/timings.ts';
 import { eachInTurns } from '../support/turns.ts';
 
 /** The part of an agent that is measured. */
@@ -34,7 +34,7 @@ const collectIntervalMs = 60_000;
 /** Starts collecting metrics. `version` is the version of this program. */
 export function createMetrics(agent: MeasuredAgent, version: string): Metrics {
   const registry = new Registry();
-  const sample: Sample = { status: agent.status(), counts: agent.counts(), pools: [] };
+  const sample: MetricsSample = { status: agent.status(), counts: agent.counts(), pools: [] };
   addStatusMetrics(registry, sample, version);
   addSpaceMetrics(registry, sample);
   addForeignMetrics(registry, sample);
@@ -70,13 +70,13 @@ export function createMetrics(agent: MeasuredAgent, version: string): Metrics {
   };
 }
 
-interface Sample {
+interface MetricsSample {
   readonly status: Status;
   readonly counts: Counts;
   readonly pools: readonly PoolCounts[];
 }
 
-const prefix = 'hedgerow_';
+const metricPrefix = 'hedgerow_';
 
 function gauge<T extends string>(
   registry: Registry,
@@ -86,16 +86,16 @@ function gauge<T extends string>(
   collect?: (gauge: Gauge<T>) => void,
 ): Gauge<T> {
   return new Gauge({
-    name: prefix + name,
+    name: metricPrefix + name,
     help,
     labelNames: [...labelNames],
     registers: [registry],
-    ...(collect === undefined ? {} : { collect: withReset(collect) }),
+    ...(collect === undefined ? {} : { collect: withGaugeReset(collect) }),
   });
 }
 
 /** Resets the gauge before each collection, so that stale series, such as a cleared waiting code, disappear. */
-function withReset<T extends string>(
+function withGaugeReset<T extends string>(
   collect: (gauge: Gauge<T>) => void,
 ): CollectFunction<Gauge<T>> {
   return function resetAndCollect(this: Gauge<T>) {
@@ -104,7 +104,7 @@ function withReset<T extends string>(
   };
 }
 
-function addStatusMetrics(registry: Registry, sample: Sample, version: string): void {
+function addStatusMetrics(registry: Registry, sample: MetricsSample, version: string): void {
   const states = ['joining', 'ready', 'isolated', 'quarantined', 'leaving'] as const;
   gauge(
     registry,
@@ -155,7 +155,7 @@ function addStatusMetrics(registry: Registry, sample: Sample, version: string): 
   );
 }
 
-function addSpaceMetrics(registry: Registry, sample: Sample): void {
+function addSpaceMetrics(registry: Registry, sample: MetricsSample): void {
   gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (metric) => {
     for (const counts of sample.pools)
       for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
@@ -173,7 +173,7 @@ function addSpaceMetrics(registry: Registry, sample: Sample): void {
   });
 }
 
-function addForeignMetrics(registry: Registry, sample: Sample): void {
+function addForeignMetrics(registry: Registry, sample: MetricsSample): void {
   const help = 'Addresses of this node that other machines use';
   gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (metric) => {
     const { pools, foreign = [] } = sample.status;
@@ -184,7 +184,7 @@ function addForeignMetrics(registry: Registry, sample: Sample): void {
   });
 }
 
-function addCheckpointMetrics(registry: Registry, sample: Sample): void {
+function addCheckpointMetrics(registry: Registry, sample: MetricsSample): void {
   const addGauge = (
     name: string,
     help: string,
@@ -204,10 +204,10 @@ function addCheckpointMetrics(registry: Registry, sample: Sample): void {
 }
 
 /** Exports the counters that the agent keeps itself, by copying their values at each scrape. */
-function addCounters(registry: Registry, sample: Sample): void {
-  const addTotal = (name: string, help: string, read: (counts: Counts) => Total): void => {
+function addCounters(registry: Registry, sample: MetricsSample): void {
+  const addTotal = (name: string, help: string, read: (counts: Counts) => CounterValue): void => {
     new Counter({
-      name: prefix + name,
+      name: metricPrefix + name,
       help,
       labelNames: ['direction'],
       registers: [registry],
@@ -236,7 +236,7 @@ function addCounters(registry: Registry, sample: Sample): void {
   );
 }
 
-type Total = number | Counts['messages'];
+type CounterValue = number | Counts['messages'];
 
 function addProcessMetrics(registry: Registry): void {
   const common = { registers: [registry] };
@@ -269,11 +269,16 @@ function addProcessMetrics(registry: Registry): void {
 function observeDelays(registry: Registry): () => void {
   const buckets = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
   const kinds = [
-    ['disk_sync_duration_seconds', 'Duration of syncs of the state database', syncTimes],
+    ['disk_sync_duration_seconds', 'Duration of syncs of the state database', diskSyncTimes],
     ['event_loop_delay_seconds', 'Delay of the event loop, sampled once a second', loopDelays],
   ] as const;
   const stopFunctions = kinds.map(([name, help, timings]) => {
-    const histogram = new Histogram({ name: prefix + name, help, buckets, registers: [registry] });
+    const histogram = new Histogram({
+      name: metricPrefix + name,
+      help,
+      buckets,
+      registers: [registry],
+    });
     return timings.watch((ms) => histogram.observe(ms / 1000));
   });
   return () => {
@@ -284,7 +289,7 @@ function observeDelays(registry: Registry): () => void {
 /** Counts grants to and from this node. Returns the function that stops counting. */
 function countGrants(registry: Registry, agent: MeasuredAgent, self: string): () => void {
   const grants = new Counter({
-    name: `${prefix}grants_total`,
+    name: `${metricPrefix}grants_total`,
     help: 'Prefixes that this node granted to or accepted from other nodes',
     labelNames: ['direction'],
     registers: [registry],
@@ -307,7 +312,7 @@ function countGrants(registry: Registry, agent: MeasuredAgent, self: string): ()
  */
 function countAdds(registry: Registry, agent: MeasuredAgent): () => Promise<void> {
   const durations = new Histogram({
-    name: `${prefix}add_duration_seconds`,
+    name: `${metricPrefix}add_duration_seconds`,
     help: 'Duration of CNI ADDs and Docker address requests; outcome none: the container got no address',
     labelNames: ['outcome'],
     buckets: addDurationBuckets,
@@ -323,19 +328,19 @@ function countAdds(registry: Registry, agent: MeasuredAgent): () => Promise<void
   return collectAdds;
 }
 
-const name = 'hedgerow_pod_addresses';
+const podMetricName = 'hedgerow_pod_addresses';
 
 /** Formats the per-pod metric in slices. prom-client would format all its samples in one turn of the event loop. */
 async function podMetric(uses: readonly PodUse[]): Promise<string> {
   const lines = [
-    `# HELP ${name} Addresses allocated to a pod on this node`,
-    `# TYPE ${name} gauge`,
+    `# HELP ${podMetricName} Addresses allocated to a pod on this node`,
+    `# TYPE ${podMetricName} gauge`,
   ];
   await eachInTurns(uses, ({ pod: text, pool, addresses }) => {
     const slash = text.indexOf('/');
     const [namespace, pod] = [text.slice(0, Math.max(0, slash)), text.slice(slash + 1)];
     const labels = `namespace=${quoted(namespace)},pod=${quoted(pod)},pool=${quoted(pool)}`;
-    lines.push(`${name}{${labels}} ${addresses}`);
+    lines.push(`${podMetricName}{${labels}} ${addresses}`);
   });
   return `${lines.join('\n')}\n`;
 }

@@ -2,40 +2,55 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { MigrationReport, MigrationStep } from '../contract/migrations.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
-const pool = z.string().min(1).max(63);
-const list = z.array(z.string().min(2).max(64));
-const flag = z.boolean().exactOptional();
+const poolNameSchema = z.string().min(1).max(63);
+const prefixListSchema = z.array(z.string().min(2).max(64));
+const flagSchema = z.boolean().exactOptional();
 
 const stepSchema: z.ZodType<MigrationStep> = z.discriminatedUnion('step', [
   z.strictObject({
-    pool,
+    pool: poolNameSchema,
     step: z.literal('begin'),
-    range: list.exactOptional(),
-    isPartial: flag,
-    isImport: flag,
-    isNewPool: flag,
+    range: prefixListSchema.exactOptional(),
+    isPartial: flagSchema,
+    isImport: flagSchema,
+    isNewPool: flagSchema,
   }),
   z.strictObject({
-    pool,
+    pool: poolNameSchema,
     step: z.literal('imported'),
-    own: list.exactOptional(),
-    held: list.exactOptional(),
+    own: prefixListSchema.exactOptional(),
+    held: prefixListSchema.exactOptional(),
   }),
-  z.strictObject({ pool, step: z.enum(['hold', 'release']), held: list }),
-  z.strictObject({ pool, step: z.literal('undo'), range: list, force: flag }),
-  z.strictObject({ pool, step: z.literal('end'), force: flag, abandon: flag, ignoreBlind: flag }),
+  z.strictObject({
+    pool: poolNameSchema,
+    step: z.enum(['hold', 'release']),
+    held: prefixListSchema,
+  }),
+  z.strictObject({
+    pool: poolNameSchema,
+    step: z.literal('undo'),
+    range: prefixListSchema,
+    force: flagSchema,
+  }),
+  z.strictObject({
+    pool: poolNameSchema,
+    step: z.literal('end'),
+    force: flagSchema,
+    abandon: flagSchema,
+    ignoreBlind: flagSchema,
+  }),
 ]);
 
 /** The routes for migrations. */
 export interface MigrationRoutes {
-  'GET /v1/migrations': Route<EmptyObject, readonly MigrationReport[]>;
+  'GET /v1/migrations': Route<Nothing, readonly MigrationReport[]>;
   'POST /v1/migrations': Route<MigrationStep, MigrationReport>;
 }
 
 /** The handlers of the routes for migrations. */
-export const migrations: Handlers<MigrationRoutes> = {
+export const migrationHandlers: Handlers<MigrationRoutes> = {
   'GET /v1/migrations': {
     id: 'listMigrations',
     summary: "Each pool's latest migration: what is fenced, and why",

@@ -4,7 +4,7 @@ import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
 import responses from './responses.json' with { type: 'json' };
 
-const responseOf: Readonly<Record<string, object>> = responses.routes;
+const responseSchemaByRoute: Readonly<Record<string, object>> = responses.routes;
 
 /** The schema of every response with a 4xx or 5xx status. */
 const errorSchema = z.toJSONSchema(z.object({ code: z.string(), message: z.string() }));
@@ -36,7 +36,7 @@ function describeOperation(operation: Operation): Readonly<Record<string, unknow
     summary,
     ...describeInput(operation),
     responses: {
-      200: { description: 'Success', ...jsonContent(responseOf[`${method} ${path}`]) },
+      200: { description: 'Success', ...jsonContent(responseSchemaByRoute[`${method} ${path}`]) },
       default: { description: 'Error', ...jsonContent(errorSchema) },
     },
   };

@@ -10,10 +10,10 @@ export interface Route<Input, Output> {
 }
 
 /** An input or an output without fields. */
-export type EmptyObject = Readonly<Record<string, never>>;
+export type Nothing = Readonly<Record<string, never>>;
 
-/** The schema of `EmptyObject`. */
-export const emptyInput: z.ZodType<EmptyObject> = z.strictObject({});
+/** The schema of `Nothing`. */
+export const emptyInput: z.ZodType<Nothing> = z.strictObject({});
 
 /** How the agent serves a route. */
 interface Handler<Input, Output> {
@@ -57,7 +57,7 @@ export function operationsOf(
 export const base64: z.ZodType<string> = z.base64().max(8192);
 
 /** A signed order as JSON carries it: the signature is in base64. */
-export type Encoded<T> = Omit<T, 'signature'> & { readonly signature: string };
+export type WithBase64Signature<T> = Omit<T, 'signature'> & { readonly signature: string };
 
 /** Decodes a base64 string. */
 export function fromBase64(text: string): Uint8Array {

@@ -1,19 +1,19 @@
-import { type AddressRoutes, addresses } from './addresses.ts';
-import { type CheckpointRoutes, checkpoints } from './checkpoints.ts';
-import { type ClusterViewRoutes, clusterView } from './clusterView.ts';
-import { type DepartureRoutes, departures } from './departures.ts';
-import { type DiskRoutes, disk } from './disk.ts';
-import { type DisputeRoutes, disputes } from './disputes.ts';
-import { type DrainRoutes, drains } from './drains.ts';
-import { type DurableRoutes, durable } from './durable.ts';
-import { type DurableFileRoutes, durableFiles } from './durableFiles.ts';
-import { type JournalRoutes, journal } from './journal.ts';
-import { type MemberRoutes, members } from './members.ts';
-import { type MigrationRoutes, migrations } from './migrations.ts';
+import { type AddressRoutes, addressHandlers } from './addresses.ts';
+import { type CheckpointRoutes, checkpointHandlers } from './checkpoints.ts';
+import { type ClusterViewRoutes, clusterViewHandlers } from './clusterView.ts';
+import { type DepartureRoutes, departureHandlers } from './departures.ts';
+import { type DiskRoutes, diskHandlers } from './disk.ts';
+import { type DisputeRoutes, disputeHandlers } from './disputes.ts';
+import { type DrainRoutes, drainHandlers } from './drains.ts';
+import { type DurableRoutes, durableHandlers } from './durable.ts';
+import { type DurableFileRoutes, durableFileHandlers } from './durableFiles.ts';
+import { type JournalRoutes, journalHandlers } from './journal.ts';
+import { type MemberRoutes, memberHandlers } from './members.ts';
+import { type MigrationRoutes, migrationHandlers } from './migrations.ts';
 import { type Operation, operationsOf } from './operation.ts';
 import { type PoolRoutes, pools } from './pools.ts';
-import { type StatusRoutes, status } from './status.ts';
-import { type TokenRoutes, tokens } from './tokens.ts';
+import { type StatusRoutes, statusHandlers } from './status.ts';
+import { type TokenRoutes, tokenHandlers } from './tokens.ts';
 
 /** The input and output of every route. `callAgent` takes its types from here. */
 export interface Routes
@@ -38,19 +38,19 @@ export type Responses = { readonly [Name in keyof Routes]: Routes[Name]['output'
 
 /** All operations. */
 export const operations: readonly Operation[] = operationsOf({
-  ...status,
-  ...addresses,
-  ...clusterView,
-  ...durable,
-  ...durableFiles,
-  ...journal,
-  ...tokens,
-  ...members,
+  ...statusHandlers,
+  ...addressHandlers,
+  ...clusterViewHandlers,
+  ...durableHandlers,
+  ...durableFileHandlers,
+  ...journalHandlers,
+  ...tokenHandlers,
+  ...memberHandlers,
   ...pools,
-  ...migrations,
-  ...disputes,
-  ...checkpoints,
-  ...disk,
-  ...departures,
-  ...drains,
+  ...migrationHandlers,
+  ...disputeHandlers,
+  ...checkpointHandlers,
+  ...diskHandlers,
+  ...departureHandlers,
+  ...drainHandlers,
 });

@@ -2,11 +2,11 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
 /** The routes for pools. */
 export interface PoolRoutes {
-  'GET /v1/pools': Route<EmptyObject, readonly PoolReport[]>;
+  'GET /v1/pools': Route<Nothing, readonly PoolReport[]>;
   'GET /v1/pools/change': Route<
     { readonly pool: string; readonly set: string; readonly writer: string },
     PoolPlan

@@ -22,11 +22,15 @@ type BodyResult = Pick<RequestContext, 'body' | 'file'> | (Refusal & { readonly 
  * Matches the paths that answer all invalid input with status 400. Older paths keep the statuses and codes of earlier
  * releases.
  */
-export const strictPaths: RegExp = /^\/v1\/(durable|cluster\/)/;
-const notJson = { status: 400, code: 'input', message: 'The body is not valid JSON in UTF-8.' };
+export const strictValidationPaths: RegExp = /^\/v1\/(durable|cluster\/)/;
+const invalidJsonRejection = {
+  status: 400,
+  code: 'input',
+  message: 'The body is not valid JSON in UTF-8.',
+};
 
 // The responses to invalid request bodies. Their codes must not change, because older clients match them.
-const rejections = {
+const bodyRejections = {
   type: { status: 415, code: 'FST_ERR_CTP_INVALID_MEDIA_TYPE', message: 'Unsupported Media Type' },
   size: { status: 413, code: 'FST_ERR_CTP_BODY_TOO_LARGE', message: 'Request body is too large' },
   empty: {
@@ -59,43 +63,44 @@ async function readBody(
   path: string,
   maxBytes: number,
 ): Promise<BodyResult> {
-  if (hasUnknownType(request)) return rejections.type;
+  if (hasUnknownType(request)) return bodyRejections.type;
   const type = mediaType(request);
   if (type === undefined) return { body: undefined };
-  if (Number(request.headers['content-length']) > maxBytes) return rejections.size;
+  if (Number(request.headers['content-length']) > maxBytes) return bodyRejections.size;
   const chunks: Buffer[] = [];
   let bytes = 0;
   // Do not destroy the request if its body is rejected, because the connection must still carry the response.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     bytes += chunk.length;
-    if (bytes > maxBytes) return rejections.size;
+    if (bytes > maxBytes) return bodyRejections.size;
     chunks.push(chunk);
   }
   const body = Buffer.concat(chunks.splice(0));
-  if (bytes > maxParsedBytes) return type === 'text/plain' ? notJson : parseFileBody(body);
+  if (bytes > maxParsedBytes)
+    return type === 'text/plain' ? invalidJsonRejection : parseFileBody(body);
   const text = body.toString();
   const parsed = type === 'text/plain' ? { body: text } : parseJson(text);
   const isInvalid = 'status' in parsed || !isUtf8(body);
-  return isInvalid && strictPaths.test(path) ? notJson : parsed;
+  return isInvalid && strictValidationPaths.test(path) ? invalidJsonRejection : parsed;
 }
 
 function parseFileBody(body: Buffer): BodyResult {
-  if (!isUtf8(body)) return notJson;
+  if (!isUtf8(body)) return invalidJsonRejection;
   try {
     const split = splitFileBody(body, maxBodyBytes);
-    if (split === undefined) return rejections.size;
+    if (split === undefined) return bodyRejections.size;
     return { body: JSON.parse(split.fields, withoutPrototypes), file: split.file };
   } catch {
-    return notJson;
+    return invalidJsonRejection;
   }
 }
 
 function parseJson(text: string): BodyResult {
-  if (text === '') return rejections.empty;
+  if (text === '') return bodyRejections.empty;
   try {
     return { body: JSON.parse(text.replace(/^\ufeff/, ''), withoutPrototypes) };
   } catch {
-    return rejections.syntax;
+    return bodyRejections.syntax;
   }
 }
 
@@ -230,7 +235,7 @@ export function sendError(response: ServerResponse, status: number, error: Refus
 // Server-sent events, as browsers read them: https://html.spec.whatwg.org/multipage/server-sent-events.html
 
 /** Sends one server-sent event. `name` and `id` become its fields `event` and `id`. */
-type Send = (data: unknown, meta?: { readonly name?: string; readonly id?: number }) => void;
+type SendEvent = (data: unknown, meta?: { readonly name?: string; readonly id?: number }) => void;
 
 /** The interval of keep-alive comments, which show proxies and clients that the stream is alive. */
 const keepAliveIntervalMs = 15_000;
@@ -244,7 +249,7 @@ const maxUnreadBytes = 1024 * 1024;
 export function addStream(
   router: Router,
   path: string,
-  subscribe: (query: ParsedUrlQuery, send: Send) => () => void,
+  subscribe: (query: ParsedUrlQuery, send: SendEvent) => () => void,
 ): void {
   router.routes.set(`GET ${path}`, ({ response, query }) => {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });

@@ -16,7 +16,7 @@ import {
   send,
   sendError,
   sendJson,
-  strictPaths,
+  strictValidationPaths,
 } from './router.ts';
 import { clearSocket, listenPrivately } from './socket.ts';
 
@@ -113,7 +113,8 @@ async function runOperation(
   response.once('close', () => connection.abort());
   const result = await operation.run(agent, input.data, connection.signal, file);
   if (result.ok) return send(response, 200, jsonType, await jsonInTurns(result.value));
-  const isInvalid = strictPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);
+  const isInvalid =
+    strictValidationPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);
   sendError(response, isInvalid ? 400 : 409, result.error);
 }
 

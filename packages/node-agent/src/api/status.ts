@@ -10,24 +10,24 @@ import type {
   NodeRoutes,
   Status,
 } from '../contract/status.ts';
-import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
+import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
 const poolInput = z.strictObject({ pool: z.string().min(1).max(63).optional() });
 const memberInput = z.strictObject({ member: z.string().min(1).max(64) });
 
 /** The routes for reports. */
 export interface StatusRoutes {
-  'GET /v1/status': Route<EmptyObject, Status>;
-  'GET /v1/nodes': Route<EmptyObject, readonly NodeReport[]>;
+  'GET /v1/status': Route<Nothing, Status>;
+  'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
   'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
   'GET /v1/node/routes': Route<{ readonly member: string }, NodeRoutes>;
   'GET /v1/node/health': Route<{ readonly member: string }, NodeHealth>;
-  'GET /v1/names': Route<EmptyObject, readonly DnsName[]>;
+  'GET /v1/names': Route<Nothing, readonly DnsName[]>;
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
 }
 
 /** The handlers of the routes for reports. */
-export const status: Handlers<StatusRoutes> = {
+export const statusHandlers: Handlers<StatusRoutes> = {
   'GET /v1/status': {
     id: 'getStatus',
     summary: "This node's pools, blocks, peers, alarms and waiting codes",

@@ -5,14 +5,14 @@ import type { ReconnectReport, RosterMember, TokenReport } from '../contract/tok
 import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
 import {
   base64,
-  type EmptyObject,
   emptyInput,
   fromBase64,
   type Handlers,
+  type Nothing,
   type Route,
 } from './operation.ts';
 
-const member = z.string().min(1).max(253);
+const memberSchema = z.string().min(1).max(253);
 const tokenInput = z.strictObject({
   ttlSeconds: z
     .int()
@@ -21,7 +21,7 @@ const tokenInput = z.strictObject({
     .exactOptional(),
   uses: z.int().min(1).max(100_000).exactOptional(),
   role: z.enum(['member', 'sponsor', 'operator']).exactOptional(),
-  member: member.exactOptional(),
+  member: memberSchema.exactOptional(),
   /** An invitation that an authority signed. It contains the token's options, so the other fields are not needed. */
   prepared: z.strictObject({ signed: base64, bearer: base64.exactOptional() }).exactOptional(),
 });
@@ -35,14 +35,14 @@ export interface TokenRequest extends Omit<TokenWish, 'ttlMs'> {
 /** The routes for join tokens. */
 export interface TokenRoutes {
   'POST /v1/tokens': Route<TokenRequest, { readonly token: string }>;
-  'GET /v1/tokens': Route<EmptyObject, readonly TokenReport[]>;
+  'GET /v1/tokens': Route<Nothing, readonly TokenReport[]>;
   'POST /v1/tokens/revoke': Route<{ readonly id: string }, TokenReport>;
   'POST /v1/reconnect': Route<{ readonly token: string }, ReconnectReport>;
   'POST /v1/roster': Route<{ readonly members: readonly RosterMember[] }, readonly string[]>;
 }
 
 /** The handlers of the routes for join tokens. */
-export const tokens: Handlers<TokenRoutes> = {
+export const tokenHandlers: Handlers<TokenRoutes> = {
   'POST /v1/tokens': {
     id: 'createToken',
     summary: 'Create a join token',
@@ -70,7 +70,7 @@ export const tokens: Handlers<TokenRoutes> = {
   'POST /v1/tokens/revoke': {
     id: 'revokeToken',
     summary: 'Revoke a token on this node',
-    input: z.strictObject({ id: member }),
+    input: z.strictObject({ id: memberSchema }),
     run: (agent, { id }) => agent.revokeToken(id),
   },
   'POST /v1/reconnect': {
@@ -83,7 +83,9 @@ export const tokens: Handlers<TokenRoutes> = {
     id: 'setRoster',
     summary: 'Name members whose machines exist, and get those that this node does not know',
     input: z.strictObject({
-      members: z.array(z.strictObject({ member, address: z.string().max(400).exactOptional() })),
+      members: z.array(
+        z.strictObject({ member: memberSchema, address: z.string().max(400).exactOptional() }),
+      ),
     }),
     run: (agent, { members }) => agent.setRoster(members),
   },

@@ -5,7 +5,7 @@ import { must } from '@hedgerow/core';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createKey, encryptKeyFile, writeKey } from '../identity/keys/index.ts';
-import { getPassphrase, newPassphrase, passphraseOption } from './authority.ts';
+import { addPassphraseOption, getPassphrase, readNewPassphrase } from './authority.ts';
 import type { Io } from './io.ts';
 
 let home: string;
@@ -17,7 +17,7 @@ afterEach(() => rmSync(home, { recursive: true }));
 /** A command whose user types these lines. Without them, there is no terminal. */
 function asking(words: readonly string[], typed?: readonly string[]) {
   const command = new Command().exitOverride().option('--new-passphrase-file <file>');
-  passphraseOption(command);
+  addPassphraseOption(command);
   command.parse([...words], { from: 'user' });
   const lines = [...(typed ?? [])];
   const io: Io = {
@@ -52,11 +52,17 @@ test.each<[string, readonly string[], readonly string[] | undefined, string]>([
   ['its repetition differs', [], ['green', 'gren'], 'passphrase'],
   ['its file is missing', ['--new-passphrase-file', '/nowhere/words'], ['x'], 'passphrase-file'],
 ])('a new passphrase is refused if %s', async (_, words, typed, code) => {
-  expect(await newPassphrase(asking(words, typed))).toMatchObject({ ok: false, error: { code } });
+  expect(await readNewPassphrase(asking(words, typed))).toMatchObject({
+    ok: false,
+    error: { code },
+  });
 });
 
 test('a new passphrase is typed twice', async () => {
-  expect(await newPassphrase(asking([], ['green', 'green']))).toEqual({ ok: true, value: 'green' });
+  expect(await readNewPassphrase(asking([], ['green', 'green']))).toEqual({
+    ok: true,
+    value: 'green',
+  });
 });
 
 test.each(['green', '\uFEFFgreen'])(

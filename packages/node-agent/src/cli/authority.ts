@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { AdmissionBody, Order, SignedAdmission, SignedEntry } from '@hedgerow/core/entries';
 import type { Command } from 'commander';
-import { callAgent, type Encoded } from '../api/index.ts';
+import { callAgent, type WithBase64Signature } from '../api/index.ts';
 import type { AgentKey } from '../identity/keys/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { decodeInput, readInputBytes } from '../support/inputFile.ts';
@@ -21,7 +21,7 @@ export function addAuthorityOptions(
     '--authority-key <file>',
     help.replace(/( \(default.*)?$/, '; - reads the key from standard input$1'),
   );
-  passphraseOption(command);
+  addPassphraseOption(command);
 }
 
 /**
@@ -37,7 +37,7 @@ export async function loadAuthority(
     import('../agent/index.ts'),
     import('../identity/keys/index.ts'),
   ]);
-  const keyFromStream = await streamedKey(context);
+  const keyFromStream = await readKeyFromStream(context);
   if (keyFromStream !== undefined)
     return keyFromStream.ok ? ok(signerOf(keyFromStream.value)) : keyFromStream;
   const keyPath = authorityKey ?? defaultPath ?? authorityKeyPath(context.config.state);
@@ -82,7 +82,7 @@ export async function loadCurrentAuthority(context: CommandContext): Promise<Res
 const maxBatchBytes = 60_000;
 
 /** Has the agent of this node publish these entries, in their order. */
-export async function publish(
+export async function publishEntries(
   { run }: Config,
   entries: readonly SignedEntry[],
 ): Promise<Result<unknown>> {
@@ -106,7 +106,7 @@ export async function publish(
 type PromptContext = Pick<CommandContext, 'command' | 'io'>;
 
 /** Adds the flag that names a file with the passphrase. */
-export function passphraseOption(command: Command): void {
+export function addPassphraseOption(command: Command): void {
   command.option(
     '--passphrase-file <file>',
     'read the passphrase of an encrypted authority key from the first line of this file',
@@ -133,7 +133,7 @@ export async function getPassphrase(
 }
 
 /** Gets a new passphrase. Codes: `passphrase-file`, `passphrase`, and `usage` without a file or a terminal. */
-export async function newPassphrase({ command, io }: PromptContext): Promise<Result<string>> {
+export async function readNewPassphrase({ command, io }: PromptContext): Promise<Result<string>> {
   const { newPassphraseFile } = command.opts<{ newPassphraseFile?: string }>();
   if (newPassphraseFile !== undefined) return readPassphraseFile(newPassphraseFile);
   if (io.promptSecret === undefined) {
@@ -181,7 +181,7 @@ const streamedKeys = new WeakMap<Command, Promise<Result<AgentKey>>>();
 const isStandardInput = (path: string): boolean => path === '-' || path === '/dev/stdin';
 
 /** The key that `--authority-key` names, if that is `-` or a pipe; otherwise undefined. Codes: `key-file`, and those of a key and a passphrase. */
-export function streamedKey(context: CommandContext): Promise<Result<AgentKey>> | undefined {
+export function readKeyFromStream(context: CommandContext): Promise<Result<AgentKey>> | undefined {
   const { command } = context;
   const { authorityKey: path } = command.opts<{ authorityKey?: string }>();
   if (path === undefined || !(isStandardInput(path) || isPipe(path))) return undefined;
@@ -246,7 +246,7 @@ export async function createAdmission(
  * An authority's order to forget a member or make it leave, encoded for the API. A node with the operator role needs no
  * such order, because its agent signs one itself.
  */
-type OrderResult = Result<{ readonly order?: Encoded<Order> }>;
+type OrderResult = Result<{ readonly order?: WithBase64Signature<Order> }>;
 
 /**
  * Signs an order to forget a member or make it leave, with the key that `--authority-key` names. Without that flag, the
@@ -278,6 +278,6 @@ export async function signOrderAs(
 }
 
 /** Encodes an order's signature as base64, for the API. */
-export function encodeOrder<T extends Order>(order: T): Encoded<T> {
+export function encodeOrder<T extends Order>(order: T): WithBase64Signature<T> {
   return { ...order, signature: Buffer.from(order.signature).toString('base64') };
 }

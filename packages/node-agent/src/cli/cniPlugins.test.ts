@@ -37,10 +37,13 @@ it.each([
   [{ 'lib/ld-musl-x86_64.so.1': '' }, 'has no glibc'],
   // In a container, these links would lead to its own glibc.
   [{ 'usr/lib/ld-musl-x86_64.so.1': '', lib: '-> /usr/lib', lib64: '-> /usr/lib' }, 'has no glibc'],
-])('install fails and changes nothing if the network needs a plugin that cannot run on the host', (host, has) => {
-  const said = expect.stringContaining(`ptp need glibc 2.34, and this host ${has}`);
-  expect(install(host, ['ptp'])).toEqual({ ok: false, said, files: [] });
-});
+])(
+  'install fails and changes nothing if the network needs a plugin that cannot run on the host',
+  (host, has) => {
+    const said = expect.stringContaining(`ptp need glibc 2.34, and this host ${has}`);
+    expect(install(host, ['ptp'])).toEqual({ ok: false, said, files: [] });
+  },
+);
 
 it('install skips a plugin that cannot run on the host if the network does not need it', () => {
   const said = expect.stringContaining('not installed');

@@ -8,7 +8,7 @@ import { readInputText } from '../support/inputFile.ts';
 import { installFile } from './installFile.ts';
 
 /** The host on which CNI plugins are installed. */
-interface Host {
+interface InstallHost {
   readonly binDir: string;
   /** The host's root directory; undefined if this process cannot see it. */
   readonly root: string | undefined;
@@ -35,7 +35,7 @@ const libraryDirs = [`lib/${multiarchTriplet}`, 'lib64', 'lib'].flatMap((dir) =>
  */
 export function installStandardPlugins(
   ipamPluginPath: string,
-  { binDir, root, neededPlugins }: Host,
+  { binDir, root, neededPlugins }: InstallHost,
 ): Result<InstallResult> {
   const bundled = readdirSync(dirname(ipamPluginPath)).filter(
     (name) => !name.startsWith('hedgerow'),
@@ -144,7 +144,7 @@ function linkTarget(path: string): string | undefined {
  * The newest CNI version that every runtime accepts. libcni 1.1 (containerd 1.6 and 1.7) rejects newer results, and
  * ignores `cniVersions`. Later releases of libcni use the newest version listed there.
  */
-const newestForAllRuntimes = '1.0.0';
+const portableCniVersion = '1.0.0';
 
 interface Plugin {
   readonly type?: unknown;
@@ -192,19 +192,19 @@ export function limitCniVersions(contents: Uint8Array, binDir: string): Compatib
     );
   // Only a plugin list can have `cniVersions`.
   const isTooNew =
-    Array.isArray(network.plugins) && compareVersions(requested, newestForAllRuntimes) > 0;
-  const maxVersion = isTooNew ? newestForAllRuntimes : requested;
+    Array.isArray(network.plugins) && compareVersions(requested, portableCniVersion) > 0;
+  const maxVersion = isTooNew ? portableCniVersion : requested;
   const older = supported
     .flatMap((known) => known ?? [])
     .filter((each) => compareVersions(each, maxVersion) < 0);
-  const version = newest([maxVersion, ...older].filter(isSupported)) ?? requested;
+  const version = newestVersion([maxVersion, ...older].filter(isSupported)) ?? requested;
   const offeredVersions = [...new Set([version, requested, ...listed])]
     .filter(isSupported)
     .sort(compareVersions);
   if (version === requested && listed.every(isSupported)) return { contents, warnings };
   const [wanted = requested, best = version] = [
-    newest([requested, ...listed]),
-    newest(offeredVersions),
+    newestVersion([requested, ...listed]),
+    newestVersion(offeredVersions),
   ];
   warnings.push(
     best === wanted
@@ -236,7 +236,7 @@ function queryCniVersions(path: string): readonly string[] | undefined {
   }
 }
 
-function newest(versions: readonly string[]): string | undefined {
+function newestVersion(versions: readonly string[]): string | undefined {
   return versions.toSorted(compareVersions).at(-1);
 }
 
@@ -249,7 +249,7 @@ function compareVersions(one: string, other: string): number {
 type Program = 'hedgerow-ipam' | 'hedgerow';
 
 /** For each program: how a network file refers to it, and the default directory of such files. */
-const programReferences: Readonly<
+const networkFilesByProgram: Readonly<
   Record<Program, { readonly pattern: RegExp; readonly folder: string }>
 > = {
   'hedgerow-ipam': { pattern: /"type"\s*:\s*"hedgerow-ipam"/, folder: '/etc/cni/net.d' },
@@ -257,19 +257,19 @@ const programReferences: Readonly<
 };
 
 /** The network files that refer to the program, except `exceptPath`, which is being removed. Skips unreadable files. */
-export function networksNeeding(
+export function networkFilesUsing(
   program: Program,
   confDir: string | undefined,
   exceptPath: string | undefined,
 ): readonly string[] {
   // Ignore --conf-dir for Podman's driver, `hedgerow`, because Podman keeps its networks outside the CNI directory.
   const customDir = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
-  const folder = customDir ?? programReferences[program].folder;
+  const folder = customDir ?? networkFilesByProgram[program].folder;
   return listDirectory(folder)
     .map((file) => join(folder, file))
     .filter(
       (path) =>
-        path !== exceptPath && programReferences[program].pattern.test(readTextOrEmpty(path)),
+        path !== exceptPath && networkFilesByProgram[program].pattern.test(readTextOrEmpty(path)),
     );
 }
 

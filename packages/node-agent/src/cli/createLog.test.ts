@@ -1,10 +1,10 @@
 import { closeSync, openSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { lineText } from './createLog.ts';
+import { logLineText } from './createLog.ts';
 import { writeLine } from './io.ts';
 
 const line = (fields: object): string =>
-  lineText(JSON.stringify({ level: 40, time: 1_767_225_600_000, ...fields }));
+  logLineText(JSON.stringify({ level: 40, time: 1_767_225_600_000, ...fields }));
 
 test('on a terminal, a log line has the time, the level, the message and then the other fields', () => {
   expect(line({ pool: 'default', tries: 3, msg: 'nothing is free' })).toMatch(

@@ -8,9 +8,9 @@ import type { Log } from '../agent/index.ts';
 import { printableText } from '../support/text.ts';
 import type { LogLevel } from './config/index.ts';
 import { writeLine } from './io.ts';
-import { entryText } from './text/terminal.ts';
+import { eventLineText } from './text/terminal.ts';
 
-const stderr = 2;
+const stderrDescriptor = 2;
 
 /** The most bytes to buffer while stderr is not writable. Further lines are dropped. */
 const maxBufferedBytes = 256 * 1024;
@@ -18,14 +18,19 @@ const maxBufferedBytes = 256 * 1024;
 /** Creates a log of the messages at this level and above. */
 export function createLog(level: LogLevel): Log {
   const options = { level, base: null };
-  if (isatty(stderr)) return pino(options, { write: (line) => writeLine(stderr, lineText(line)) });
-  const destination = pino.destination({ dest: stderr, sync: true, maxLength: maxBufferedBytes });
+  if (isatty(stderrDescriptor))
+    return pino(options, { write: (line) => writeLine(stderrDescriptor, logLineText(line)) });
+  const destination = pino.destination({
+    dest: stderrDescriptor,
+    sync: true,
+    maxLength: maxBufferedBytes,
+  });
   destination.on('error', () => {});
   return pino(options, destination);
 }
 
 /** Formats a line of the JSON log as text: time, level and message, then the other fields. */
-export function lineText(line: string): string {
+export function logLineText(line: string): string {
   const { level, time, msg, ...extraFields } = JSON.parse(line);
   const fields = Object.entries(extraFields).map(([name, value]) => `${name}=${textOf(value)}`);
   const message = [msg, ...fields].join('  ');
@@ -34,7 +39,7 @@ export function lineText(line: string): string {
     level: pino.levels.labels[level] ?? '',
     message,
   };
-  return printableText(entryText(entry), false);
+  return printableText(eventLineText(entry), false);
 }
 
 function textOf(value: unknown): string {

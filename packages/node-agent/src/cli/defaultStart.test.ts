@@ -4,24 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { listImportedModules } from '../allocator/testModules.ts';
-import { isDefaultStart } from './defaultStart.ts';
+import { usesOnlyDriverDefaults } from './defaultStart.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hg-plain-'));
 const file = join(home, 'config.yaml');
 afterAll(() => rmSync(home, { recursive: true }));
 
 it('the Docker driver starts without the full command line if no flag, variable or setting affects it', () => {
-  expect(isDefaultStart(['docker'], {}, join(home, 'none.yaml'))).toBe(true);
+  expect(usesOnlyDriverDefaults(['docker'], {}, join(home, 'none.yaml'))).toBe(true);
   writeFileSync(
     file,
     '# run: /elsewhere\nroutes: host-gw # not run\nlisten: [/ip4/0.0.0.0/tcp/1]\n',
   );
-  expect(isDefaultStart(['docker'], { PATH: '/bin' }, file)).toBe(true);
-  expect(isDefaultStart(['docker', '--help'], {}, file)).toBe(false);
-  expect(isDefaultStart(['docker'], { HEDGEROW_RUN: '/elsewhere' }, file)).toBe(false);
+  expect(usesOnlyDriverDefaults(['docker'], { PATH: '/bin' }, file)).toBe(true);
+  expect(usesOnlyDriverDefaults(['docker', '--help'], {}, file)).toBe(false);
+  expect(usesOnlyDriverDefaults(['docker'], { HEDGEROW_RUN: '/elsewhere' }, file)).toBe(false);
   writeFileSync(file, 'routes: host-gw\nrun: /elsewhere\n');
-  expect(isDefaultStart(['docker'], {}, file)).toBe(false);
-  expect(isDefaultStart(['docker'], {}, home)).toBe(false);
+  expect(usesOnlyDriverDefaults(['docker'], {}, file)).toBe(false);
+  expect(usesOnlyDriverDefaults(['docker'], {}, home)).toBe(false);
 });
 
 it("the Docker driver's entry point imports no third-party package, and no agent, store or protocol code", async () => {
@@ -33,5 +33,5 @@ it("the Docker driver's entry point imports no third-party package, and no agent
 
 it('the Docker driver starts through the full command line if up has stored a log level', () => {
   writeFileSync(file, 'log-level: debug\n');
-  expect(isDefaultStart(['docker'], {}, join(home, 'none.yaml'), file)).toBe(false);
+  expect(usesOnlyDriverDefaults(['docker'], {}, join(home, 'none.yaml'), file)).toBe(false);
 });

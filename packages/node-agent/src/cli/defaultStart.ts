@@ -12,7 +12,7 @@ const driverOptionPattern = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;
 /**
  * True if no argument, variable or configuration file overrides the driver's defaults. `args` omits node and the script.
  */
-export function isDefaultStart(
+export function usesOnlyDriverDefaults(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
   file: string = defaultConfigFile,
@@ -20,10 +20,10 @@ export function isDefaultStart(
 ): boolean {
   if (args.length !== 1) return false;
   if (Object.keys(env).some((name) => name.startsWith('HEDGEROW_'))) return false;
-  return [file, upFile].every(keepsDefaults);
+  return [file, upFile].every(setsNoDriverOption);
 }
 
-function keepsDefaults(file: string): boolean {
+function setsNoDriverOption(file: string): boolean {
   try {
     return !driverOptionPattern.test(readInputText(file, 'configuration file'));
   } catch (error) {

@@ -9,15 +9,15 @@ import {
   runDriver,
 } from '../integrations/docker/index.ts';
 import { defaultStateDir } from './config/paths.ts';
-import { isDefaultStart } from './defaultStart.ts';
+import { usesOnlyDriverDefaults } from './defaultStart.ts';
 import { processIo, writeLine } from './io.ts';
 
-const stderr = 2;
+const stderrDescriptor = 2;
 
 /** Returns a log method that writes JSON lines like the agent's. `level` is pino's number for the level. */
 function createLogMethod(level: number): (fields: object, msg: string) => void {
   return (fields, msg) => {
-    writeLine(stderr, JSON.stringify({ level, time: Date.now(), ...fields, msg }));
+    writeLine(stderrDescriptor, JSON.stringify({ level, time: Date.now(), ...fields, msg }));
   };
 }
 
@@ -28,14 +28,14 @@ const log = {
   error: createLogMethod(50),
 };
 
-if (isDefaultStart(process.argv.slice(2), process.env)) {
+if (usesOnlyDriverDefaults(process.argv.slice(2), process.env)) {
   const paths = { runDir: defaultRunDir, stateDir: defaultStateDir, engine: defaultEngineSocket };
   const result = await runDriver(
     { ...paths, checkIntervalMs: defaultCheckIntervalMs, log },
     processIo().untilStopped,
   );
   if (!result.ok) {
-    writeLine(stderr, `hedgerow: ${result.error.message}`);
+    writeLine(stderrDescriptor, `hedgerow: ${result.error.message}`);
     process.exitCode = 1;
   }
 } else {

@@ -3,14 +3,14 @@
 import { defaultEngineSocket } from '../integrations/docker/defaults.ts';
 import { readAllNetworks } from '../integrations/docker/engine.ts';
 
-type Row = { readonly container: string; readonly pod?: string };
+type ContainerRow = { readonly container: string; readonly pod?: string };
 
 /** The hint on how to find a Docker container that is listed only by its MAC address. */
-export const dockerHint =
+export const unnamedContainerHint =
   'note: Docker 28 and older name a container only on its own host. There, run "hedgerow addr ls" or "docker network inspect NETWORK"';
 
 /** True for a container that is known only by its MAC address. */
-export function isUnnamed({ container, pod }: Row): boolean {
+export function isUnnamed({ container, pod }: ContainerRow): boolean {
   return pod === undefined && isMac(container);
 }
 
@@ -20,9 +20,9 @@ export function isMac(container: string): boolean {
 }
 
 /** Sets `pod` in each row to the name of its Docker container, if Docker answers and knows that container. */
-export async function withDockerNames<T extends Row & { readonly address?: string }>(
+export async function withDockerNames<T extends ContainerRow & { readonly address?: string }>(
   rows: readonly T[],
-): Promise<readonly (T & Row)[]> {
+): Promise<readonly (T & ContainerRow)[]> {
   const networks = rows.some(isUnnamed) ? await readAllNetworks(defaultEngineSocket) : undefined;
   const endpoints = networks?.ok
     ? [...networks.value.values()].flatMap((each) => each.endpoints)

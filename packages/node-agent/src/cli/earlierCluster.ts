@@ -11,7 +11,7 @@ import type { Command } from 'commander';
 import { machineNamespaces, namespaceState, scanAddresses } from '../host/leaks/index.ts';
 import { decodeToken } from '../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
-import { checkUnused } from '../store/index.ts';
+import { checkStateDirUnused } from '../store/index.ts';
 import { formatList } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
 
@@ -28,7 +28,7 @@ interface CheckContext {
   readonly command?: Command | undefined;
 }
 
-const maxListed = 8;
+const maxListedAddresses = 8;
 
 /** True if the operator has turned off the checks for live addresses of an earlier cluster. */
 export function ignoresLiveAddresses(command: Command | undefined): boolean {
@@ -40,10 +40,11 @@ export function checkBeforeInit(
   { config, command }: CheckContext,
   pools: readonly Pool[],
 ): Result<void> {
-  if (isExempt({ config, command }) || pools.every((pool) => pool.durable)) return ok(undefined);
+  if (skipsLiveAddressCheck({ config, command }) || pools.every((pool) => pool.durable))
+    return ok(undefined);
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
-  const overlapping = insidePools(live.value, pools);
+  const overlapping = addressesInPools(live.value, pools);
   if (overlapping.length === 0) return ok(undefined);
   return refuse(
     'live-addresses',
@@ -61,8 +62,8 @@ export function checkBeforeJoin({ config, command }: CheckContext, token: string
   const decoded = decodeToken(token);
   // Let a malformed token pass. The join itself refuses it, after checking the state directory.
   if (!decoded.ok) return ok(undefined);
-  const earlier = earlierCluster(config.run);
-  if (isExempt({ config, command }) || earlier === decoded.value.invitation.network)
+  const earlier = earlierClusterId(config.run);
+  if (skipsLiveAddressCheck({ config, command }) || earlier === decoded.value.invitation.network)
     return ok(undefined);
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
@@ -86,7 +87,7 @@ export async function liveAddressWarnings(all: readonly Pool[]): Promise<readonl
   const { addresses, unseen } = await scanAddresses();
   const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
   const warnings = pools.flatMap((pool) => {
-    const overlapping = insidePools(live, [pool]);
+    const overlapping = addressesInPools(live, [pool]);
     if (overlapping.length === 0) return [];
     return [
       `Containers on this machine already have addresses of pool ${pool.name}: ${liveAddressesText(overlapping)}. Hedgerow can allocate them again. ` +
@@ -102,14 +103,14 @@ export async function liveAddressWarnings(all: readonly Pool[]): Promise<readonl
 }
 
 /** The id of the cluster whose agent last ran on this boot: '' if the agent did not record it, undefined if none ran. */
-export function earlierCluster(runDir: string): string | undefined {
+export function earlierClusterId(runDir: string): string | undefined {
   const agent = readAgentFile(nodeFiles, runDir);
   if (typeof agent === 'string' || !agent.ok) return undefined;
   return agent.value.bootId === readBootId() ? (agent.value.cluster ?? '') : undefined;
 }
 
 /** The addresses that lie in one of the pools. */
-export function insidePools(
+export function addressesInPools(
   live: readonly LiveAddress[],
   pools: readonly Pool[],
 ): readonly LiveAddress[] {
@@ -120,15 +121,15 @@ export function insidePools(
 /** The first few addresses with their holders, and the number of the others. */
 export function liveAddressesText(live: readonly LiveAddress[]): string {
   const named = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
-  return formatList(named, maxListed);
+  return formatList(named, maxListedAddresses);
 }
 
 /**
  * True if the check for live addresses is turned off, or the state directory has a member. `init` and `join` refuse
  * such a directory anyway, and `memberIn` looks for its containers.
  */
-function isExempt({ config, command }: CheckContext): boolean {
-  return ignoresLiveAddresses(command) || !checkUnused(config.state).ok;
+function skipsLiveAddressCheck({ config, command }: CheckContext): boolean {
+  return ignoresLiveAddresses(command) || !checkStateDirUnused(config.state).ok;
 }
 
 /**

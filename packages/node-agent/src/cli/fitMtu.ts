@@ -1,11 +1,11 @@
 /** Gives a CNI network the MTU of a tunnel that does not exist yet. A pod with a larger one loses its first large datagram. */
 import { realKernel, routeModeOf } from '../host/network/index.ts';
-import { showRows } from '../host/network/kernel/access.ts';
+import { readShowCommandRows } from '../host/network/kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../host/network/tunnel/device.ts';
 import { outerFamily } from '../host/network/tunnel/endpoint.ts';
 import type { Config } from './config/index.ts';
 
-type Options = Pick<Config, 'routes' | 'tunnelMtu' | 'nodeAddress'>;
+type MtuOptions = Pick<Config, 'routes' | 'tunnelMtu' | 'nodeAddress'>;
 
 interface Plugin {
   mtu?: number;
@@ -14,7 +14,7 @@ interface Plugin {
 /** Sets the MTU of the network's first plugin. The file stays unchanged if it sets one, or if the default fits. */
 export function withTunnelMtu(
   contents: Uint8Array,
-  options: Options,
+  options: MtuOptions,
   links: readonly LinkRow[],
 ): Uint8Array {
   const { hasTunnel, encrypts } = routeModeOf(options);
@@ -30,13 +30,13 @@ export function withTunnelMtu(
 }
 
 /** Applies `withTunnelMtu` with this host's interfaces. If it cannot list them, it warns and assumes an uplink of 1500 bytes. */
-export async function fitMtu(
+export async function withHostTunnelMtu(
   contents: Uint8Array,
-  options: Options,
+  options: MtuOptions,
   warn: (line: string) => void,
 ): Promise<Uint8Array> {
   if (!routeModeOf(options).hasTunnel) return contents;
-  const links = await showRows<LinkRow>(realKernel, 'ip address show').catch(() => {
+  const links = await readShowCommandRows<LinkRow>(realKernel, 'ip address show').catch(() => {
     warn(
       `warning: "ip address show" failed, so --fit-mtu assumes an uplink of ${defaultMtu} bytes`,
     );

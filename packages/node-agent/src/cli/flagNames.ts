@@ -3,11 +3,11 @@
  * `stateDir`. On the command line, the same options are flags.
  */
 import type { AgentOptions, Log } from '../agent/index.ts';
-import { withUpCheck } from '../agent/runtime/audience.ts';
-import { isManagedByUp } from '../support/upHost.ts';
+import { withSetUpByUpCheck } from '../agent/runtime/audience.ts';
+import { isManagedByUpCommand } from '../support/upHost.ts';
 import { type Config, toAgentOptions } from './config/index.ts';
 
-const flags: Readonly<Record<string, string>> = {
+const flagByOptionName: Readonly<Record<string, string>> = {
   stateDir: '--state',
   runDir: '--run',
   cluster: '--cluster',
@@ -43,7 +43,7 @@ export function withFlagNames(text: string): string {
   return text
     .replace(/start the agent once with `(adopt|alone)`/g, 'run `hedgerow confirm-disk`')
     .replace(/"(?:[^"\\\n]|\\.)*"|`(\w+)`/g, (word, name = '') =>
-      Object.hasOwn(flags, name) ? `${flags[name]}` : word,
+      Object.hasOwn(flagByOptionName, name) ? `${flagByOptionName[name]}` : word,
     );
 }
 
@@ -53,7 +53,7 @@ export function withFlagNames(text: string): string {
  */
 export function agentOptions(config: Config, log: Log): AgentOptions {
   const options = { ...toAgentOptions(config), log: logWithFlagNames(log), reword: withFlagNames };
-  return withUpCheck(options, () => isManagedByUp(config.state));
+  return withSetUpByUpCheck(options, () => isManagedByUpCommand(config.state));
 }
 
 /** Wraps a log so that its messages name flags instead of options. */

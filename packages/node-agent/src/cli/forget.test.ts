@@ -249,20 +249,23 @@ describe('forget', () => {
 test.each([
   ['forget birch', false],
   ['forget birch --now', true],
-])('on a host that is not an operator, %s is refused before the confirmation prompt', async (command, isGone) => {
-  const members = [
-    { member: '12D3a', name: 'alder', role: 'member' },
-    { member: '12D3c', name: 'cedar', role: 'operator' },
-  ] as MemberReport[];
-  const authorities = () => ({ sequence: 0, authorities: [] });
-  const asked = await serve({
-    forgets: [ok({ ...plan, isGone })],
-    more: { members: () => members, authorities },
-  });
-  const ran = await hedgerow(command, 'birch');
-  expect(ran.err).toMatch(/^hedgerow: .*only an operator.*run it on cedar.*--authority-key.*$/);
-  expect(asked).toEqual(['about birch']);
-});
+])(
+  'on a host that is not an operator, %s is refused before the confirmation prompt',
+  async (command, isGone) => {
+    const members = [
+      { member: '12D3a', name: 'alder', role: 'member' },
+      { member: '12D3c', name: 'cedar', role: 'operator' },
+    ] as MemberReport[];
+    const authorities = () => ({ sequence: 0, authorities: [] });
+    const asked = await serve({
+      forgets: [ok({ ...plan, isGone })],
+      more: { members: () => members, authorities },
+    });
+    const ran = await hedgerow(command, 'birch');
+    expect(ran.err).toMatch(/^hedgerow: .*only an operator.*run it on cedar.*--authority-key.*$/);
+    expect(asked).toEqual(['about birch']);
+  },
+);
 
 test('the forget prompt warns if the member seems to be running', async () => {
   await serve({ forgets: [ok({ ...plan, answers: 'wrong key' })] });

@@ -86,7 +86,7 @@ export async function checkQuorum(
   const isKeyStored = (await forceForgetKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
   const why = forgetRefusalText('needs-force', { member: nameOrId(report), command });
-  if (isKeyStored || authorityKey) return refusedBecause(report, why);
+  if (isKeyStored || authorityKey) return notForgottenRefusal(report, why);
   return refuse(
     'refused',
     `${nameOrId(report)} was not forgotten. ${keyNeededAdvice}\n${why}. Nothing was changed.\n${keyLostAdvice()}`,
@@ -94,16 +94,16 @@ export async function checkQuorum(
 }
 
 /** Refuses a `forget` for which the agent's preview reports an obstacle. The preview covers only a single member. */
-export function checkPreview(
+export function checkForgetPreview(
   [report, ...others]: readonly ForgetReport[],
   { unsafe, releaseDurable }: { readonly unsafe: boolean; readonly releaseDurable?: number },
 ): Result<void> {
   if (report?.preview === undefined || others.length > 0) return ok(undefined);
   const obstacle = unsafe ? report.preview.forceObstacle : report.preview.obstacle;
-  if (obstacle !== undefined) return refusedBecause(report, obstacle);
+  if (obstacle !== undefined) return notForgottenRefusal(report, obstacle);
   if (report.durable === undefined || releaseDurable !== undefined) return ok(undefined);
   if (report.keepsDurable && !unsafe) return ok(undefined);
-  return refusedBecause(
+  return notForgottenRefusal(
     report,
     forgetRefusalText('durable', { members: [nameOrId(report)], count: report.durable }),
   );
@@ -129,7 +129,7 @@ export async function checkOperator(
   )
     return ok(undefined);
   const operators = liveOperators.filter(({ member }) => member !== lost.member).map(nameOrId);
-  return refusedBecause(lost, forgetRefusalText('not-operator', { operators }));
+  return notForgottenRefusal(lost, forgetRefusalText('not-operator', { operators }));
 }
 
 /**
@@ -149,6 +149,6 @@ export async function checkAuthority(
   );
 }
 
-function refusedBecause(report: ForgetReport, why: string): Result<never> {
+function notForgottenRefusal(report: ForgetReport, why: string): Result<never> {
   return refuse('refused', `${nameOrId(report)} was not forgotten: ${why}. Nothing was changed.`);
 }

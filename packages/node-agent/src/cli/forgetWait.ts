@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
-import { nameOrId, timeText } from '../support/text.ts';
+import { nameOrId, roundedDurationText } from '../support/text.ts';
 import { waitFor } from './agentCalls.ts';
 import type { CommandContext } from './commands/types.ts';
 import { readRoster } from './roster.ts';
@@ -19,14 +19,14 @@ export async function waitForContactExpiry(
 ): Promise<Result<ForgetReport>> {
   const { wait, yes } = command.opts<{ wait?: boolean; yes?: boolean }>();
   const mayWait = wait || (!yes && io.ask !== undefined);
-  let leftMs = contactLeftMs(first);
+  let leftMs = msUntilContactExpires(first);
   if (!mayWait || leftMs === 0 || (await isAnswering(config.run, first))) return ok(first);
   io.err(
-    `waiting: ${nameOrId(first)} has only just stopped answering, and counts as running for up to ${timeText(leftMs)} more. Check meanwhile that it is off.`,
+    `waiting: ${nameOrId(first)} has only just stopped answering, and counts as running for up to ${roundedDurationText(leftMs)} more. Check meanwhile that it is off.`,
   );
   const isWaitOver = (report: ForgetReport): boolean => {
     const beforeMs = leftMs;
-    leftMs = contactLeftMs(report);
+    leftMs = msUntilContactExpires(report);
     return leftMs === 0 || leftMs > beforeMs;
   };
   const { member } = first;
@@ -57,7 +57,7 @@ export async function waitBeforeRetry(
   return true;
 }
 
-function contactLeftMs({ preview, isConnected }: ForgetReport): number {
+function msUntilContactExpires({ preview, isConnected }: ForgetReport): number {
   // Do not wait for a force-forget once the member's connection has timed out, because it asks no guardian.
   const isForced = preview !== undefined && preview.forceWith.length > 0 && !isConnected;
   // Without guardians, waiting removes no obstacle. The obstacle may be another member that the same command names.

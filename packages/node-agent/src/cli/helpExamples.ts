@@ -2,18 +2,21 @@
 
 type Example = readonly [line: string, purpose: string];
 
-const firstHost: Example = ['hedgerow up', 'set up the first host, and print a token'];
-const nextHost: Example = ['hedgerow up TOKEN', 'set up each further host'];
-const status: Example = ['hedgerow status', 'show the hosts, pools and problems'];
-const doctor: Example = ['hedgerow doctor', 'find out why containers do not start or connect'];
-const newToken: Example = ['hedgerow token create', 'print a token for "hedgerow up TOKEN"'];
+const firstHostExample: Example = ['hedgerow up', 'set up the first host, and print a token'];
+const nextHostExample: Example = ['hedgerow up TOKEN', 'set up each further host'];
+const statusExample: Example = ['hedgerow status', 'show the hosts, pools and problems'];
+const doctorExample: Example = [
+  'hedgerow doctor',
+  'find out why containers do not start or connect',
+];
+const newTokenExample: Example = ['hedgerow token create', 'print a token for "hedgerow up TOKEN"'];
 
 /** Examples by the command's full name. */
 export const examples: Readonly<Record<string, readonly Example[]>> = {
-  hedgerow: [firstHost, nextHost, status, doctor],
+  hedgerow: [firstHostExample, nextHostExample, statusExample, doctorExample],
   'hedgerow up': [
-    firstHost,
-    nextHost,
+    firstHostExample,
+    nextHostExample,
     ['hedgerow up --pool default=10.80.0.0/16', 'choose the addresses, on the first host'],
     ['hedgerow up --dry-run', 'show what would change'],
   ],
@@ -21,11 +24,11 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['hedgerow down --dry-run', 'show what would be removed'],
     ['hedgerow down', 'remove this host, after you have stopped its containers'],
   ],
-  'hedgerow status': [status, ['hedgerow status --json', 'the same for programs']],
-  'hedgerow doctor': [doctor],
+  'hedgerow status': [statusExample, ['hedgerow status --json', 'the same for programs']],
+  'hedgerow doctor': [doctorExample],
   'hedgerow forget': [['hedgerow forget h1', 'remove the dead host h1; power it off first']],
-  'hedgerow token': [newToken],
-  'hedgerow token create': [newToken],
+  'hedgerow token': [newTokenExample],
+  'hedgerow token create': [newTokenExample],
   'hedgerow pool': [
     ['hedgerow pool ls', 'show how full each pool is'],
     ['hedgerow pool grow default 10.80.0.0/15', 'double the pool 10.80.0.0/16'],

@@ -49,7 +49,7 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** One line of a list, before it is wrapped. */
-interface Item {
+interface HelpListItem {
   readonly heading: string;
   readonly term: string;
   readonly description: string;
@@ -78,7 +78,7 @@ function exampleList(name: string): readonly string[] {
   return [['Examples:', ...lines].join('\n')];
 }
 
-function commandItems(command: Command, help: Help): readonly Item[] {
+function commandItems(command: Command, help: Help): readonly HelpListItem[] {
   return help.visibleCommands(command).map((each) => ({
     heading: each.helpGroup() || 'Commands',
     term: help.subcommandTerm(each).replace(' [options]', ''),
@@ -86,7 +86,7 @@ function commandItems(command: Command, help: Help): readonly Item[] {
   }));
 }
 
-function flagItems(command: Command, help: Help): readonly Item[] {
+function flagItems(command: Command, help: Help): readonly HelpListItem[] {
   const flags = help.visibleOptions(command);
   const order = [commonHeading, ...Object.keys(flagGroups)];
   return flags

@@ -68,7 +68,7 @@ export async function joinWithRetries<T>(options: JoinRetryOptions<T>): Promise<
 }
 
 /** Adds `--wait`, the time for which a join is retried. */
-export function waitOption(command: Command): void {
+export function addWaitOption(command: Command): void {
   command.option(
     '--wait <time>',
     'how long to retry while no sponsor answers or the token file is missing',
@@ -95,7 +95,7 @@ interface TokenSource {
 }
 
 /** Adds the flag that names a file with the token. */
-export function tokenOptions(command: Command): void {
+export function addTokenOptions(command: Command): void {
   command.option(
     '--token-file <file>',
     'read the token from this file, instead of the argument or HEDGEROW_TOKEN',
@@ -174,8 +174,10 @@ export async function rejoinIfForgotten(
   { rejoin, state, run }: Config,
   io: Io,
 ): Promise<Result<unknown>> {
-  const { finishReplacing, joinAsNewMember, findStoredMember } = await import('../agent/index.ts');
-  if (rejoin === undefined) return finishReplacing(state);
+  const { finishStateReplacement, joinAsNewMember, findStoredMember } = await import(
+    '../agent/index.ts'
+  );
+  if (rejoin === undefined) return finishStateReplacement(state);
   const existing = findStoredMember({
     stateDir: state,
     runDir: run,

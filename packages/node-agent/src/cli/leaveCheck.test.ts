@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { checkLeave, checkRemoteLeave } from './leaveCheck.ts';
-import type { Roster } from './roster.ts';
+import type { OutageMembers } from './roster.ts';
 
 /** Each letter is a member, `a` is this node, and a capital does not answer. From three up, all guard each other. */
-function rosterOf(letters: string, more: object = {}): Roster {
+function rosterOf(letters: string, more: object = {}): OutageMembers {
   const ids = letters.length < 3 ? [] : [...letters];
   const connections = ids.map((name) => ({ member: name, name, connected: true }));
   const guardians = { members: ids, quorum: Math.floor(ids.length / 2) + 1, connections };
@@ -18,7 +18,7 @@ function rosterOf(letters: string, more: object = {}): Roster {
     ...more,
   };
   const unreachable = members.filter(({ name }) => /[A-Z]/.test(name));
-  return { status, members, unreachable } as unknown as Roster;
+  return { status, members, unreachable } as unknown as OutageMembers;
 }
 
 const holdDown = { pools: [{ holdDownLeftMs: 86_400_000 }] };

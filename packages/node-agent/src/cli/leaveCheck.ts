@@ -4,15 +4,15 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
-import { nameOrId, timeText } from '../support/text.ts';
+import { nameOrId, roundedDurationText } from '../support/text.ts';
 import type { CallerContext } from './commands/types.ts';
 import { removalAlarmCode } from './readiness.ts';
-import { type Roster, readRoster } from './roster.ts';
+import { type OutageMembers, readRoster } from './roster.ts';
 
-type Command = 'leave' | 'down';
+type LeaveCommandName = 'leave' | 'down';
 
 /** An agent that has just started gets this many milliseconds to reach its peers. */
-const graceMs = 15_000;
+const agentStartGraceMs = 15_000;
 
 /**
  * At least this many members must remain after a leave, or the register of an unreachable member cannot move to other
@@ -20,7 +20,7 @@ const graceMs = 15_000;
  */
 const minGuardians = 3;
 
-const alternatives: Readonly<Record<Command, string>> = {
+const forceAdviceByCommand: Readonly<Record<LeaveCommandName, string>> = {
   leave: 'To stop allocating now and leave once that is possible, run "hedgerow leave --force".',
   down: 'To clean up this host alone, run "hedgerow down --force".',
 };
@@ -30,11 +30,11 @@ const alternatives: Readonly<Record<Command, string>> = {
  */
 export async function waitUntilAbleToLeave(
   { config, io }: CallerContext,
-  command: Command,
+  command: LeaveCommandName,
   timeoutMs: number,
 ): Promise<Result<void>> {
   const startedMs = performance.now();
-  let maxWaitMs = Math.min(graceMs, timeoutMs);
+  let maxWaitMs = Math.min(agentStartGraceMs, timeoutMs);
   for (let round = 0; ; round++) {
     const roster = await readRoster(config.run);
     if (!roster.ok) return roster;
@@ -42,19 +42,20 @@ export async function waitUntilAbleToLeave(
     if (verdict.ok) return verdict;
     const leftMs = holdDownLeftMs(roster.value.status);
     if (round === 0 && leftMs !== undefined && leftMs < timeoutMs) {
-      const when = leftMs === 0 ? 'once this host has probed them' : `in ${timeText(leftMs)}`;
+      const when =
+        leftMs === 0 ? 'once this host has probed them' : `in ${roundedDurationText(leftMs)}`;
       io.err(`waiting: the addresses of a forgotten host can be reused ${when}`);
       maxWaitMs = timeoutMs;
     }
     const { code, message } = verdict.error;
     if (performance.now() - startedMs >= maxWaitMs)
-      return refuse(code, `${message} Nothing was changed. ${alternatives[command]}`);
+      return refuse(code, `${message} Nothing was changed. ${forceAdviceByCommand[command]}`);
     await sleep(500);
   }
 }
 
 /** Refuses a leave that would wait for more than this node's own containers. */
-export function checkLeave(roster: Roster, command: Command): Result<void> {
+export function checkLeave(roster: OutageMembers, command: LeaveCommandName): Result<void> {
   const { status, members, unreachable } = roster;
   const { state, guardians } = status;
   // Skip the check in these states, in which `leave` begins nothing: it only waits, or the agent refuses it.
@@ -62,21 +63,21 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
   if (removalAlarmCode(status)) return ok(undefined);
   const others = members.filter(({ member, name }) => member !== status.member && name !== '');
   const staying = others.filter((each) => !unreachable.includes(each));
-  if (others.length > 0 && staying.length === 0) return blockedBy('no-recipient', others);
+  if (others.length > 0 && staying.length === 0) return cannotLeaveRefusal('no-recipient', others);
   const missing = guardians.connections.filter(
     ({ member, connected }) => !connected || unreachable.some((each) => each.member === member),
   );
   const lacksQuorum =
     missing.length > 0 && guardians.members.length - missing.length < guardians.quorum;
-  if (others.length > 0 && lacksQuorum) return blockedBy('guardians', missing);
+  if (others.length > 0 && lacksQuorum) return cannotLeaveRefusal('guardians', missing);
   if (state === 'joining' || state === 'quarantined')
     return refusal('cannot-leave', 'not-ready', { state });
   if (others.length === 0) return ok(undefined);
-  const dependants = unreachable.filter((each) => dependsOn(each, status));
+  const dependants = unreachable.filter((each) => needsNodeToStay(each, status));
   // Refuse if unreachable members depend on this node. `leave` may go ahead if enough members stay, because it hands
   // over the space at once and finishes by itself later. `down` cannot wait that long.
   if (dependants.length > 0 && (command === 'down' || staying.length < minGuardians))
-    return blockedBy('needed', dependants);
+    return cannotLeaveRefusal('needed', dependants);
   const addresses = heldByMigration(status, status.member);
   if (addresses.length > 0) return refusal('cannot-leave', 'migration', { addresses });
   return checkHoldDowns(status);
@@ -84,7 +85,7 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
 
 /** Checks another member's leave from this node's view, which lacks that member's hold-downs and unfinished grants. */
 export function checkRemoteLeave(
-  { status, members, unreachable }: Roster,
+  { status, members, unreachable }: OutageMembers,
   member: string,
 ): Result<void> {
   const leavingMember = members.find((each) => each.member === member);
@@ -112,14 +113,14 @@ function heldByMigration({ migrations = [] }: Status, member: string): readonly 
     .flatMap((each) => (each.member === member ? each.held : []));
 }
 
-function blockedBy(
+function cannotLeaveRefusal(
   cause: 'no-recipient' | 'guardians' | 'needed',
   members: readonly Pick<MemberReport, 'member' | 'name'>[],
 ): Result<never> {
   return refusal('cannot-leave', cause, { members: members.map(nameOrId) });
 }
 
-function dependsOn({ member, guardians }: MemberReport, node: Status): boolean {
+function needsNodeToStay({ member, guardians }: MemberReport, node: Status): boolean {
   if (guardians?.members.includes(node.member)) return true;
   return node.waiting.some((each) => each.code === 'acknowledgement' && each.member === member);
 }
@@ -131,7 +132,7 @@ function checkHoldDowns(status: Status): Result<void> {
   if (leftMs === undefined) return ok(undefined);
   // The time is up, but the probe of a large space takes many minutes more.
   if (leftMs === 0) return refusal('cannot-leave', 'hold-down-extended', {});
-  return refusal('cannot-leave', 'hold-down', { time: timeText(leftMs) });
+  return refusal('cannot-leave', 'hold-down', { time: roundedDurationText(leftMs) });
 }
 
 function holdDownLeftMs({ pools }: Status): number | undefined {

@@ -7,7 +7,7 @@ import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
 import { waitFor } from './agentCalls.ts';
 import type { CallerContext } from './commands/types.ts';
 
-type Reason = LeaveReport['waiting'][number];
+type WaitReason = LeaveReport['waiting'][number];
 
 /**
  * Polls the leave until it ends or `timeoutMs` has passed, and returns the last report. It prints each reason for
@@ -18,7 +18,7 @@ export async function followLeave(
   timeoutMs: number,
 ): Promise<Result<LeaveReport>> {
   const printed = new Set<string>();
-  async function print(reasons: readonly Reason[]): Promise<void> {
+  async function print(reasons: readonly WaitReason[]): Promise<void> {
     for (const reason of reasons) {
       const identity = diagnosticKey(reason);
       if (!printed.has(identity)) io.err(`waiting: ${await reasonText(config.run, reason)}`);
@@ -27,7 +27,7 @@ export async function followLeave(
   }
   async function poll(): Promise<Result<LeaveReport>> {
     const report = await callAgent(config.run, 'GET /v1/leave');
-    if (report.ok) await print(report.value.waiting.filter((reason) => !isRoutine(reason)));
+    if (report.ok) await print(report.value.waiting.filter((reason) => !isRoutineWait(reason)));
     return report;
   }
   const last = await waitFor(poll, ({ state }) => state !== 'leaving', timeoutMs);
@@ -36,11 +36,11 @@ export async function followLeave(
 }
 
 /** Every leave makes grants, and a connected member normally acknowledges them at once. */
-export function isRoutine({ code, args }: Reason): boolean {
+export function isRoutineWait({ code, args }: WaitReason): boolean {
   return code === 'acknowledgement' && args?.['isConnected'] === true;
 }
 
-async function reasonText(runDir: string, { code, cause, message }: Reason): Promise<string> {
+async function reasonText(runDir: string, { code, cause, message }: WaitReason): Promise<string> {
   // The agent reports this cause for any open block, even an empty one.
   const hasOpenBlocks = code === 'leaving' && cause === 'containers';
   return hasOpenBlocks && (await hasNoContainers(runDir))

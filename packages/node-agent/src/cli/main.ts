@@ -1,6 +1,6 @@
 #!/usr/bin/env -S node --disable-warning=ExperimentalWarning
 /** The entry point of the `hedgerow` executable. */
-import { unsupportedNode } from '../support/nodeVersion.ts';
+import { nodeVersionProblem } from '../support/nodeVersion.ts';
 import { processIo } from './io.ts';
 import { runCli } from './runCli.ts';
 
@@ -16,7 +16,7 @@ process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
 });
 
 // Check Node's version first, because an installed package may be run with any version.
-const problem = unsupportedNode(process.versions.node);
+const problem = nodeVersionProblem(process.versions.node);
 if (problem === undefined) {
   const status = await runCli(process.argv.slice(2), processIo());
   process.exitCode = hasStdoutFailed ? 1 : status;

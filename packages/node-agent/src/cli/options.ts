@@ -29,7 +29,7 @@ function flagOf(spec: OptionSpec): Option {
   const text = defaultValue === undefined ? help : `${help} (default: ${defaultValue})`;
   // Give the parser no default, because it would override the environment and the file.
   const option = new Option(kind === 'switch' ? `--${key}` : `--${key} <${value}>`, text);
-  if (kind === 'list') option.argParser(collect);
+  if (kind === 'list') option.argParser(collectRepeatedFlag);
   return option;
 }
 
@@ -67,6 +67,9 @@ export function camelCase(key: string): string {
 }
 
 /** The parser of a repeatable flag. */
-export function collect(text: string, before: readonly string[] = []): readonly string[] {
+export function collectRepeatedFlag(
+  text: string,
+  before: readonly string[] = [],
+): readonly string[] {
   return [...before, text];
 }

@@ -2,8 +2,8 @@
 import { callAgent } from '../api/index.ts';
 import type { RemovalStep } from '../contract/departures.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { adaptStepsToEnv, isOutage, outageRoster, outageSteps } from '../wording/outageSteps.ts';
-import { advisedSteps, maxAdvisedHosts, type Roster } from '../wording/removals.ts';
+import { adaptStepsToEnv, isOutage, outageMembersOf, outageSteps } from '../wording/outageSteps.ts';
+import { advisedSteps, maxAdvisedHosts, type OutageMembers } from '../wording/removals.ts';
 import type { CallerContext } from './commands/types.ts';
 import { forceForgetKeyPath } from './forgetAdvice.ts';
 import { runbookPath } from './manual.ts';
@@ -26,7 +26,7 @@ async function chooseSteps(
   if (!isOutage(status)) return plan;
   const members = await callAgent(caller.config.run, 'GET /v1/members');
   if (!members.ok) return plan;
-  const roster = outageRoster(status, members.value);
+  const roster = outageMembersOf(status, members.value);
   if (roster === undefined) return plan;
   const removals = await fetchRemovalSteps(caller.config.run, roster);
   const isKeyStored = (await forceForgetKeyPath(caller)) !== undefined;
@@ -36,7 +36,7 @@ async function chooseSteps(
 /** Asks the agent how each unreachable host can be forgotten. It changes nothing. */
 export async function fetchRemovalSteps(
   runDir: string,
-  { unreachable }: Roster,
+  { unreachable }: OutageMembers,
 ): Promise<readonly RemovalStep[]> {
   if (unreachable.length === 0) return [];
   const lost = unreachable.slice(0, maxAdvisedHosts).map(({ member }) => member);

@@ -31,13 +31,13 @@ export function succeedIfUnchanged(
 }
 
 /** The code of a failure that the command has already printed. It only sets the exit code. */
-export const alreadyPrinted = 'already-said';
+export const alreadyPrintedCode = 'already-said';
 
 /** Prints a refusal, and returns its exit code. */
 export function printRefusal(refusal: Refusal, io: Io, isJson: boolean): number {
   const { code } = refusal;
   const message = withoutTokens(withFlagNames(refusal.message));
-  if (code === alreadyPrinted) return exitCodeOf(refusal);
+  if (code === alreadyPrintedCode) return exitCodeOf(refusal);
   if (isJson) io.out(JSON.stringify({ code, message }, undefined, 2));
   else io.err(`hedgerow: ${message}`);
   return exitCodeOf(refusal);

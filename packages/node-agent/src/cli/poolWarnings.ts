@@ -3,7 +3,7 @@
 import { bitsOf, sizeNumber } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import { automaticSpans, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
+import { autoAllocatableSpans, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { smallPoolSize } from './text/scattered.ts';
 
@@ -26,7 +26,7 @@ function measurePool({
 }: Pool): Record<'addresses' | 'blocks' | 'size', number> {
   const layout = bookPool(pool);
   return {
-    addresses: Number(countSpans(automaticSpans(layout, layout.prefix))),
+    addresses: Number(countSpans(autoAllocatableSpans(layout, layout.prefix))),
     blocks: usableBlocks(layout).reduce(
       (sum, { length }) => sum + 2 ** (pool.blockLength - length),
       0,

@@ -10,7 +10,7 @@ import { helpPage } from './helpPage.ts';
 import type { Io } from './io.ts';
 import { addCommonOptions, addOptions } from './options.ts';
 
-const groups: Readonly<Record<string, string>> = {
+const helpByCommandGroup: Readonly<Record<string, string>> = {
   token: 'manage join tokens',
   member: 'list and revoke hosts',
   authority: 'manage the keys that admit and revoke hosts',
@@ -25,14 +25,14 @@ const groups: Readonly<Record<string, string>> = {
 };
 
 /** The output streams and terminal width with which the parser prints help. */
-type Screen = Pick<Io, 'out' | 'err' | 'width'>;
+type HelpOutput = Pick<Io, 'out' | 'err' | 'width'>;
 
 /**
  * Builds the parser for all commands, each of which calls `run`. The parser throws `UsageError` for bad input. Given
  * `firstWord` of the command line, it omits the commands that cannot match.
  */
 export function createProgram(
-  io: Screen,
+  io: HelpOutput,
   run: (spec: CommandSpec, command: Command) => Promise<void>,
   firstWord?: string,
 ): Command {
@@ -72,7 +72,7 @@ export function createProgram(
     'show the help of a command',
   );
   help.action((words: readonly string[]) => printHelp(program, words));
-  return asGroup(program);
+  return withSubcommandErrors(program);
 }
 
 /**
@@ -98,11 +98,13 @@ function withUsageErrors(command: Command): Command {
 function ensureGroup(program: Command, name: string): Command {
   const found = program.commands.find((command) => command.name() === name);
   if (found !== undefined) return found;
-  return asGroup(addCommonOptions(program.command(name).description(groups[name] ?? '')));
+  return withSubcommandErrors(
+    addCommonOptions(program.command(name).description(helpByCommandGroup[name] ?? '')),
+  );
 }
 
 /** Makes a group report a missing or unknown command. By default, commander would complain about the options first. */
-function asGroup(group: Command): Command {
+function withSubcommandErrors(group: Command): Command {
   return withUsageErrors(group)
     .usage('[options] <command>')
     .allowUnknownOption()
@@ -114,7 +116,7 @@ function asGroup(group: Command): Command {
     .action(() => {
       const [typedWord] = group.args;
       checkCommand(group, typedWord);
-      if (typedWord !== undefined) throw new UsageError(group, unknownOption(group, typedWord));
+      if (typedWord !== undefined) throw new UsageError(group, unknownOptionText(group, typedWord));
       group.outputHelp({ error: true });
       const problem =
         group.parent === null
@@ -128,7 +130,7 @@ function asGroup(group: Command): Command {
 function checkCommand(group: Command, typedWord = '-'): void {
   const isKnown = group.commands.some((command) => command.name() === typedWord);
   if (isKnown || typedWord.startsWith('-')) return;
-  throw new UsageError(group, unknownCommand(group, typedWord));
+  throw new UsageError(group, unknownCommandText(group, typedWord));
 }
 
 function printHelp(program: Command, words: readonly string[]): never {
@@ -164,7 +166,7 @@ function parseErrorText(command: Command, { code, message }: CommanderError): st
   const [, quoted = ''] = /'([^']*)'/.exec(message) ?? [];
   switch (code) {
     case 'commander.unknownOption':
-      return unknownOption(command, quoted);
+      return unknownOptionText(command, quoted);
     case 'commander.missingArgument':
       return `${fullCommandName(command)} needs ${argumentsOf(command)}.`.replace(/\.{4}$/, '...');
     case 'commander.optionMissingArgument':
@@ -177,7 +179,7 @@ function parseErrorText(command: Command, { code, message }: CommanderError): st
 }
 
 /** The message for an unknown option. */
-function unknownOption(command: Command, typedWord: string): string {
+function unknownOptionText(command: Command, typedWord: string): string {
   const [flag = typedWord] = typedWord.split('=');
   const flags = command.options.flatMap(({ long }) => long ?? []);
   if (flags.includes(flag)) return `${flag} takes no value.`;
@@ -190,7 +192,7 @@ function unknownOption(command: Command, typedWord: string): string {
 }
 
 /** The message for an unknown command. */
-function unknownCommand(group: Command, typedWord: string): string {
+function unknownCommandText(group: Command, typedWord: string): string {
   const names = group.commands.map((command) => command.name());
   const guess = didYouMean(typedWord, names);
   const all = guess === '' ? ` Available commands: ${names.join(', ')}.` : guess;
@@ -207,7 +209,7 @@ function didYouMean(typedWord: string, known: readonly string[], prefix = ''): s
 function excessArgumentsText(command: Command): string {
   const expected = command.registeredArguments.length;
   const extra = command.args.slice(expected).join(' ');
-  if (command.commands.length > 0) return unknownCommand(command, extra);
+  if (command.commands.length > 0) return unknownCommandText(command, extra);
   if (expected === 0) return `${fullCommandName(command)} takes no arguments, but got "${extra}".`;
   return `${fullCommandName(command)} takes only ${argumentsOf(command)}, but also got "${extra}".`;
 }

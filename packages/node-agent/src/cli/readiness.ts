@@ -6,7 +6,7 @@ import { badTimeout, type OnWait, waitFor } from './agentCalls.ts';
 import { parseDuration } from './config/index.ts';
 
 /** The most reasons to print for a node that is not ready. There can be one for each peer. */
-const maxReasons = 3;
+const maxListedReasons = 3;
 
 interface WaitOptions {
   /**
@@ -58,8 +58,8 @@ export function removalAlarmCode({ alarms }: Status): string | undefined {
 
 function notReadyReason({ state, waiting, alarms }: Status): string {
   const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
-  const more = reasons.length - maxReasons;
+  const more = reasons.length - maxListedReasons;
   const moreText = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
-  const reasonsText = reasons.slice(0, maxReasons).join('; ');
+  const reasonsText = reasons.slice(0, maxListedReasons).join('; ');
   return `The host is ${state}${reasonsText === '' ? '' : `: ${reasonsText}${moreText}`}.`;
 }

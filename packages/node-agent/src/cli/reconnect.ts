@@ -19,13 +19,16 @@ export async function reconnectWithToken(
   { config, io }: CallerContext,
   token: string,
 ): Promise<void> {
-  const result = await retryAcrossRestart(() => passToken(config, token), agentStartTimeoutMs);
+  const result = await retryAcrossRestart(
+    () => passTokenToAgent(config, token),
+    agentStartTimeoutMs,
+  );
   if (!result.ok) return io.err(`warning: the token was not used. ${result.error.message}`);
   const [failure] = result.value.failures;
   if (failure !== undefined) io.err(`warning: cannot reach a host of the token yet: ${failure}`);
 }
 
-async function passToken(
+async function passTokenToAgent(
   { run, state }: CallerContext['config'],
   token: string,
 ): Promise<Result<ReconnectReport>> {

@@ -3,9 +3,9 @@ import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';
 import { printable } from '../support/text.ts';
-import type { Roster } from '../wording/removals.ts';
+import type { OutageMembers } from '../wording/removals.ts';
 
-export type { Roster };
+export type { OutageMembers };
 
 /** How often to ask before a member counts as unreachable. A busy member may miss a request. */
 const maxAttempts = 3;
@@ -13,7 +13,7 @@ const maxAttempts = 3;
 /**
  * Lists the members, and which are unreachable. It asks even connected ones, since a connection outlasts a power cut.
  */
-export async function readRoster(runDir: string): Promise<Result<Roster>> {
+export async function readRoster(runDir: string): Promise<Result<OutageMembers>> {
   const all = await callAgent(runDir, 'GET /v1/members');
   if (!all.ok) return all;
   const members = printable(all.value).filter(({ isGone }) => !isGone);

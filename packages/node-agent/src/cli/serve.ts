@@ -10,7 +10,7 @@ import type { Config } from './config/index.ts';
 import type { Closable, OptionalServer } from './optionalServer.ts';
 
 /** Starts the local API and, if configured, the servers for metrics and the live map. Refuses only if the API cannot start. */
-export async function serve(
+export async function startAgentServers(
   config: Config,
   running: Agent,
   log: Log,

@@ -9,14 +9,14 @@ import { nameOrId } from '../support/text.ts';
 
 /** How often to ask before concluding that no sponsor answers. A busy sponsor may miss one request. */
 const maxAttempts = 3;
-const maxQueried = 8;
+const maxQueriedSponsors = 8;
 
 /**
  * Refuses to create a token that names no particular node if no sponsor answers now. An authority can sign such a token
  * on any member, but only a sponsor can admit with it. If no sponsor is left at all, the agent itself refuses. Codes:
  * `not-allowed`, and those of the agent.
  */
-export async function checkSponsorAnswers(
+export async function checkSomeSponsorAnswers(
   run: string,
   self: MemberId,
   role: Role,
@@ -25,7 +25,9 @@ export async function checkSponsorAnswers(
   if (!members.ok) return members;
   const sponsors = members.value.filter((each) => !each.isGone && mayAdmit(each, role));
   if (sponsors.length === 0 || sponsors.some(({ member }) => member === self)) return ok(undefined);
-  const queried = sponsors.toSorted((a, b) => +b.connected - +a.connected).slice(0, maxQueried);
+  const queried = sponsors
+    .toSorted((a, b) => +b.connected - +a.connected)
+    .slice(0, maxQueriedSponsors);
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     const nodes = await callAgent(run, 'GET /v1/nodes');
     if (!nodes.ok) return nodes;

@@ -18,8 +18,11 @@ test.each([
   ['alder', '', 'usage'],
   ['alder', undefined, 'usage'],
   ['twin', 'y', 'ambiguous'],
-])('--for %s, with the answer %j at the prompt, yields the member id or error code %s', async (text, answer, expected) => {
-  const io = answer === undefined ? {} : { ask: async () => answer };
-  const found = await findTokenTarget(members, text, io);
-  expect(found.ok ? found.value : found.error.code).toBe(expected);
-});
+])(
+  '--for %s, with the answer %j at the prompt, yields the member id or error code %s',
+  async (text, answer, expected) => {
+    const io = answer === undefined ? {} : { ask: async () => answer };
+    const found = await findTokenTarget(members, text, io);
+    expect(found.ok ? found.value : found.error.code).toBe(expected);
+  },
+);

@@ -3,7 +3,7 @@ import { nameOrId } from '../support/text.ts';
 import type { MissingMember } from './clusterView.ts';
 
 /** The fields of `PoolTotals` with their labels, in the order of display. */
-export const totalLabels = [
+export const poolTotalLabels = [
   ['inUse', 'in use'],
   ['kept', 'kept'],
   ['cooldown', 'cooldown'],
@@ -14,7 +14,7 @@ export const totalLabels = [
   ['unknown', 'unknown'],
 ] as const;
 
-const reasons: Readonly<Record<MissingMember['reason'], string>> = {
+const missingReasonTexts: Readonly<Record<MissingMember['reason'], string>> = {
   unreachable: 'did not reply',
   'too-old': 'cannot reply until it is upgraded',
   'invalid-reply': 'sent an invalid reply',
@@ -23,11 +23,11 @@ const reasons: Readonly<Record<MissingMember['reason'], string>> = {
 };
 
 /** Says why the names of `durable=only` pools may be out of date. */
-export const staleText =
+export const staleDurableNamesText =
   'this host reaches no quorum, so its names of durable=only pools are stale';
 
 /** Says why a member's addresses are unknown, such as `birch did not reply`. */
 export function missingMemberText(missing: MissingMember): string {
-  if (missing.stale) return staleText;
-  return `${nameOrId(missing)} ${reasons[missing.reason]}`;
+  if (missing.stale) return staleDurableNamesText;
+  return `${nameOrId(missing)} ${missingReasonTexts[missing.reason]}`;
 }

@@ -57,7 +57,7 @@ export interface PoolReport {
 }
 
 /** The addresses of a disabled pool that containers still hold. */
-export interface PoolRemainder {
+export interface DisabledPoolUsage {
   /** The number of addresses still in use, on all members that replied. */
   readonly used: number;
   /** The members that still have allocations in the pool. */

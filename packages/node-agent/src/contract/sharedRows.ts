@@ -6,7 +6,9 @@ import type { AddressReport } from './addresses.ts';
 import type { DurableAllocation } from './durable.ts';
 
 /** Returns the fields of an address report that show this durable name as the address's holder. */
-export function sharedHolder(name: string): Omit<AddressReport, 'address' | 'pool' | 'block'> {
+export function durableNameHolderFields(
+  name: string,
+): Omit<AddressReport, 'address' | 'pool' | 'block'> {
   return {
     network: durableNetwork,
     container: '',
@@ -17,6 +19,10 @@ export function sharedHolder(name: string): Omit<AddressReport, 'address' | 'poo
 }
 
 /** Returns one row of `addr ls`. The pool has no blocks, so the row shows the address itself as its block. */
-export function sharedRow({ name = '', pool, address }: DurableAllocation): AddressReport {
-  return { address, pool, block: withPrefixLength(address), ...sharedHolder(name) };
+export function durableOnlyAddressRow({
+  name = '',
+  pool,
+  address,
+}: DurableAllocation): AddressReport {
+  return { address, pool, block: withPrefixLength(address), ...durableNameHolderFields(name) };
 }

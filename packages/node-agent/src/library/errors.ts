@@ -40,7 +40,7 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   failed: [],
 };
 
-/** Replaces the message of `unverifiedMessage`. The leader writes that one, and cannot know that the caller is a program. */
+/** Replaces the message of `unverified`. The leader writes that one, and cannot know that the caller is a program. */
 const unverifiedMessage =
   'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.';
 

@@ -10,10 +10,10 @@ import { withPublicCode } from './errors.ts';
 import { type Invitation, storeAuthorityKey } from './invitation.ts';
 import type { Settings } from './options.ts';
 import { claimFounding } from './soleFounder.ts';
-import { termsFor } from './terms.ts';
+import { libraryWordingFor } from './terms.ts';
 
 /** Joins the cluster of the invitation or, with `create`, founds one. A founder may hold its port for its agent. */
-export async function joinOrFound(
+export async function joinOrFoundCluster(
   options: IpamOptions,
   { pools, invitation, agent }: Settings,
 ): Promise<Result<PortSharing>> {
@@ -22,7 +22,7 @@ export async function joinOrFound(
     const joined = await joinInvited(options, invitation);
     return joined.ok ? ok({}) : joined;
   }
-  const { noun } = termsFor(agent);
+  const { noun } = libraryWordingFor(agent);
   if (!create)
     return refuse(
       'state-missing',

@@ -42,7 +42,7 @@ export function createForgetter(
     const next = pending.find(({ member }) => step?.members.includes(member)) ?? pending[0];
     if (next === undefined) return ok(undefined);
     const forcedMembers = step?.action === 'force-forget' ? step.members : [];
-    const checked = checkAllRequested(agent, forcedMembers, members);
+    const checked = checkForcedWereRequested(agent, forcedMembers, members);
     if (!checked.ok) return checked;
     const waiting = ok(next.message ?? 'it is being forgotten.');
     const order = [next.member, ...forcedMembers].join();
@@ -68,7 +68,7 @@ function forgetReports(agent: Agent, names: readonly string[]): Result<readonly 
 }
 
 /** Refuses a force-forget that would remove a current member that the caller has not named. */
-function checkAllRequested(
+function checkForcedWereRequested(
   agent: Agent,
   forcedMembers: readonly string[],
   requested: readonly string[],

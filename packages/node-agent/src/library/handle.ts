@@ -1,7 +1,7 @@
 /** Builds the methods of `Ipam` from those of the agent. They refuse unknown options, and use only `durable=only` pools. */
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { exportKinds } from '../agent/operations/durableExport.ts';
-import { importKinds } from '../agent/operations/durableFiles.ts';
+import { exportOptionKinds } from '../agent/operations/durableExport.ts';
+import { importOptionKinds } from '../agent/operations/durableFiles.ts';
 import { checkStrictOptions } from '../agent/operations/guard.ts';
 import type { Agent } from '../contract/agent.ts';
 import type {
@@ -27,12 +27,12 @@ import { setPool } from './setPool.ts';
 import { watchChanges } from './watchChanges.ts';
 import { withoutUndefined } from './withoutUndefined.ts';
 
-const scopeKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
+const scopeOptionKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
 
 /** The option types of the methods that accept more options than those of `IpamScope`. */
 const optionKinds = {
   allocate: {
-    ...scopeKinds,
+    ...scopeOptionKinds,
     requested: 'a list of texts?',
     adopt: 'true or false?',
     fallbackPools: 'an object?',
@@ -47,17 +47,17 @@ const optionKinds = {
     waitMs: 'a number?',
     signal: 'an AbortSignal?',
   },
-  release: { ...scopeKinds, ifRevision: 'a number?' },
-  list: { ...scopeKinds, allowStale: 'true or false?' },
-  export: exportKinds,
-  import: importKinds,
+  release: { ...scopeOptionKinds, ifRevision: 'a number?' },
+  list: { ...scopeOptionKinds, allowStale: 'true or false?' },
+  export: exportOptionKinds,
+  import: importOptionKinds,
 } as const;
 
 /**
  * A result whose allocations all have names. The agent's types make the name optional, but in a `durable=only` pool it
  * is always known.
  */
-type NamedResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
+type NamedAllocationResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 
 /** Creates the object that `openIpam` returns. */
 export function ipamHandle(agent: Agent, membership: Membership): Ipam {
@@ -78,7 +78,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     agent,
     ...addressMethods(agent, poolNames, check),
     watch(options = {}) {
-      const checked = check(options, scopeKinds);
+      const checked = check(options, scopeOptionKinds);
       if (!checked.ok) return withPublicCode(checked);
       const pools = selectPools(poolNames(), options);
       return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
@@ -111,17 +111,17 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
 }
 
 /** Checks a call's options, and runs it on the pools that they select. */
-type PoolRunner = <T extends IpamScope, Value>(
+type PoolCallRunner = <T extends IpamScope, Value>(
   options: T,
   expected: OptionKinds<T>,
   call: (pools: readonly string[]) => Promise<Result<Value>>,
 ) => Promise<IpamResult<Value>>;
 
-function createPoolRunner(
+function createPoolCallRunner(
   agent: Agent,
   poolNames: () => readonly string[],
   check: typeof checkStrictOptions,
-): PoolRunner {
+): PoolCallRunner {
   const isRemoved = trackRemoval(agent);
   return async (options, expected, call) => {
     const checked = check(options, expected);
@@ -140,7 +140,7 @@ function addressMethods(
   poolNames: () => readonly string[],
   check: typeof checkStrictOptions,
 ): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
-  const runInPools = createPoolRunner(agent, poolNames, check);
+  const runInPools = createPoolCallRunner(agent, poolNames, check);
   return {
     allocate: (name, options = {}) =>
       runInPools(options, optionKinds.allocate, async (pools) => {
@@ -150,36 +150,36 @@ function addressMethods(
         const allocated = options.pools
           ? agent.allocateDurable(request)
           : allocateSkippingDisabled(agent, request);
-        return allocated as NamedResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
+        return allocated as NamedAllocationResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     update: (name, options) =>
       runInPools(options, optionKinds.update, () => {
         const updated = agent.updateDurable({ ...options, name, newName: options.name });
-        return updated as NamedResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
+        return updated as NamedAllocationResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     lookup: (name, options = {}) =>
-      runInPools(options, scopeKinds, async (pools) => {
+      runInPools(options, scopeOptionKinds, async (pools) => {
         const nameCheck = checkName(name);
         if (!nameCheck.ok) return nameCheck;
         const found = await (agent.findDurable({
           ...options,
           name,
           pools,
-        }) as NamedResult<IpamList>);
+        }) as NamedAllocationResult<IpamList>);
         return found.ok ? ok(found.value.allocations) : found;
       }),
     release: (name, options = {}) =>
       runInPools(options, optionKinds.release, async (pools) => {
         const nameCheck = checkName(name);
         return nameCheck.ok
-          ? (agent.releaseDurable({ ...options, name, pools }) as NamedResult)
+          ? (agent.releaseDurable({ ...options, name, pools }) as NamedAllocationResult)
           : nameCheck;
       }),
     list: (options = {}) =>
       runInPools(
         options,
         optionKinds.list,
-        (pools) => agent.findDurable({ ...options, pools }) as NamedResult<IpamList>,
+        (pools) => agent.findDurable({ ...options, pools }) as NamedAllocationResult<IpamList>,
       ),
     export: (options = {}) =>
       runInPools(options, optionKinds.export, (pools) =>

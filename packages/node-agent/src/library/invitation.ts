@@ -60,7 +60,9 @@ export function parseInvitation(text: string): Result<Invitation> {
   const { network } = decoded.value.invitation;
   if (suffix === undefined) return ok({ token, network });
   const voucher = Buffer.from(suffix, 'base64url');
-  return voucher.length === voucherBytes ? ok({ token, network, voucher }) : refuseDamaged();
+  return voucher.length === voucherBytes
+    ? ok({ token, network, voucher })
+    : refuseDamagedInvitation();
 }
 
 /** Stores the authority key, unless the directory has one. Code: `key-io`. */
@@ -69,7 +71,7 @@ export function storeAuthorityKey(stateDir: string, key: AgentKey): Result<void>
   return existsSync(path) ? ok(undefined) : writeKey(path, key);
 }
 
-function refuseDamaged(): Result<never> {
+function refuseDamagedInvitation(): Result<never> {
   return refuse(
     'token-malformed',
     'The end of the invitation in `join` is missing or damaged. Copy it again, or call invite() on a running replica.',

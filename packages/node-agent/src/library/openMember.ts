@@ -1,18 +1,18 @@
 /** Founds, joins or reopens a replica of `openIpam` or a peer of `openRanges`, whichever its state directory needs. */
 import { type Result, refuse } from '@hedgerow/core';
-import { isForRanges } from '../agent/runtime/ownRanges.ts';
+import { isOpenedByOpenRanges } from '../agent/runtime/ownRanges.ts';
 import { withPortSharing } from '../agent/runtime/portSharing.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
-import { checkInterfaces } from '../host/machine/host.ts';
-import { checkUnused } from '../store/index.ts';
+import { checkCanListInterfaces } from '../host/machine/host.ts';
+import { checkStateDirUnused } from '../store/index.ts';
 import { refuseAborted } from './errors.ts';
-import { joinOrFound } from './firstStart.ts';
+import { joinOrFoundCluster } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
 import type { Settings } from './options.ts';
 import { withStartLock } from './startLock.ts';
 import { type RunningMember, startMember } from './startMember.ts';
-import { termsFor } from './terms.ts';
+import { libraryWordingFor } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
@@ -28,7 +28,7 @@ export async function openMember(
       'cannot-start',
       'Hedgerow does not run on Windows, because its state directory needs POSIX permissions and directory syncs. Run this program in WSL 2 or a Linux container.',
     );
-  const interfaces = checkInterfaces();
+  const interfaces = checkCanListInterfaces();
   if (!interfaces.ok) return interfaces;
   if (options.signal?.aborted) return refuseAborted();
   const running = await withStartLock(settings.agent.stateDir, () => start(settings, options));
@@ -40,7 +40,7 @@ export async function openMember(
   }
   // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
   becomeOperator(agent, membership);
-  warnOfCreate(agent, settings, options);
+  warnOfNeedlessCreate(agent, settings, options);
   return running;
 }
 
@@ -51,19 +51,25 @@ async function start(settings: Settings, options: IpamOptions): Promise<Result<R
     const { openListedReplica } = await import('./replicas/open.ts');
     return openListedReplica(settings, list, options);
   }
-  return checkUnused(agent.stateDir).ok
-    ? startNew(settings, options)
+  return checkStateDirUnused(agent.stateDir).ok
+    ? startNewMember(settings, options)
     : startMember(agent, invitation);
 }
 
-async function startNew(settings: Settings, options: IpamOptions): Promise<Result<RunningMember>> {
+async function startNewMember(
+  settings: Settings,
+  options: IpamOptions,
+): Promise<Result<RunningMember>> {
   const { invitation, agent: agentOptions } = settings;
-  const initialized = await joinOrFound({ ...options, stateDir: agentOptions.stateDir }, settings);
+  const initialized = await joinOrFoundCluster(
+    { ...options, stateDir: agentOptions.stateDir },
+    settings,
+  );
   if (!initialized.ok) return initialized;
   const started = await startMember(withPortSharing(agentOptions, initialized.value), invitation);
   await initialized.value.release?.();
   // A peer of `openRanges` has no vote to wait for.
-  if (!started.ok || isForRanges(agentOptions)) return started;
+  if (!started.ok || isOpenedByOpenRanges(agentOptions)) return started;
   const { agent } = started.value;
   const ready = await waitUntilVoting(agent, options.signal);
   if (!ready.ok) {
@@ -88,9 +94,13 @@ async function waitUntilVoting(
   );
 }
 
-function warnOfCreate(agent: Agent, settings: Settings, { create, join }: IpamOptions): void {
+function warnOfNeedlessCreate(
+  agent: Agent,
+  settings: Settings,
+  { create, join }: IpamOptions,
+): void {
   if (!create || join || agent.members().length < 2) return;
-  const { openFunction, noun } = termsFor(settings.agent);
+  const { openFunction, noun } = libraryWordingFor(settings.agent);
   process.emitWarning(
     `${openFunction}: this ${noun} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
     { code: 'HEDGEROW_CREATE' },

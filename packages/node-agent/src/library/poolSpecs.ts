@@ -10,13 +10,13 @@ import type { PoolReport } from '../contract/pools.ts';
 import { withPublicCode } from './errors.ts';
 
 /** Adds `durable=only` to a definition that lacks it. */
-export function withDurable(spec: string): string {
+export function withDurableOnly(spec: string): string {
   return /,\s*durable=/.test(spec) ? spec : `${spec},durable=only`;
 }
 
 /** Parses definitions as those of `durable=only` pools. Code: `bad-pool`. */
 export function parseDurablePools(specs: readonly string[]): Result<readonly Pool[]> {
-  const pools = parseNewPools(specs.map(withDurable));
+  const pools = parseNewPools(specs.map(withDurableOnly));
   if (pools.ok) return pools;
   // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.
   const asWritten = parseNewPools(specs);

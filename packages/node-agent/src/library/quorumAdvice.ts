@@ -2,11 +2,11 @@
 import type { Agent } from '../contract/agent.ts';
 
 /** Replicas that were removed by force never learn of it among themselves. */
-export const eraseAdvice: string =
+export const eraseVolumesAdvice: string =
   'erase their volumes: if they start again, they can form their old majority and allocate addresses twice.';
 
 /** The remedy for a lost majority. */
-export const forceAdvice: string =
+export const lostMajorityAdvice: string =
   'Start the other replicas. If their volumes are lost, call remove() with `force` on a replica that has kept its volume.';
 
 /** The remedy for moved volumes that wait for a lost one. */
@@ -14,7 +14,7 @@ export const movedVolumeAdvice: string =
   'A replica whose volume was moved or restored does not vote until the others confirm it, so start them. Only if their volumes are lost, and each moved volume is the latest and only copy, open the moved replicas once with `alone: true`.';
 
 /** True if this replica cannot finish its start until others confirm its moved volume. */
-export function awaitsConfirmation(agent: Agent): boolean {
+export function awaitsVolumeConfirmation(agent: Agent): boolean {
   return agent.status().waiting.some(({ code, cause }) => code === 'start' && cause === 'copied');
 }
 
@@ -29,5 +29,5 @@ export function areVotesWithheld(agent: Agent): boolean {
 
 /** True if the missing quorum points to a moved volume, here or on a connected replica. */
 export function needsAloneOption(agent: Agent): boolean {
-  return awaitsConfirmation(agent) || areVotesWithheld(agent);
+  return awaitsVolumeConfirmation(agent) || areVotesWithheld(agent);
 }

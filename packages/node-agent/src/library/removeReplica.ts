@@ -9,8 +9,8 @@ import { refuseAborted } from './errors.ts';
 import { createForgetter } from './forgetLost.ts';
 import {
   areVotesWithheld,
-  awaitsConfirmation,
-  eraseAdvice,
+  awaitsVolumeConfirmation,
+  eraseVolumesAdvice,
   movedVolumeAdvice,
   needsAloneOption,
 } from './quorumAdvice.ts';
@@ -24,7 +24,7 @@ const removalTimeoutMs = 300_000;
 const pollIntervalMs = 100;
 
 /** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
-type Step = () => Promise<Result<string | undefined>>;
+type AdvanceRemoval = () => Promise<Result<string | undefined>>;
 
 /** Implements `Ipam.remove`. */
 export async function removeReplicas(
@@ -34,7 +34,7 @@ export async function removeReplicas(
 ): Promise<Result<void>> {
   if (signal?.aborted) return refuseAborted();
   if (replicas.length === 0) return refuse('bad-option', 'Name at least one replica to remove.');
-  if (force) return removeLost(running, replicas, signal);
+  if (force) return removeLostReplicas(running, replicas, signal);
   for (const replica of replicas) {
     const outcome = await removeReplica(running.agent, replica, signal);
     if (!outcome.ok) return outcome;
@@ -42,7 +42,7 @@ export async function removeReplicas(
   return ok(undefined);
 }
 
-async function removeLost(
+async function removeLostReplicas(
   running: RunningMember,
   replicas: readonly string[],
   signal: AbortSignal | undefined,
@@ -50,7 +50,7 @@ async function removeLost(
   const { agent } = running;
   const lost: ForgetReport[] = [];
   for (const replica of replicas) {
-    const found = findLost(agent, replica);
+    const found = findLostReplica(agent, replica);
     if (!found.ok) return found;
     lost.push(found.value);
   }
@@ -68,14 +68,14 @@ async function removeLost(
   });
   if (outcome.ok || outcome.error.code === 'unconfirmed')
     process.emitWarning(
-      `openIpam: after the forced removal of ${replicas.join(', ')}, ${eraseAdvice}`,
+      `openIpam: after the forced removal of ${replicas.join(', ')}, ${eraseVolumesAdvice}`,
       { code: 'HEDGEROW_FORCED' },
     );
   return outcome;
 }
 
 /** Finds a lost replica. Its successor may already have its name, so a shared name means the only unreachable member. */
-export function findLost(agent: Agent, replica: string): Result<ForgetReport> {
+export function findLostReplica(agent: Agent, replica: string): Result<ForgetReport> {
   const found = agent.aboutForget(replica);
   if (found.ok || found.error.code !== 'ambiguous') return found;
   const [lost, ...others] = unreachableIdsByName(agent, replica);
@@ -106,7 +106,7 @@ async function checkSurvivorsVote(
     .filter(({ member, isGone }) => !isGone && !lost.some((each) => each.member === member));
   // A sole survivor needs no vote, and no peer remains that could confirm it.
   if (remaining.length === 1) return ok(undefined);
-  if (awaitsConfirmation(agent)) return refuseNoQuorum('cannot-remove');
+  if (awaitsVolumeConfirmation(agent)) return refuseNoQuorum('cannot-remove');
   const needsForce = lost.some(({ preview }) => preview?.forceWith.length);
   if (needsForce || !areVotesWithheld(agent)) return ok(undefined);
   // The lookup waits for an election that is under way.
@@ -139,7 +139,7 @@ export async function removeReplica(
       if (needsAloneOption(agent)) return refuseNoQuorum('not-ready');
       return refuse(
         'not-ready',
-        `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`, and ${eraseAdvice}`,
+        `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`, and ${eraseVolumesAdvice}`,
       );
     }
     if (!quorum.ok) return quorum;
@@ -152,7 +152,7 @@ export async function removeReplica(
 export async function waitUntilRemoved(
   replica: string,
   signal: AbortSignal | undefined,
-  step: Step,
+  step: AdvanceRemoval,
 ): Promise<Result<void>> {
   const deadline = performance.now() + removalTimeoutMs;
   for (;;) {
@@ -168,7 +168,7 @@ export async function waitUntilRemoved(
   }
 }
 
-async function leave(agent: Agent): ReturnType<Step> {
+async function leave(agent: Agent): ReturnType<AdvanceRemoval> {
   const { state } = agent.leaving();
   if (state === 'left') return ok(undefined);
   if (
@@ -190,7 +190,7 @@ async function leave(agent: Agent): ReturnType<Step> {
  * Returns the function that advances a member's removal. Each call chooses again between `leave` and `forget`, because
  * the replica may stop during its leave, or only seem connected.
  */
-function createRemovalStep(agent: Agent, member: string): Step {
+function createRemovalStep(agent: Agent, member: string): AdvanceRemoval {
   let lastOrder: 'leave' | 'forget' | undefined;
   return async () => {
     const report = agent.aboutForget(member);

@@ -11,7 +11,12 @@ import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../identity/keys/index.ts';
 import { refuseAborted } from './errors.ts';
 import { becomeOperator, type Membership } from './invitation.ts';
-import { changeableSettings, hasHadPrefix, parseDurablePools, withDurable } from './poolSpecs.ts';
+import {
+  changeableSettings,
+  hasHadPrefix,
+  parseDurablePools,
+  withDurableOnly,
+} from './poolSpecs.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
 const [additionTimeoutMs, pollIntervalMs] = [30_000, 50];
@@ -45,7 +50,7 @@ export async function setPool(
   const [pool] = parsed.value as readonly [Pool];
   const current = agent.pools().find(({ name }) => name === pool.name);
   if (current !== undefined) return changePool(call, current, pool, spec);
-  return addSpace(call, () => agent.planAddition(withDurable(spec), call.signer.member));
+  return addOrGrowPool(call, () => agent.planAddition(withDurableOnly(spec), call.signer.member));
 }
 
 async function changePool(
@@ -82,7 +87,7 @@ async function changePool(
       'bad-pool',
       `One call cannot both grow pool ${pool.name} and change its properties. Call setPool('${pool.name}=${pool.prefix}') first.`,
     );
-  return addSpace(call, () => agent.planGrowth(pool.name, pool.prefix, signer.member));
+  return addOrGrowPool(call, () => agent.planGrowth(pool.name, pool.prefix, signer.member));
 }
 
 function publish({ agent, signer }: CallContext, { change }: PoolPlan): Result<void> {
@@ -125,7 +130,7 @@ function planProperties(
 }
 
 /** Publishes the request for a new or wider pool, and waits until `plan` finds nothing left to do. */
-async function addSpace(
+async function addOrGrowPool(
   { agent, signer, signal }: CallContext,
   plan: () => Result<AdditionPlan>,
 ): Promise<Result<void>> {

@@ -1,6 +1,6 @@
 /**
  * Lets at most one of several replicas with `create` and `peers` found a cluster. Each listens on its port before it
- * probes its peers, so of any two, at least one finds the other. The one with the lower random ticket founds.
+ * probes its peers, so of any two, at least one finds the other. The one with the lower random bid founds.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -16,20 +16,20 @@ import { refuseAborted } from './errors.ts';
 const probeTimeoutMs = 3_000;
 /** The pause between two rounds of probes. A founder's port is closed for a moment, while its agent takes it over. */
 const probeIntervalMs = 500;
-const ticketPrefix = 'hedgerow-founding ';
-/** Sorts before every ticket, so that a peer that has a cluster always wins. */
-const runningPeerTicket = '';
+const founderBidPrefix = 'hedgerow-founding ';
+/** Sorts before every bid, so that a peer that has a cluster always wins. */
+const runningPeerBid = '';
 
 /** Succeeds if this replica may found, and returns the function that frees its port. Codes: `cluster-exists`, `aborted`. */
 export async function claimFounding(options: IpamOptions): Promise<Result<() => Promise<void>>> {
   const { peers = [], listen = defaultListen } = options;
   if (peers.length === 0) return ok(async () => {});
-  const ticket = ticketPrefix + randomUUID();
-  const servers = await Promise.all(listen.map((address) => serveTicket(address, ticket)));
+  const ownBid = founderBidPrefix + randomUUID();
+  const servers = await Promise.all(listen.map((address) => serveFounderBid(address, ownBid)));
   const release = async (): Promise<void> => {
     for (const server of servers) server.close();
   };
-  const election = await electFounder(options, ticket);
+  const election = await electFounder(options, ownBid);
   if (election.ok && servers.some(({ listening }) => listening) === listen.length > 0)
     return ok(release);
   await release();
@@ -42,46 +42,46 @@ export async function claimFounding(options: IpamOptions): Promise<Result<() => 
 
 async function electFounder(
   { stateDir, peers = [], signal }: IpamOptions,
-  ticket: string,
+  bid: string,
 ): Promise<Result<void>> {
   let wasAlone = false;
   for (;;) {
-    const tickets = await Promise.all(peers.map((peer) => fetchTicket(peer, signal)));
+    const peerBids = await Promise.all(peers.map((peer) => fetchFounderBid(peer, signal)));
     if (signal?.aborted) return refuseAborted();
-    const winner = peers.find((_, at) => (tickets[at] ?? ticket) < ticket);
+    const winner = peers.find((_, at) => (peerBids[at] ?? bid) < bid);
     if (winner !== undefined)
       return refuse(
         'cluster-exists',
         `${stateDir} is empty, but the peer ${winner} already runs. No cluster was founded, because it would allocate the same addresses. Set \`join\` to the result of invite() on that replica, or give all replicas the options \`replicas\` and \`secret\`.`,
       );
-    const isAlone = tickets.every((each) => each === undefined || each === ticket);
+    const isAlone = peerBids.every((each) => each === undefined || each === bid);
     if (isAlone && wasAlone) return ok(undefined);
     wasAlone = isAlone;
     await sleep(probeIntervalMs);
   }
 }
 
-/** Sends the ticket to every caller. The server may fail to listen, as on the IPv6 address of a host without IPv6. */
-async function serveTicket(address: string, ticket: string): Promise<Server> {
+/** Sends the bid to every caller. The server may fail to listen, as on the IPv6 address of a host without IPv6. */
+async function serveFounderBid(address: string, bid: string): Promise<Server> {
   const server = createServer((socket) => {
-    socket.on('error', () => {}).end(ticket, () => socket.destroy());
+    socket.on('error', () => {}).end(bid, () => socket.destroy());
   });
   server.listen({ ...endpointOf(address), ipv6Only: address.startsWith('/ip6/'), exclusive: true });
   await once(server, 'listening').catch(() => {});
   return server;
 }
 
-/** The peer's ticket, or undefined if it is absent. Any other listener, such as an agent, counts as `runningPeerTicket`. */
-async function fetchTicket(
+/** The peer's bid, or undefined if it is absent. Any other listener, such as an agent, counts as `runningPeerBid`. */
+async function fetchFounderBid(
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const first = await probe(peer, signal);
+  const first = await probePeer(peer, signal);
   // A loser that closes its port resets the connections that it has not accepted yet, and would look like an agent.
-  return first.wasReset ? (await probe(peer, signal)).found : first.found;
+  return first.wasReset ? (await probePeer(peer, signal)).found : first.found;
 }
 
-function probe(
+function probePeer(
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly found: string | undefined; readonly wasReset: boolean }> {
@@ -94,16 +94,16 @@ function probe(
   let found: string | undefined;
   let wasReset = false;
   socket.on('connect', () => {
-    found = runningPeerTicket;
+    found = runningPeerBid;
   });
   socket.setEncoding('utf8').once('data', (text: string) => {
-    if (text.startsWith(ticketPrefix)) found = text;
+    if (text.startsWith(founderBidPrefix)) found = text;
     socket.destroy();
   });
   socket.on('timeout', () => socket.destroy());
   socket.on('error', ({ code }: NodeJS.ErrnoException) => {
     wasReset = code === 'ECONNRESET';
-    if (wasReset) found ??= runningPeerTicket;
+    if (wasReset) found ??= runningPeerBid;
   });
   return new Promise((resolve) => socket.on('close', () => resolve({ found, wasReset })));
 }

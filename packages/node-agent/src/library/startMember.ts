@@ -3,8 +3,8 @@
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import { withLibraryMarker } from '../agent/runtime/audience.ts';
-import { readMemberEnd } from '../agent/runtime/memberEnd.ts';
-import { isForRanges } from '../agent/runtime/ownRanges.ts';
+import { readMembershipEnd } from '../agent/runtime/memberEnd.ts';
+import { isOpenedByOpenRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { openState } from '../store/index.ts';
 import { detach } from '../support/bugs.ts';
@@ -12,7 +12,7 @@ import { nextTurn } from '../support/turns.ts';
 import { createAgent } from './createAgent.ts';
 import { refusePeerRemoved, refuseRemoved } from './errors.ts';
 import type { Invitation, Membership } from './invitation.ts';
-import { termsFor } from './terms.ts';
+import { libraryWordingFor } from './terms.ts';
 
 /** A replica whose agent has started. */
 export interface RunningMember {
@@ -37,7 +37,7 @@ export async function startMember(
 }
 
 function warnOfFailure(options: AgentOptions, { stack = '' }: Error): void {
-  const { openFunction, noun } = termsFor(options);
+  const { openFunction, noun } = libraryWordingFor(options);
   process.emitWarning(
     `${openFunction}: this ${noun} stopped after an internal failure. Call close(), and open it again. Please report this.`,
     { code: 'HEDGEROW_FAILED', detail: stack },
@@ -53,18 +53,21 @@ function loadMembership(
   const state = openState(stateDir);
   if (!state.ok) return state;
   const { genesis, network } = state.value.store.identity;
-  const departure = readMemberEnd(state.value);
+  const departure = readMembershipEnd(state.value);
   state.value.store.close();
   if (!departure.ok) return departure;
   if (departure.value !== undefined)
-    return isForRanges(options) ? refusePeerRemoved() : refuseRemoved();
+    return isOpenedByOpenRanges(options) ? refusePeerRemoved() : refuseRemoved();
   if (invitation !== undefined && invitation.network !== network)
     return refuse(
       'cannot-join',
-      `The ${termsFor(options).noun} in ${stateDir} belongs to another cluster than the invitation. To reopen it, omit \`join\`. To join, use an empty \`stateDir\`.`,
+      `The ${libraryWordingFor(options).noun} in ${stateDir} belongs to another cluster than the invitation. To reopen it, omit \`join\`. To join, use an empty \`stateDir\`.`,
     );
   // Refuse before the agent starts, because it would become a voter that the replicas need.
-  if (isForRanges(options) && must(decodeGenesis(genesis)).pools.every(({ durable }) => durable))
+  if (
+    isOpenedByOpenRanges(options) &&
+    must(decodeGenesis(genesis)).pools.every(({ durable }) => durable)
+  )
     return refuse(
       'cannot-join',
       `${stateDir} belongs to a cluster of openIpam, whose pools have no ranges. Found a cluster with \`create\` in another \`stateDir\`.`,

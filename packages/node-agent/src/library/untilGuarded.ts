@@ -3,7 +3,7 @@
  * one that is lost without guardians can only be removed by force.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { minGuardedMembers } from '@hedgerow/core/internal/recovery';
+import { minMembersForGuardians } from '@hedgerow/core/internal/recovery';
 import type { Agent } from '../contract/agent.ts';
 
 type AgentReports = Pick<Agent, 'members' | 'status'>;
@@ -27,12 +27,12 @@ function hasGuardians(agent: AgentReports): boolean {
   const current = agent.members().filter(({ isGone }) => !isGone);
   const running =
     agent.status().sharedNames?.voters ?? current.filter(({ connected }) => connected);
-  if (running.length < minGuardedMembers) return true;
+  if (running.length < minMembersForGuardians) return true;
   const currentIds = new Set(current.map(({ member }) => member));
   return current
     .filter(({ connected }) => connected)
     .every(({ guardians }) => {
       const remaining = guardians?.members.filter((member) => currentIds.has(member)) ?? [];
-      return remaining.length >= minGuardedMembers;
+      return remaining.length >= minMembersForGuardians;
     });
 }

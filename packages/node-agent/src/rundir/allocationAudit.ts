@@ -14,30 +14,31 @@ import type { Steps } from '../support/turns.ts';
 import type { AllocationLog } from './allocationLog.ts';
 import type { AddressInBlock } from './holder.ts';
 import { nodeFiles as files } from './nodeFiles.ts';
-import { claimedNames, claimsFingerprint } from './runAddresses.ts';
+import { blocksByClaimedAddress, claimsFingerprint } from './runAddresses.ts';
 
 /** The tolerated difference between a file's timestamp and the time in the matching log line. */
-const toleranceMs = 50;
+const timestampToleranceMs = 50;
 
 /**
  * Compares the allocation log with the run directory, and returns the steps that log the differences. Call `log.drain`
  * before running those steps, because most differences are changes that plugins have queued meanwhile. `sinceMs` is the
  * time of the previous comparison, or of the agent's start.
  */
-export function* auditSteps(
+export function* auditAllocationLog(
   place: RunPlace,
   log: AllocationLog,
   sinceMs: number,
 ): Steps<Steps<void>> {
   const { needsFullAudit, allocations, releasedMs } = log;
   log.needsFullAudit = false;
-  for (const [key, ms] of releasedMs) if (ms < sinceMs - toleranceMs) releasedMs.delete(key);
+  for (const [key, ms] of releasedMs)
+    if (ms < sinceMs - timestampToleranceMs) releasedMs.delete(key);
   const cooldowns = yield* cooldownsSince(place, sinceMs);
   const fingerprint = `${allocations.size} ${yield* claimsFingerprint(files, place)}`;
   const isUnchanged =
     fingerprint === log.lastFingerprint && !needsFullAudit && cooldowns.size === 0;
   log.lastFingerprint = fingerprint;
-  const claimed = isUnchanged ? undefined : yield* claimedNames(files, place);
+  const claimed = isUnchanged ? undefined : yield* blocksByClaimedAddress(files, place);
   const differences: { key: string; logged: string | undefined; line: string }[] = [];
   for (const key of new Set(claimed && [...claimed.keys(), ...allocations.keys()])) {
     const [location, logged] = [claimed?.get(key), allocations.get(key)?.claim];
@@ -45,7 +46,7 @@ export function* auditSteps(
     const address = parseAddressName(key);
     const line =
       location && address
-        ? missingLine(place, { ...location, address }, logged)
+        ? missingLogLine(place, { ...location, address }, logged)
         : logged && `${Date.now()} ${key} ${logged}`;
     // Make the next audit compare again, because an ADD in progress may complete without changing its block.
     if (line || !logged) log.lastFingerprint = undefined;
@@ -53,7 +54,7 @@ export function* auditSteps(
     yield;
   }
   const isReleasedSince = (key: string, ms: number): boolean =>
-    (releasedMs.get(key) ?? 0) >= ms - toleranceMs;
+    (releasedMs.get(key) ?? 0) >= ms - timestampToleranceMs;
   function* report(): Steps<void> {
     const missing = differences.filter(
       ({ key, logged, line }) =>
@@ -78,7 +79,7 @@ export function* auditSteps(
  * Builds the line that the allocation log lacks for an address. Returns undefined if the address has no completed
  * allocation, or if its claim has the id `logged`, which the log already has.
  */
-function missingLine(
+function missingLogLine(
   place: RunPlace,
   location: AddressInBlock,
   logged?: string,

@@ -6,7 +6,7 @@ import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { silentLog } from '../contract/log.ts';
 import { runAllSteps } from '../support/turns.ts';
-import { auditSteps } from './allocationAudit.ts';
+import { auditAllocationLog } from './allocationAudit.ts';
 import { AllocationLog } from './allocationLog.ts';
 import { nodeFiles } from './nodeFiles.ts';
 
@@ -54,19 +54,19 @@ test.each([
 test('an audit of the allocation log infers a release only if the queue does not report it', () => {
   const { drain, place, log } = setUp();
   drain(allocation);
-  const report = runAllSteps(auditSteps(place, log, 0));
+  const report = runAllSteps(auditAllocationLog(place, log, 0));
   drain(release);
   runAllSteps(report);
   expect(drain(allocation)).toMatchObject([{ code: 'allocated' }]);
   log.releasedMs.clear();
-  runAllSteps(runAllSteps(auditSteps(place, log, 0)));
+  runAllSteps(runAllSteps(auditAllocationLog(place, log, 0)));
   expect(drain()).toMatchObject([{ cause: 'unreported' }, { code: 'released', inferred: true }]);
 });
 
 test('an audit reports a gap in the allocation log for an address in cooldown without a logged release', () => {
   const { drain, place, log } = setUp();
   fs.mkdirSync(`${place.boot}/pools/p/resting/10.0.0.9`, { recursive: true });
-  runAllSteps(runAllSteps(auditSteps(place, log, 0)));
+  runAllSteps(runAllSteps(auditAllocationLog(place, log, 0)));
   expect(drain()).toMatchObject([{ cause: 'unreported' }]);
 });
 
@@ -74,7 +74,7 @@ test('an audit of the allocation log rereads a block only after it has changed',
   const { drain, place, log } = setUp();
   const block = blockPath(place, 'p', 'blocks', prefixOf('10.0.0.0/26'));
   fs.mkdirSync(`${block}/10.0.0.9`, { recursive: true });
-  const audit = () => runAllSteps(runAllSteps(auditSteps(place, log, 0)));
+  const audit = () => runAllSteps(runAllSteps(auditAllocationLog(place, log, 0)));
   drain(allocation);
   audit();
   const readdir = vi.spyOn(nodeFiles, 'readdir');

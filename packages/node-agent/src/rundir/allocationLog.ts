@@ -23,7 +23,7 @@ const linePattern =
   /^(\d{1,15}) (\S+) ([0-9a-f]{16,64})(?: (\S+) ([^\s/]+)\/([^\s:]+):(\S+) (".*"))?$/s;
 
 /** An allocation or release that a plugin has queued for the agent's log. */
-interface Change {
+interface AllocationChange {
   readonly line: string;
   readonly atMs: number;
   /** The address as a file name. */
@@ -33,7 +33,7 @@ interface Change {
   readonly holder?: Readonly<Record<string, unknown>>;
 }
 
-function parseChange(line: string): Change | undefined {
+function parseChange(line: string): AllocationChange | undefined {
   const [, ms, key = '', claim = '', pool, network, container, ifname, quoted] =
     linePattern.exec(line) ?? [];
   const parsed = parseAddressName(key);
@@ -54,14 +54,14 @@ function readLines(path: string): readonly string[] {
 
 /** Logs the allocations and releases that plugins queue. Its methods throw if the run directory cannot be written. */
 export class AllocationLog {
-  /** The logged allocations that have no logged release, by `Change.key`. */
-  readonly allocations: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
-  /** The time of each recent release, by address. `auditSteps` removes the entries from before its previous run. */
+  /** The logged allocations that have no logged release, by `AllocationChange.key`. */
+  readonly allocations: Map<string, Pick<AllocationChange, 'claim' | 'line'>> = new Map();
+  /** The time of each recent release, by address. `auditAllocationLog` removes the entries from before its previous run. */
   readonly releasedMs: Map<string, number> = new Map();
   /** True if the next audit must compare every holder with the log, as at the start or after lines were lost. */
   needsFullAudit = true;
   /**
-   * A fingerprint of the claims from the last time that `auditSteps` compared them with this log. It is undefined if
+   * A fingerprint of the claims from the last time that `auditAllocationLog` compared them with this log. It is undefined if
    * they differed. While the fingerprint stays the same, the comparison can be skipped.
    */
   lastFingerprint: string | undefined;
@@ -156,7 +156,7 @@ export class AllocationLog {
     this.reportGap(cause);
   }
 
-  #remember({ key, claim, line, holder, atMs }: Change): void {
+  #remember({ key, claim, line, holder, atMs }: AllocationChange): void {
     if (holder) this.allocations.set(key, { claim, line });
     else this.allocations.delete(key);
     this.#lastMs = atMs;

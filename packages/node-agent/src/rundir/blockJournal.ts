@@ -73,11 +73,11 @@ export interface BlockJournal {
   readonly isDirectoryLost: boolean;
 }
 
-type Changes = Readonly<Record<string, string | undefined>>;
+type NoteChanges = Readonly<Record<string, string | undefined>>;
 
 const notePrefix = 'block ';
 /** The note with the sequence number. It cannot collide with a block's, whose name has a pool and a prefix. */
-const sequenceNote = 'block notes';
+const sequenceNoteName = 'block notes';
 const phases: ReadonlySet<string> = new Set<BlockPhase>(['open', 'closed', 'draining', 'removed']);
 
 /** Loads the block journal of this boot. Refuses if the store cannot be read. */
@@ -94,9 +94,9 @@ export function readBlockJournal(
     const [value = '', boot] = text.split(' ');
     if (boot === bootId) bootNotes.set(name, value);
   }
-  const databaseSequence = Number(bootNotes.get(sequenceNote) ?? 0);
-  bootNotes.delete(sequenceNote);
-  const runDirSequence = readSequence(files, place);
+  const databaseSequence = Number(bootNotes.get(sequenceNoteName) ?? 0);
+  bootNotes.delete(sequenceNoteName);
+  const runDirSequence = readSequenceNumber(files, place);
   const last = Math.max(runDirSequence, databaseSequence);
   const counter = createSequenceCounter(files, place, last, runDirSequence < databaseSequence);
   if (runDirSequence <= databaseSequence) {
@@ -109,7 +109,7 @@ export function readBlockJournal(
     );
   }
   const phaseByBlock = readPhasesFromRunDir(files, place);
-  const unwritten: Record<string, string | undefined> = { [sequenceNote]: `${last} ${bootId}` };
+  const unwritten: Record<string, string | undefined> = { [sequenceNoteName]: `${last} ${bootId}` };
   for (const name of bootNotes.keys()) unwritten[name] = undefined;
   for (const [name, phase] of phaseByBlock) unwritten[name] = `${phase} ${bootId}`;
   // Continue even if this write fails, because the journal's next write includes these changes.
@@ -122,7 +122,7 @@ export function readBlockJournal(
 interface JournalState {
   readonly phaseByBlock: Map<string, BlockPhase>;
   /** Changes that are not in the database yet. */
-  unwritten: Changes;
+  unwritten: NoteChanges;
   readonly counter: SequenceCounter;
 }
 
@@ -131,7 +131,7 @@ function createJournal(store: NoteStore, bootId: string, state: JournalState): B
   function write(phases: readonly (readonly [string, BlockPhase])[]): Result<void> {
     const number = counter.next();
     if (typeof number === 'string') return refuse('run-directory', number);
-    const changes: Record<string, string> = { [sequenceNote]: `${number} ${bootId}` };
+    const changes: Record<string, string> = { [sequenceNoteName]: `${number} ${bootId}` };
     for (const [name, phase] of phases) changes[name] = `${phase} ${bootId}`;
     // The write needs no sync, because the notes of this boot are ignored after a power loss.
     const written = store.putNotes({ ...state.unwritten, ...changes }, 'boot');
@@ -142,15 +142,15 @@ function createJournal(store: NoteStore, bootId: string, state: JournalState): B
     return written;
   }
   return {
-    get: (pool, prefix) => phaseByBlock.get(nameOf(pool, prefix)),
+    get: (pool, prefix) => phaseByBlock.get(noteNameOf(pool, prefix)),
     set(pool, prefix, phase) {
-      const name = nameOf(pool, prefix);
+      const name = noteNameOf(pool, prefix);
       return phaseByBlock.get(name) === phase ? ok(undefined) : write([[name, phase]]);
     },
     all: () => [...phaseByBlock.keys()].map(blockOf),
     acceptLoss(blocks) {
       const written = write(
-        blocks.map(({ pool, prefix, phase }) => [nameOf(pool, prefix), phase] as const),
+        blocks.map(({ pool, prefix, phase }) => [noteNameOf(pool, prefix), phase] as const),
       );
       const problem = written.ok && counter.isLost ? counter.rewrite() : undefined;
       return problem === undefined ? written : refuse('run-directory', problem);
@@ -161,7 +161,7 @@ function createJournal(store: NoteStore, bootId: string, state: JournalState): B
   };
 }
 
-function nameOf(pool: string, prefix: Cidr): string {
+function noteNameOf(pool: string, prefix: Cidr): string {
   return `${notePrefix}${pool} ${prefix}`;
 }
 
@@ -189,7 +189,7 @@ function readPhasesFromRunDir(files: Files, place: RunPlace): Map<string, BlockP
       const names = files.readdir(areaPath(place, pool, area));
       for (const name of typeof names === 'string' ? [] : names) {
         const block = parseBlockName(name);
-        if (block !== undefined) phaseByBlock.set(nameOf(pool, formatPrefix(block)), phase);
+        if (block !== undefined) phaseByBlock.set(noteNameOf(pool, formatPrefix(block)), phase);
       }
     }
   }
@@ -218,7 +218,7 @@ interface SequenceCounter {
 }
 
 /** The number in the run directory; 0 when there is none. */
-function readSequence(files: Files, place: RunPlace): number {
+function readSequenceNumber(files: Files, place: RunPlace): number {
   const read = files.readlink(notesPath(place));
   const number = typeof read === 'string' ? 0 : Number(read.target);
   return Number.isSafeInteger(number) && number > 0 ? number : 0;
@@ -239,14 +239,14 @@ function createSequenceCounter(
   /** The journal's last stored sequence number. Only `commit` advances it, so a failed write's number is reused. */
   let number = last;
   function checkLost(): boolean {
-    isLost ||= readSequence(files, place) !== linkedNumber;
+    isLost ||= readSequenceNumber(files, place) !== linkedNumber;
     return isLost;
   }
   return {
     next() {
       if (checkLost()) return number + 1;
       if (linkedNumber === number) {
-        const error = writeSequence(files, place, number + 1);
+        const error = writeSequenceNumber(files, place, number + 1);
         if (error !== undefined) return `cannot number a block journal entry: ${error}`;
         linkedNumber = number + 1;
       }
@@ -257,7 +257,7 @@ function createSequenceCounter(
       linkedNumber = Math.max(linkedNumber, number);
     },
     rewrite() {
-      const error = writeSequence(files, place, number);
+      const error = writeSequenceNumber(files, place, number);
       if (error !== undefined) return `cannot renumber the block journal: ${error}`;
       linkedNumber = number;
       isLost = false;
@@ -270,7 +270,7 @@ function createSequenceCounter(
 }
 
 /** Replaces the symlink atomically. First removes any temporary link that a crash left. */
-function writeSequence(files: Files, place: RunPlace, number: number): FileError {
+function writeSequenceNumber(files: Files, place: RunPlace, number: number): FileError {
   const path = notesPath(place);
   const tempPath = `${path}.new`;
   files.unlink(tempPath);

@@ -2,7 +2,7 @@
  * Publishes and withdraws blocks in the run directory, so that a crash at any step can be told from a wipe.
  *
  * Publish: create the directory in prepared/, note `open`, create the marker, rename the directory into place.
- * Withdraw: rename it to draining/, note `draining`, wait until it is empty and past its cooldown, note `removeError`,
+ * Withdraw: rename it to draining/, note `draining`, wait until it is empty and past its cooldown, note `removed`,
  * create a directory in prepared/, remove the block, then the marker, then the prepared directory. Notes of other boots
  * are ignored.
  *
@@ -83,7 +83,7 @@ export interface BlockContext {
 }
 
 /** Opens a block. If a crash interrupted the block's withdrawal, it finishes that withdrawal instead. */
-export function publishStep(
+export function advancePublish(
   context: BlockContext,
   block: BlockRef,
   withdrawnBefore: boolean,
@@ -91,13 +91,14 @@ export function publishStep(
   const wipeOutcome = closeIfUnmarked(context, block);
   if (wipeOutcome !== undefined) return wipeOutcome;
   const phase = context.notes.get(block.pool, block.prefix);
-  if (phase === 'removed' && !withdrawnBefore && !block.isNew) return withdrawStep(context, block);
+  if (phase === 'removed' && !withdrawnBefore && !block.isNew)
+    return advanceWithdrawal(context, block);
   // A block that was closed while its ownership was in doubt is not reopened here. It becomes reserve once empty.
-  if (phase === 'draining' || phase === 'closed') return withdrawStep(context, block);
+  if (phase === 'draining' || phase === 'closed') return advanceWithdrawal(context, block);
   const state = stateOf(context, block);
   if (typeof state === 'object') return failedOutcome('look for the block', state.error);
   // The block was moved to draining/ without a note, perhaps by hand. It must not reopen, so withdraw it.
-  if (state === 'draining') return withdrawStep(context, block);
+  if (state === 'draining') return advanceWithdrawal(context, block);
   if (state === 'open') return recordPhase(context, block, 'open') ?? { kind: 'published' };
   return detectWipe(context, block) ?? createBlock(context, block);
 }
@@ -164,14 +165,14 @@ export function detectWipe(context: BlockContext, block: BlockRef): BlockOutcome
 }
 
 /** Closes a block to new allocations, and keeps its existing ones. */
-export function closeStep(context: BlockContext, block: BlockRef): BlockOutcome {
+export function advanceClose(context: BlockContext, block: BlockRef): BlockOutcome {
   const phase = context.notes.get(block.pool, block.prefix);
   const next = phase === 'draining' || phase === 'removed' ? phase : 'closed';
   return moveToClosed(context, block, next) ?? { kind: 'closed' };
 }
 
 /** Advances the withdrawal of a block. Repeat it while it returns `waiting`. */
-export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutcome {
+export function advanceWithdrawal(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place, notes } = context;
   const cooldownMs = context.poolCooldowns.get(block.pool) ?? context.restMs;
   const isRemoved = notes.get(block.pool, block.prefix) === 'removed';
@@ -179,17 +180,17 @@ export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutco
   if (closeOutcome !== undefined) return closeOutcome;
   const prefix = prefixOf(block.prefix);
   const closing = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
-  if (closing.kind === 'busy') return waiting(`addresses still in use: ${closing.taken}`);
+  if (closing.kind === 'busy') return waitingOutcome(`addresses still in use: ${closing.taken}`);
   if (closing.kind === 'resting' && !block.skipsCooldown)
     return { kind: 'waiting', reason: 'in cooldown', cooldownMs: closing.leftMs };
   if (closing.kind === 'failed') return failedOutcome('inspect the block', closing.error);
-  const outcome = recordPhase(context, block, 'removed') ?? remove(context, block);
-  const isEarly = outcome.kind === 'withdrawn' && closing.kind === 'resting';
-  return isEarly ? { kind: 'withdrawn', cooldownMs: closing.leftMs } : outcome;
+  const outcome = recordPhase(context, block, 'removed') ?? removeEmptyBlock(context, block);
+  const isWithdrawnInCooldown = outcome.kind === 'withdrawn' && closing.kind === 'resting';
+  return isWithdrawnInCooldown ? { kind: 'withdrawn', cooldownMs: closing.leftMs } : outcome;
 }
 
 /** Removes a block that was seen empty, unless a missing marker shows that it is empty because of a wipe. */
-function remove(context: BlockContext, block: BlockRef): BlockOutcome {
+function removeEmptyBlock(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place } = context;
   const prefix = prefixOf(block.prefix);
   const preparedDir = preparedBlockPath(context, block);
@@ -276,7 +277,7 @@ export function recordPhase(
   const written = context.notes.set(block.pool, block.prefix, phase);
   return written.ok
     ? undefined
-    : waiting(`cannot write the block journal to the database: ${written.error.message}`);
+    : waitingOutcome(`cannot write the block journal to the database: ${written.error.message}`);
 }
 
 function makeDirectories(files: Files, paths: readonly string[]): FileError {
@@ -288,9 +289,9 @@ function makeDirectories(files: Files, paths: readonly string[]): FileError {
 }
 
 export function failedOutcome(what: string, error: FileError): BlockOutcome {
-  return waiting(`cannot ${what}: ${error}`);
+  return waitingOutcome(`cannot ${what}: ${error}`);
 }
 
-function waiting(reason: string): BlockOutcome {
+function waitingOutcome(reason: string): BlockOutcome {
   return { kind: 'waiting', reason };
 }

@@ -18,7 +18,7 @@ import {
   type RunPlace,
   wantedPath,
 } from '@hedgerow/core/claims';
-import { type FoundWish, ticketsPath } from '@hedgerow/core/internal/noSpace';
+import { type ListedBlockRequest, wakeupTicketsPath } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { BlockContext } from './blocks.ts';
 import { prepareRoot } from './prepareRoot.ts';
@@ -45,7 +45,7 @@ export function createLayout({ files, root, place, pools, restMs }: Layout): Res
   if (conflict !== undefined) return refuse('run-directory', conflict);
   let error = openPlace(files, place);
   // Ignore a failure here: without the directory for tickets, plugins poll instead.
-  files.mkdir(ticketsPath(place));
+  files.mkdir(wakeupTicketsPath(place));
   for (const pool of pools) error ??= publishPool(files, place, pool, restMs);
   error ??= removeStalePoolFiles(files, place, pools);
   if (error === undefined) return ok(true);
@@ -86,7 +86,7 @@ function findLayoutConflict(files: Files, place: RunPlace): string | undefined {
 /** False if a shared directory or a pool's file is missing. */
 function isLayoutComplete({ files, place, pools }: Layout): boolean {
   const paths = pools.map((pool) => poolFilePath(place, pool.name));
-  return [wantedPath(place), ticketsPath(place), attachmentsPath(place), ...paths].every(
+  return [wantedPath(place), wakeupTicketsPath(place), attachmentsPath(place), ...paths].every(
     (path) => files.lstat(path) !== 'ENOENT',
   );
 }
@@ -105,7 +105,7 @@ interface LayoutWatch extends RequestWatch {
 export function maintainLayout(
   initial: Layout,
   { poolCooldowns }: BlockContext,
-  waiters: { check(requests: readonly FoundWish[]): void; wakeAll(): void },
+  waiters: { check(requests: readonly ListedBlockRequest[]): void; wakeAll(): void },
   onNamesChanged?: () => void,
 ): LayoutWatch {
   let layout = initial;

@@ -20,7 +20,7 @@ import {
 import type { Input, NodeState } from '@hedgerow/core/cluster';
 import type { Estate, Holding } from '@hedgerow/core/estate';
 import {
-  applyDurable,
+  applyDurableChange,
   bindingsOf,
   type DurableBinding,
   type DurableChange,
@@ -122,7 +122,7 @@ export class DurableAddresses {
     this.recheck(id);
     const isInterrupted = this.#names.has(id) && !this.#bindings.has(id);
     const [binding, label = ''] = isInterrupted ? [] : readClaim(this.#context, id);
-    if (!binding || (this.#names.has(id) && isSame(binding, this.#bindings.get(id)))) return;
+    if (!binding || (this.#names.has(id) && isSameAddress(binding, this.#bindings.get(id)))) return;
     this.#possiblyLost.set(id, [binding, label]);
     if (!this.#bindings.has(id)) this.queueChange('bindDurable', binding);
   }
@@ -186,7 +186,7 @@ export class DurableAddresses {
     this.#learnNames(before);
     for (const id of new Set([...old.keys(), ...changed.keys()])) {
       const [oldBinding, newBinding] = [old.get(id), changed.get(id)];
-      if (isSame(oldBinding, newBinding)) continue;
+      if (isSameAddress(oldBinding, newBinding)) continue;
       if (newBinding === undefined) this.#bindings.delete(id);
       else this.#bindings.set(id, newBinding);
       this.#toReconcile.set(id, oldBinding);
@@ -212,7 +212,7 @@ export class DurableAddresses {
         const id = durableId(binding);
         const name = names[index];
         if (!name) this.#unnamedIds.add(id);
-        if (!name || this.#names.has(id) || !isNameOf(binding, name)) continue;
+        if (!name || this.#names.has(id) || !nameMatchesKey(binding, name)) continue;
         this.#names.set(id, name);
         notes[notePrefix + id] = JSON.stringify([name]);
       }
@@ -285,7 +285,8 @@ export class DurableAddresses {
     const binding = this.#bindings.get(id);
     const [former, label] = this.#possiblyLost.get(id) ?? [];
     this.#possiblyLost.delete(id);
-    if (former && !isSame(former, binding)) this.#reportLost(former, label, 'is no longer stored');
+    if (former && !isSameAddress(former, binding))
+      this.#reportLost(former, label, 'is no longer stored');
     else if (label) this.storeName([id], labelToName(label));
     if (binding && this.#vacated.has(binding))
       return dropClaims(this.#context, id, undefined, binding) === undefined;
@@ -335,9 +336,11 @@ export class DurableAddresses {
     const storesNames = this.#context.isInheritable();
     const changes = storesNames ? this.#missingNames() : [];
     for (const [id, change] of this.#pending) {
-      const applied = applyDurable(state.register.value.estate, change);
+      const applied = applyDurableChange(state.register.value.estate, change);
       const isNew = change.kind === 'bindDurable';
-      const isStored = isNew ? this.#bindings.has(id) : !isSame(this.#bindings.get(id), change);
+      const isStored = isNew
+        ? this.#bindings.has(id)
+        : !isSameAddress(this.#bindings.get(id), change);
       if (applied.ok) changes.push(isNew && storesNames ? this.#withName(change) : change);
       else if (isStored || applied.error.code !== 'nothing') this.#pending.delete(id);
       this.recheck(id);
@@ -356,7 +359,7 @@ export class DurableAddresses {
     for (const id of this.#unnamedIds) {
       const binding = this.#names.has(id) ? this.#bindings.get(id) : undefined;
       const change = binding && this.#withName({ ...binding, kind: 'nameDurable' });
-      if (!change || !applyDurable(estate, change).ok) this.#unnamedIds.delete(id);
+      if (!change || !applyDurableChange(estate, change).ok) this.#unnamedIds.delete(id);
       else if (changes.push(change) === stepsPerTurn) break;
     }
     return changes;
@@ -401,11 +404,11 @@ export class DurableAddresses {
 }
 
 /** True if the name is valid and hashes to the binding's key. Another member may have written a false name. */
-function isNameOf({ key }: DurableBinding, name: string): boolean {
+function nameMatchesKey({ key }: DurableBinding, name: string): boolean {
   return checkHolderName(name).ok && durableKey(name) === nameHashOf(key);
 }
 
-function isSame(one?: DurableBinding, other?: DurableBinding): boolean {
+function isSameAddress(one?: DurableBinding, other?: DurableBinding): boolean {
   return one?.block === other?.block && one?.offset === other?.offset;
 }
 

@@ -9,10 +9,10 @@ import {
 } from '@hedgerow/core/internal/nameFiles';
 import { stickyNameOf } from '@hedgerow/core/internal/podNames';
 import {
+  advanceClose,
   type BlockContext,
   type BlockOutcome,
   type BlockRef,
-  closeStep,
   createBlock,
   detectWipe,
   failedOutcome,
@@ -53,7 +53,7 @@ export function isClosedForVm(context: BlockContext, block: BlockRef, vm: string
 }
 
 /** Creates a closed block, then offers its address to the VM. A crash in between leaves an empty block that no pod can claim. */
-export function handoverTargetStep(
+export function advanceHandoverTarget(
   context: BlockContext,
   block: BlockRef,
   vm: string,
@@ -61,7 +61,7 @@ export function handoverTargetStep(
   const outcome =
     stateOf(context, block) === 'absent'
       ? (detectWipe(context, { ...block, isNew: true }) ?? createBlock(context, block, 'draining'))
-      : closeStep(context, block);
+      : advanceClose(context, block);
   if (outcome.kind !== 'published' && outcome.kind !== 'closed') return outcome;
   const error = setHandoverOffer(locationOf(context, block), vm);
   return error === undefined
@@ -92,7 +92,7 @@ export function keepOfferIfClaimed(context: BlockContext, block: BlockRef | unde
 }
 
 /** The handover for which an earlier start created this block, if any. */
-export function readTargetHandover(
+export function readIncomingHandover(
   context: BlockContext,
   block: BlockRef,
 ): Pick<BlockRef, 'handover'> {

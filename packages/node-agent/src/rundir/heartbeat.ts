@@ -68,7 +68,7 @@ export type HeartbeatIdentity = Pick<
 const stoppedReason = 'the agent is stopped';
 const startingReason = 'the agent is starting';
 /** The reasons that every agent writes when it starts and stops. They do not explain why an agent is down. */
-export const ordinaryReasons: readonly string[] = [stoppedReason, startingReason];
+export const startAndStopReasons: readonly string[] = [stoppedReason, startingReason];
 
 /**
  * Removes the reasons that a stopped agent left in agent.json. Call it once its member is replaced, because they would
@@ -95,7 +95,7 @@ const heartbeatSeconds = 10;
  * The agent writes agent.json at least this many times in half of the hold-down. Plugins stop allocating after that
  * long without a write.
  */
-const beatsPerHalfHoldDown = 4;
+const writesPerHalfHoldDown = 4;
 
 /** The readiness of an agent that starts. `ownFile` is what this member's previous agent wrote in this boot. */
 function initialReadiness(ownFile: ReturnType<typeof readLastAgentFile>): Readiness {
@@ -110,7 +110,7 @@ function initialReadiness(ownFile: ReturnType<typeof readLastAgentFile>): Readin
 
 /** The time between heartbeats. A short hold-down shortens it, so that several heartbeats fit in its first half. */
 function heartbeatPeriodSeconds(forgetRestMs: number): number {
-  const maxSeconds = forgetRestMs / 2000 / beatsPerHalfHoldDown;
+  const maxSeconds = forgetRestMs / 2000 / writesPerHalfHoldDown;
   return forgetRestMs === 0 ? heartbeatSeconds : Math.min(heartbeatSeconds, maxSeconds);
 }
 
@@ -130,7 +130,7 @@ export function createHeartbeat(
   let readiness = initialReadiness(ownFile);
   // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
   let wasReady = ownFile?.wasReady ?? false;
-  let limit = inheritedLimit(last);
+  let allocationLimit = inheritedTimeLimit(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
@@ -150,13 +150,16 @@ export function createHeartbeat(
       readiness = { ...readiness, confirmed: false };
     }
     const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
-    if (confirmed) limit = { confirmedSeconds: now };
+    if (confirmed) allocationLimit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
-      limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
-    limit = withDeadline(limit, readiness, forgetRestMs, now);
+      allocationLimit = offlineTimeLimit(
+        Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2),
+        now,
+      );
+    allocationLimit = withQuorumDeadline(allocationLimit, readiness, forgetRestMs, now);
     const pins = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
     const state = { ready, wasReady, reasons, pools, ...pins };
-    const seconds = { uptimeSeconds: now, ...limit };
+    const seconds = { uptimeSeconds: now, ...allocationLimit };
     const writeError = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
     if (writeError === undefined) writtenAt = now;
     failure = writeError ?? checkWritable(now);
@@ -170,7 +173,10 @@ export function createHeartbeat(
     },
     beat() {
       const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
-      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(limit, periodSeconds))
+      if (
+        isMissing ||
+        uptimeSeconds() - writtenAt >= writeIntervalSeconds(allocationLimit, periodSeconds)
+      )
         write();
     },
     stop(why) {
@@ -180,7 +186,7 @@ export function createHeartbeat(
     hasExpired: () =>
       !readiness.confirmed &&
       readiness.pinned === undefined &&
-      isExpired({ forgetRestMs, ...limit }, uptimeSeconds()),
+      isLimitExpired({ forgetRestMs, ...allocationLimit }, uptimeSeconds()),
     get failure() {
       return failure;
     },
@@ -205,11 +211,11 @@ function throttleWriteCheck(
 }
 
 /** The fields from which plugins work out how long they may allocate. */
-type AllocationLimit = Pick<AgentFile, 'confirmedSeconds'> &
+type AllocationTimeLimit = Pick<AgentFile, 'confirmedSeconds'> &
   Partial<Pick<AgentFile, 'forgetRestMs' | 'isOffline' | 'quorumDeadline'>>;
 
-function isExpired(
-  { confirmedSeconds, forgetRestMs = 0 }: AllocationLimit,
+function isLimitExpired(
+  { confirmedSeconds, forgetRestMs = 0 }: AllocationTimeLimit,
   nowSeconds: number,
 ): boolean {
   return forgetRestMs > 0 && (nowSeconds - confirmedSeconds) * 1000 > forgetRestMs / 2;
@@ -224,41 +230,41 @@ function readinessText(readiness: Readiness): string {
  * stop allocating for lack of a quorum.
  */
 function writeIntervalSeconds(
-  { quorumDeadline, forgetRestMs = 0 }: AllocationLimit,
+  { quorumDeadline, forgetRestMs = 0 }: AllocationTimeLimit,
   periodSeconds: number,
 ): number {
   if (quorumDeadline !== 'ahead') return periodSeconds;
-  return Math.min(periodSeconds, forgetRestMs / 2000 / beatsPerHalfHoldDown);
+  return Math.min(periodSeconds, forgetRestMs / 2000 / writesPerHalfHoldDown);
 }
 
 /**
  * The minimum time that agent.json lets plugins allocate, so that the deadline cannot pass between two writes. A
  * running agent stops plugins on time by itself, and the deadline matters only if it dies.
  */
-const minLeftMs = 4_000;
+const minAllocationWindowMs = 4_000;
 
 /**
  * Shortens the plugins' time limit, so that they stop allocating when the node has had no quorum for too long. The
  * result uses fields of agent.json that plugins of every version obey.
  */
-function withDeadline(
-  limit: AllocationLimit,
+function withQuorumDeadline(
+  limit: AllocationTimeLimit,
   readiness: Readiness,
   holdDownMs: number,
   nowSeconds: number,
-): AllocationLimit {
+): AllocationTimeLimit {
   if (readiness.isIsolated)
     return { confirmedSeconds: 0, forgetRestMs: 1, quorumDeadline: 'passed' };
   const leftMs = readiness.leftMs?.();
   if (leftMs === undefined) return limit;
   const sinceMs = (nowSeconds - limit.confirmedSeconds) * 1000;
-  const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, minLeftMs));
+  const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, minAllocationWindowMs));
   const isSooner = forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
   return isSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
 }
 
 /** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
-function offlineLimit(leftMs: number, nowSeconds: number): AllocationLimit {
+function offlineTimeLimit(leftMs: number, nowSeconds: number): AllocationTimeLimit {
   if (leftMs < 1) return { confirmedSeconds: 0, forgetRestMs: 1, isOffline: true };
   return { confirmedSeconds: nowSeconds, forgetRestMs: 2 * Math.floor(leftMs), isOffline: true };
 }
@@ -283,7 +289,7 @@ function onDemandPools(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
  * Returns the time limit on allocation that the previous agent gave plugins. A restart does not prove that the node
  * still owns its blocks, so that limit still applies, even if the previous agent was another member.
  */
-function inheritedLimit(last: AgentFile | undefined): AllocationLimit {
+function inheritedTimeLimit(last: AgentFile | undefined): AllocationTimeLimit {
   if (last === undefined) return { confirmedSeconds: 0 };
   const { confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = last;
   const offline = isOffline === true ? { forgetRestMs, isOffline } : {};

@@ -1,6 +1,6 @@
 export { absentRunDirectory, noBootId } from './absent.ts';
 export { drainAddTimings, stopAddTimings } from './addTimings.ts';
-export { auditSteps } from './allocationAudit.ts';
+export { auditAllocationLog } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';
 export { readBlockJournal } from './blockJournal.ts';
 export { DurableAddresses } from './durable.ts';
@@ -10,7 +10,7 @@ export { createLossHandler, type LossHandler } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';
 export { openBlockCheck } from './openBlockCheck.ts';
 export { prepareRoot, readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
-export { PreviousAddresses, type PreviousContext } from './previous.ts';
+export { PreviousAddresses, type PreviousAddressesContext } from './previous.ts';
 export { watchReleases } from './releaseWatch.ts';
-export { claimedNames, claimsFingerprint } from './runAddresses.ts';
+export { blocksByClaimedAddress, claimsFingerprint } from './runAddresses.ts';
 export { createRunDirectory, type RunDirectory } from './runDirectory.ts';

@@ -5,23 +5,23 @@ import { blockUsage, undrainBlock } from '@hedgerow/core/claims';
 import type { BlockUsage, Input } from '@hedgerow/core/cluster';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import {
+  advanceClose,
+  advancePublish,
+  advanceWithdrawal,
   type BlockContext,
   type BlockOutcome,
   type BlockRef,
-  closeStep,
   failedOutcome,
   hasMarker,
-  publishStep,
   recordPhase,
   stateOf,
-  withdrawStep,
 } from './blocks.ts';
 import {
-  handoverTargetStep,
+  advanceHandoverTarget,
   isClosedForVm,
   isUsedByVm,
   keepOfferIfClaimed,
-  readTargetHandover,
+  readIncomingHandover,
   withdrawOffer,
 } from './handover.ts';
 import { BlockRequests, keyOf } from './requests.ts';
@@ -31,7 +31,7 @@ import {
   isOpen,
   type ObservedBlock,
   readableBlocks,
-  reportOf,
+  usageRowOf,
 } from './usage.ts';
 
 /** The keeper's reports to the reducer. */
@@ -89,7 +89,7 @@ export function createBlockKeeper(
   const emit = withRequestNumbers(requests, onEvent);
   const { blocks, setGoal, advance, discover, poll } = createGoalTracker(context, emit);
   function withdraw(block: BlockRef): void {
-    if (!isInUse(context, blocks.get(keyOf(block)))) return setGoal('withdraw', block);
+    if (!hasAllocationsNow(context, blocks.get(keyOf(block)))) return setGoal('withdraw', block);
     poll();
     emit({ type: 'published', pool: block.pool, prefix: block.prefix });
   }
@@ -136,7 +136,7 @@ function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => 
   function advance(key: string, block: TrackedBlock): void {
     if (blocks.get(key)?.handover?.role === 'borrow' && !block.handover)
       withdrawOffer(context, block);
-    block.outcome = step(context, block, withdrawn.has(key));
+    block.outcome = advanceTowardGoal(context, block, withdrawn.has(key));
     blocks.set(key, block);
     if (isWithdrawalInDoubt(context, block, withdrawn.has(key)))
       emitOutcome(emit, block, journalLostOutcome);
@@ -162,7 +162,7 @@ function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => 
     if (!isSettled) advance(key, block);
     // If `advance` has just run, `observed` is outdated, so use the block's new outcome to tell whether it is open.
     return observed
-      ? [reportOf(observed, isSettled ? isOpen(observed) : block.outcome.kind === 'published')]
+      ? [usageRowOf(observed, isSettled ? isOpen(observed) : block.outcome.kind === 'published')]
       : [];
   }
   function discover(): Result<readonly BlockUsage[]> {
@@ -180,7 +180,7 @@ function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => 
       (each) => isOpen(each) && !blocks.has(keyOf(each)),
     );
     const known = [...blocks].flatMap(([key, block]) => checkBlock(key, block, observed.get(key)));
-    reportUsage([...known, ...unknown.map((each) => reportOf(each, true))]);
+    reportUsage([...known, ...unknown.map((each) => usageRowOf(each, true))]);
   }
   return { blocks, setGoal, advance, discover, poll };
 }
@@ -210,12 +210,12 @@ function closeOrHandOver(
 }
 
 function trackFoundBlock(context: BlockContext, { pool, prefix }: ObservedBlock): TrackedBlock {
-  const handoverFields = readTargetHandover(context, { pool, prefix });
+  const handoverFields = readIncomingHandover(context, { pool, prefix });
   return { pool, prefix, ...handoverFields, goal: 'close', outcome: { kind: 'found' } };
 }
 
 function usageOf(context: BlockContext, { pool, prefix, used }: ObservedBlock): BlockUsage {
-  const { handover } = readTargetHandover(context, { pool, prefix });
+  const { handover } = readIncomingHandover(context, { pool, prefix });
   return { pool, prefix, used, ...(handover && { isBorrowed: true }) };
 }
 
@@ -257,14 +257,18 @@ function emitOutcome(
     });
 }
 
-function step(context: BlockContext, block: TrackedBlock, wasWithdrawn: boolean): BlockOutcome {
-  if (block.goal === 'withdraw') return withdrawStep(context, block);
+function advanceTowardGoal(
+  context: BlockContext,
+  block: TrackedBlock,
+  wasWithdrawn: boolean,
+): BlockOutcome {
+  if (block.goal === 'withdraw') return advanceWithdrawal(context, block);
   if (block.handover?.role === 'borrow')
-    return handoverTargetStep(context, block, block.handover.vm);
-  if (block.goal === 'close') return closeStep(context, block);
-  if (block.goal === 'publish') return publishStep(context, block, wasWithdrawn);
+    return advanceHandoverTarget(context, block, block.handover.vm);
+  if (block.goal === 'close') return advanceClose(context, block);
+  if (block.goal === 'publish') return advancePublish(context, block, wasWithdrawn);
   // Pass false for `withdrawnBefore`, because only `publish` may create a withdrawn block again.
-  return reopenStep(context, block) ?? publishStep(context, block, false);
+  return advanceReopen(context, block) ?? advancePublish(context, block, false);
 }
 
 /** True if an earlier agent was killed while closing the block: its note says so, but it is still in blocks/. */
@@ -286,7 +290,7 @@ function problemOf({ pool, prefix, goal, outcome }: TrackedBlock): readonly Diag
  * True if the block has allocations right now, and so must not be withdrawn. The reducer may have requested the
  * withdrawal because of an outdated usage report.
  */
-function isInUse(context: BlockContext, tracked: TrackedBlock | undefined): boolean {
+function hasAllocationsNow(context: BlockContext, tracked: TrackedBlock | undefined): boolean {
   if (tracked?.outcome.kind !== 'wiped' && keepOfferIfClaimed(context, tracked)) return true;
   if (tracked?.outcome.kind !== 'published') return false;
   const { pool, prefix } = tracked;
@@ -299,7 +303,7 @@ function isInUse(context: BlockContext, tracked: TrackedBlock | undefined): bool
  * intact. The block journal is updated before the directory moves. After a crash between these steps, the next start
  * finds the mismatch and withdraws the block.
  */
-function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
+function advanceReopen(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;
   const canReopen = stateOf(context, block) === 'draining' && hasMarker(context, block);
   if (!canReopen || notes.get(block.pool, block.prefix) === 'removed') return undefined;

@@ -69,12 +69,12 @@ export function createLossHandler(options: LossOptions): LossHandler {
     report,
     async accept(ignoreBlind = false) {
       const found = await report();
-      if (found.inUse !== undefined) return refuse('in-use', inUseText(found.inUse));
+      if (found.inUse !== undefined) return refuse('in-use', lostAddressInUseText(found.inUse));
       if (found.unseen !== undefined && !ignoreBlind)
-        return refuse('blind', uninspectedText(found.unseen));
-      if (found.lost.length === 0 && isIntact(context)) return ok(found);
+        return refuse('blind', uninspectedNetnsText(found.unseen));
+      if (found.lost.length === 0 && isRunDirIntact(context)) return ok(found);
       const blocks = found.lost.filter(({ lost }) => lost !== 'record');
-      const accepted = acceptLost(context, blocks);
+      const accepted = acceptLostBlocks(context, blocks);
       if (!accepted.ok) return accepted;
       onAccepted(blocks);
       return ok(found);
@@ -82,18 +82,18 @@ export function createLossHandler(options: LossOptions): LossHandler {
   };
 }
 
-function isIntact({ files, place, notes }: BlockContext): boolean {
+function isRunDirIntact({ files, place, notes }: BlockContext): boolean {
   return !notes.isDirectoryLost && areRecordsComplete(files, place);
 }
 
-function inUseText(inUse: string): string {
+function lostAddressInUseText(inUse: string): string {
   return (
     `A container still has an address from the lost run directory: ${inUse}. That address could be ` +
     'allocated twice. Stop all containers of this host first; nothing was changed.'
   );
 }
 
-function uninspectedText(unseen: string): string {
+function uninspectedNetnsText(unseen: string): string {
   return (
     `Cannot check that no container has an address from the lost run directory: ${unseen}. Fix that or reboot. ` +
     'If you have checked those namespaces yourself, add `ignoreBlind`. Nothing was changed.'
@@ -142,7 +142,7 @@ function addressesWithoutRecords({ files, place }: BlockContext): readonly LostB
 }
 
 /** Stores that the operator accepted the loss of these blocks. After a refusal, the unprocessed ones are still lost. */
-export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): Result<void> {
+export function acceptLostBlocks(context: BlockContext, lost: readonly LostBlock[]): Result<void> {
   const { files, place, notes } = context;
   const stored = notes.acceptLoss(
     lost.map((each) => ({ ...each, phase: each.lost === 'entries' ? 'draining' : 'removed' })),

@@ -13,12 +13,12 @@ import {
 } from '@hedgerow/core/claims';
 import {
   formatReuseOrder,
-  noKey,
-  previousPath,
+  previousAddressPath,
   readLinkTarget,
   readPreviousAddress,
   reuseOrderPath,
   splitKeys,
+  unnamedHolderKey,
 } from '@hedgerow/core/internal/previous';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
@@ -34,11 +34,11 @@ import type { AddressInBlock } from './holder.ts';
  * - `boot`: it was `used` or `recent` when the previous boot ended.
  * - `released`: any other address that is remembered.
  */
-const states = ['used', 'recent', 'boot', 'released'] as const;
+const addressStates = ['used', 'recent', 'boot', 'released'] as const;
 
 /** What the database has about one address. The times are wall-clock milliseconds, and only decide an order. */
-interface Row {
-  readonly state: (typeof states)[number];
+interface PreviousAddressRow {
+  readonly state: (typeof addressStates)[number];
   /** The target of the address's link. */
   readonly keys: string;
   /** The id of the last container that the agent saw with the address. */
@@ -58,14 +58,14 @@ const [minReleased, maxReleased] = [16, 256];
  * How many released addresses of a pool a node remembers. It keeps blocks open for them, so all members together spend
  * about a sixteenth of the pool, and one node at most a quarter.
  */
-function releasedLimit({ prefix }: Pick<Pool, 'prefix'>, members: number): number {
+function maxRememberedReleases({ prefix }: Pick<Pool, 'prefix'>, members: number): number {
   const size = Number(sizeOf(prefixOf(prefix)));
   const share = Math.max(minReleased, size / 16 / Math.max(1, members));
   return Math.floor(Math.min(share, maxReleased, size / 4));
 }
 
 /** What `PreviousAddresses` needs. */
-export interface PreviousContext {
+export interface PreviousAddressesContext {
   readonly files: Files;
   readonly place: RunPlace;
   readonly notes: NoteStore;
@@ -80,15 +80,15 @@ export interface PreviousContext {
 
 /** The previous addresses of one pool, by their file names. */
 export class PreviousAddresses {
-  readonly #context: PreviousContext;
+  readonly #context: PreviousAddressesContext;
   readonly #pool: string;
   readonly #notePrefix: string;
-  readonly #rows = new Map<string, Row>();
+  readonly #rows = new Map<string, PreviousAddressRow>();
   /** The notes that the database lacks. An undefined value removes one. */
   #unsaved: Record<string, string | undefined> = {};
   #orderText = '';
 
-  constructor(context: PreviousContext, pool: string) {
+  constructor(context: PreviousAddressesContext, pool: string) {
     this.#context = context;
     this.#pool = pool;
     this.#notePrefix = `previous ${pool} `;
@@ -103,7 +103,8 @@ export class PreviousAddresses {
     if (files.lstat(reuseOrderPath(place, this.#pool)) !== 'ENOENT') return;
     const rows = [...this.#rows].sort(
       ([, a], [, b]) =>
-        states.indexOf(a.state) - states.indexOf(b.state) || b.releasedMs - a.releasedMs,
+        addressStates.indexOf(a.state) - addressStates.indexOf(b.state) ||
+        b.releasedMs - a.releasedMs,
     );
     // A link is never replaced here, so a name that had several addresses leads to the latest.
     for (const [name, { keys }] of rows) {
@@ -137,7 +138,7 @@ export class PreviousAddresses {
       if (location) for (const key of splitKeys(this.#rows.get(name)?.keys)) usedKeys.add(key);
       yield;
     }
-    const limit = releasedLimit(pool, members());
+    const limit = maxRememberedReleases(pool, members());
     const released = this.#releasedInReuseOrder();
     for (const name of released.slice(0, Math.max(0, released.length - limit))) {
       files.unlink(this.#path(name));
@@ -156,7 +157,8 @@ export class PreviousAddresses {
     const counts = new Map<Cidr, number>();
     for (const [name, { keys, isTunnel }] of this.#rows) {
       if (isTunnel) continue;
-      const address = keys !== noKey && linkedNames.has(name) ? parseAddressName(name) : undefined;
+      const address =
+        keys !== unnamedHolderKey && linkedNames.has(name) ? parseAddressName(name) : undefined;
       const block = address && formatPrefix(enclosingPrefix(address, blockLength));
       if (block) counts.set(block, (counts.get(block) ?? 0) + 1);
     }
@@ -188,10 +190,10 @@ export class PreviousAddresses {
     }
     const before = this.#rows.get(name);
     const [keys, container] = [
-      readLinkTarget(files, this.#path(name)) ?? noKey,
+      readLinkTarget(files, this.#path(name)) ?? unnamedHolderKey,
       attachment.containerId,
     ];
-    const isSame = before && (before.container === container || shareKey(before.keys, keys));
+    const isSame = before && (before.container === container || haveCommonKey(before.keys, keys));
     const sinceMs = isSame ? before.sinceMs : wallMs();
     this.#set(name, {
       state: 'used',
@@ -212,7 +214,12 @@ export class PreviousAddresses {
       wallMs(),
     ];
     if (before?.state === 'used')
-      this.#set(name, { ...before, state: 'recent', keys: keys ?? noKey, releasedMs: nowMs });
+      this.#set(name, {
+        ...before,
+        state: 'recent',
+        keys: keys ?? unnamedHolderKey,
+        releasedMs: nowMs,
+      });
     // New keys belong to a container that started and ended between two updates.
     else if (keys !== undefined && keys !== before?.keys)
       this.#set(name, { state: 'recent', keys, container: '', sinceMs: nowMs, releasedMs: nowMs });
@@ -229,7 +236,7 @@ export class PreviousAddresses {
   #releasedInReuseOrder(): readonly string[] {
     const { files, wallMs } = this.#context;
     const [linkedNames, nowMs] = [new Set(namesIn(files, this.#path())), wallMs()];
-    const staleness = ({ sinceMs, releasedMs }: Row): number =>
+    const staleness = ({ sinceMs, releasedMs }: PreviousAddressRow): number =>
       (Math.max(0, nowMs - releasedMs) + 1000) / Math.max(1, releasedMs - sinceMs);
     return [...this.#rows]
       .filter(([name, { state }]) => linkedNames.has(name) && state !== 'used' && state !== 'boot')
@@ -254,7 +261,7 @@ export class PreviousAddresses {
     if (error === undefined) this.#orderText = text;
   }
 
-  #set(name: string, row: Row | undefined): void {
+  #set(name: string, row: PreviousAddressRow | undefined): void {
     const text = row && JSON.stringify(row);
     if (text === JSON.stringify(this.#rows.get(name))) return;
     if (row === undefined) this.#rows.delete(name);
@@ -263,10 +270,10 @@ export class PreviousAddresses {
   }
 
   #path(name?: string): string {
-    return previousPath(this.#context.place, this.#pool, name);
+    return previousAddressPath(this.#context.place, this.#pool, name);
   }
 }
 
-function shareKey(one: string, other: string): boolean {
+function haveCommonKey(one: string, other: string): boolean {
   return splitKeys(one).some((key) => splitKeys(other).includes(key));
 }

@@ -2,13 +2,13 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
 import { blockPath, type RunPlace } from '@hedgerow/core/claims';
-import type { SeenName } from '@hedgerow/core/internal/nameFiles';
+import type { ObservedBinding } from '@hedgerow/core/internal/nameFiles';
 
 /** Returns a function that watches the block of each sticky name in use, and stops watching all other blocks. */
 export function watchReleases(
   place: RunPlace,
   onChange: () => void,
-): (names: readonly SeenName[]) => void {
+): (names: readonly ObservedBinding[]) => void {
   let watchers = new Map<string, FSWatcher | undefined>();
   function start(path: string): FSWatcher | undefined {
     try {

@@ -11,7 +11,7 @@ import {
   wantedPath,
 } from '@hedgerow/core/claims';
 import { namesChangedPath } from '@hedgerow/core/internal/nameFiles';
-import type { FoundWish } from '@hedgerow/core/internal/noSpace';
+import type { ListedBlockRequest } from '@hedgerow/core/internal/noSpace';
 import { oncePerTurn } from '../support/turns.ts';
 
 /** Watches the run directory for the plugins' requests for space. */
@@ -29,7 +29,7 @@ const pollIntervalMs = 100;
 export function watchBlockRequests(
   files: Files,
   place: RunPlace,
-  onRequests: (requests: readonly FoundWish[]) => void,
+  onRequests: (requests: readonly ListedBlockRequest[]) => void,
   onNamesChanged?: () => void,
 ): RequestWatch {
   let watcher: FSWatcher | undefined;

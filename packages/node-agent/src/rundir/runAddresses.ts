@@ -28,14 +28,14 @@ import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { blockAreas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import { type DockerNames, endpointKey, readDockerNames } from '../host/dns/dockerFile.ts';
-import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
+import type { ClaimLister, Namespaces } from '../host/leaks/index.ts';
 import { hostPrefix } from '../support/addresses.ts';
 import { eachInTurns, runAllSteps, runInTurns, type Steps } from '../support/turns.ts';
 import type { DurableAddresses } from './durable.ts';
 import { type AddressInBlock, holderOf, releaseAllocation } from './holder.ts';
 
 /** Lists, inspects and releases the addresses in the run directory. */
-export interface RunAddresses {
+export interface RunDirAddresses {
   /**
    * Lists the addresses that are allocated on this node, in order. Without a filter, it blocks the event loop for a
    * time that grows with their number.
@@ -46,7 +46,7 @@ export interface RunAddresses {
   /** How many addresses pods hold, by pool. */
   podUse(): Promise<readonly PodUse[]>;
   /** All claims, read in slices. */
-  readonly claims: ClaimList;
+  readonly claims: ClaimLister;
   /** Returns the attachment that holds this address on this node. */
   holder(location: AddressInBlock): AddressHolder | undefined;
   /** True if the address is allocated on this node. This check is cheaper than `holder`. */
@@ -57,16 +57,16 @@ export interface RunAddresses {
   setOwners(pool: string, owners: Iterable<OwnerHint>): void;
 }
 
-export function createRunAddresses(
+export function createRunDirAddresses(
   files: Files,
   place: RunPlace,
   namespaces: Namespaces,
-  claims: ClaimList,
+  claims: ClaimLister,
   durable?: DurableAddresses,
-): RunAddresses {
+): RunDirAddresses {
   return {
-    addresses: (filter) => runAllSteps(addressSteps(files, place, durable, filter)),
-    listAddresses: (filter) => runInTurns(addressSteps(files, place, durable, filter)),
+    addresses: (filter) => runAllSteps(listAddressesInSteps(files, place, durable, filter)),
+    listAddresses: (filter) => runInTurns(listAddressesInSteps(files, place, durable, filter)),
     podUse: () => countPodAddresses(claims),
     claims,
     holder: (location) => holderOf(files, place, namespaces, location, durable),
@@ -95,7 +95,7 @@ interface PoolBlock {
  * throughout appears exactly once, even if its block is closed or reopened between two steps. Only the agent moves
  * blocks, so none moves within a step.
  */
-function* addressSteps(
+function* listAddressesInSteps(
   files: Files,
   place: RunPlace,
   durable?: DurableAddresses,
@@ -148,7 +148,7 @@ function dockerNameReader({
 }
 
 /** The block of each claimed address, by the address's file name. Reads only the blocks' directories. */
-export function* claimedNames(
+export function* blocksByClaimedAddress(
   files: Files,
   place: RunPlace,
 ): Steps<ReadonlyMap<string, PoolBlock>> {
@@ -163,7 +163,7 @@ export function* claimedNames(
   return claimed;
 }
 
-/** A text that changes with the result of `claimedNames`, and is much cheaper to get. */
+/** A text that changes with the result of `blocksByClaimedAddress`, and is much cheaper to get. */
 export function* claimsFingerprint(files: Files, place: RunPlace): Steps<string> {
   const parts: string[] = [];
   for (const pool of namesIn(files, poolsPath(place))) {
@@ -195,7 +195,7 @@ function namesInAreas(files: Files, pathForArea: (area: Area) => string): readon
 }
 
 /** Counts the addresses of each pod and pool, for metrics. Omits containers whose runtime supplied no name. */
-async function countPodAddresses(list: ClaimList): Promise<readonly PodUse[]> {
+async function countPodAddresses(list: ClaimLister): Promise<readonly PodUse[]> {
   const uses = new Map<string, PodUse>();
   await eachInTurns(await list(), ({ pod, pool }) => {
     if (pod === undefined) return;

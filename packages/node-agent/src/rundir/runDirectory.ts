@@ -33,15 +33,15 @@ import { type BlockKeeper, createBlockKeeper, type KeeperEvent } from './keeper.
 import { createLossHandler, type LossHandler, type LossOptions } from './loss.ts';
 import { removeOldBoots } from './oldBoots.ts';
 import { readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
-import { createRunAddresses, type RunAddresses } from './runAddresses.ts';
+import { createRunDirAddresses, type RunDirAddresses } from './runAddresses.ts';
 import { createUpkeep, type Upkeep } from './upkeep.ts';
-import { Waiters, type WaitersContext } from './waiters.ts';
+import { WaitingAdds, type WaitingAddsContext } from './waiters.ts';
 
 /** The run directory's events. Each can be passed to the reducer unchanged. */
 export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>;
 
 /** The number of polls between cleanups. Leftover files and leaks are rare, so once a minute is enough. */
-const upkeepEveryPolls = 60;
+const pollsPerUpkeep = 60;
 
 /** What `createRunDirectory` needs. */
 export interface RunDirectoryOptions
@@ -82,7 +82,7 @@ export interface RunDirectoryOptions
 }
 
 /** The agent's handle on the run directory, which it watches until `stop` is called. */
-export interface RunDirectory extends RunAddresses {
+export interface RunDirectory extends RunDirAddresses {
   /** Lists all existing blocks, whichever agent opened them, and starts reporting usage. Refusal: `run-directory`. */
   discoverBlocks(): Result<readonly BlockUsage[]>;
   /**
@@ -179,23 +179,24 @@ function start(
   };
   const cleanupProblems = startBootCleanup(options, context, bootId);
   const heartbeat = startHeartbeat(options, bootId);
-  const previous = new Map<string, ReadonlyMap<Cidr, number>>();
-  const keeper = createBlockKeeper({ ...context, previous }, emit);
-  const onRequest: WaitersContext['onRequest'] = (request) => emit({ type: 'wanted', ...request });
-  const waiters = new Waiters({ files, place, nowMs, reportUsage: keeper.poll, onRequest });
+  const previousAddressCounts = new Map<string, ReadonlyMap<Cidr, number>>();
+  const keeper = createBlockKeeper({ ...context, previous: previousAddressCounts }, emit);
+  const onRequest: WaitingAddsContext['onRequest'] = (request) =>
+    emit({ type: 'wanted', ...request });
+  const waiters = new WaitingAdds({ files, place, nowMs, reportUsage: keeper.poll, onRequest });
   let onNamesChanged: (() => void) | undefined;
   const notifyNames = oncePerTurn(() => onNamesChanged?.());
   const watch = maintainLayout(layout, context, waiters, notifyNames);
   const upkeep = createUpkeep({ files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan });
   let polls = 0;
-  const reportTrouble = createTroubleReporter(context, options.onWriteProblem);
+  const reportTrouble = createWriteProblemReporter(context, options.onWriteProblem);
   function poll(): void {
     notifyNames();
     keeper.poll();
     for (const each of [watch, waiters]) each.check();
     heartbeat.beat();
     reportTrouble(heartbeat);
-    if (++polls % upkeepEveryPolls === 0) detach(upkeep.runPeriodic());
+    if (++polls % pollsPerUpkeep === 0) detach(upkeep.runPeriodic());
   }
   const checkSoon = oncePerTurn(() => stopped || waiters.onBlockChange());
   const timer = setInterval(poll, options.pollMs ?? usageEveryMs);
@@ -205,9 +206,9 @@ function start(
     countFree: createFreeCounter(context),
     setReadiness: withFollowUp(heartbeat.set, ({ pools }) => waiters.setPoolStatus(pools)),
     hasExpired: heartbeat.hasExpired,
-    ...createRunAddresses(files, place, namespaces, upkeep.claims, options.durable),
+    ...createRunDirAddresses(files, place, namespaces, upkeep.claims, options.durable),
     setPools: watch.setPools,
-    setPrevious: (pool, counts) => void previous.set(pool, counts),
+    setPrevious: (pool, counts) => void previousAddressCounts.set(pool, counts),
     collect: upkeep.collect,
     loss: buildLossHandler(options, context, keeper, upkeep),
     problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...cleanupProblems],
@@ -310,7 +311,7 @@ function fileProblems(
 }
 
 /** Returns a function that calls `onWriteProblem` whenever the result of `writeAccessProblems` changes. */
-function createTroubleReporter(
+function createWriteProblemReporter(
   context: RunDirContext,
   onWriteProblem: ((problem: string) => void) | undefined,
 ): (heartbeat: Heartbeat) => void {

@@ -1,11 +1,11 @@
 import { covers, prefixOf } from '@hedgerow/core/address';
 import { drainBlock, listAttachments, setAside, undrainBlock } from '@hedgerow/core/claims';
 import { expect, test } from 'vitest';
-import { createClaimList } from '../host/leaks/index.ts';
+import { createClaimLister } from '../host/leaks/index.ts';
 import { TestMachine } from '../host/leaks/testMachine.ts';
 import { CountedFiles } from '../support/testTurns.ts';
 import { stepsPerTurn } from '../support/turns.ts';
-import { createRunAddresses } from './runAddresses.ts';
+import { createRunDirAddresses } from './runAddresses.ts';
 import { createUpkeep } from './upkeep.ts';
 
 const mostPerTurn = 20 * stepsPerTurn;
@@ -16,13 +16,13 @@ function filled(count: number) {
   const counted = new CountedFiles(machine.files);
   const { place, namespaces } = machine;
   const { files } = counted;
-  const claims = createClaimList(files, place);
+  const claims = createClaimLister(files, place);
   const nowMs = (): number => machine.nowMs;
   let isDrained = false;
   return {
     machine,
     counted,
-    run: createRunAddresses(files, place, namespaces, claims),
+    run: createRunDirAddresses(files, place, namespaces, claims),
     start: (collectsLeaks = true) =>
       createUpkeep({ files, place, namespaces, nowMs, wallMs: nowMs, collectsLeaks }),
     /** Closes all blocks, or reopens them. */

@@ -6,8 +6,8 @@ import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/cor
 import { restoreHiddenSteps } from '@hedgerow/core/internal/scans';
 import type { GcReport } from '../contract/addresses.ts';
 import {
-  type ClaimList,
-  createClaimList,
+  type ClaimLister,
+  createClaimLister,
   createCollector,
   type Namespaces,
 } from '../host/leaks/index.ts';
@@ -40,7 +40,7 @@ const nothingSwept: Swept = { entries: 0, leftovers: 0 };
 /** The periodic cleanup of the run directory. */
 export interface Upkeep {
   /** The leak collector's list of claims. Other readers use it too, to share its cache. */
-  readonly claims: ClaimList;
+  readonly claims: ClaimLister;
   /** The cleanup to run each minute. Does nothing while the previous one is running. */
   runPeriodic(): Promise<void>;
   /** Removes the files that interrupted plugin calls left, without looking for leaks. */
@@ -57,7 +57,7 @@ export interface Upkeep {
  */
 export function createUpkeep(context: UpkeepContext): Upkeep {
   const { files, place, wallMs, collectsLeaks } = context;
-  const claims = createClaimList(files, place);
+  const claims = createClaimLister(files, place);
   const leaks = createCollector({ ...context, claims });
   let [isStopped, isRunning, minutesToSweep] = [false, false, 1];
   const sweepAll = (): Steps<Swept> =>

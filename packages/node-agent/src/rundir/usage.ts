@@ -24,7 +24,7 @@ export function isOpen({ area, isMarked }: ObservedBlock): boolean {
 }
 
 /** A block's row in a usage report. */
-export function reportOf(
+export function usageRowOf(
   { pool, prefix, used, previous }: ObservedBlock,
   isOpenNow: boolean,
 ): BlockUsage {

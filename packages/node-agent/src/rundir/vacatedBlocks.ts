@@ -8,14 +8,14 @@ import { prefixOf } from '@hedgerow/core/address';
 import { blockState } from '@hedgerow/core/claims';
 import type { NodeState } from '@hedgerow/core/cluster';
 import type { Holding } from '@hedgerow/core/estate';
-import { type DurableBinding, isVacating } from '@hedgerow/core/internal/durable';
+import { type DurableBinding, isWithdrawingForLeave } from '@hedgerow/core/internal/durable';
 import type { BlockContext, BlockRef } from './blocks.ts';
 
 /**
  * Durable claims stay for this long after their block has closed, so that a plugin that was already claiming an address
  * cannot get a durable one.
  */
-const graceMs = 2_000;
+const keepClaimsAfterCloseMs = 2_000;
 
 interface Context extends Pick<BlockContext, 'files' | 'place'> {
   readonly state: NodeState;
@@ -53,7 +53,7 @@ export class VacatedBlocks {
     for (const [prefix, block] of closed) {
       const closedAtMs = this.#closedAtMs.get(prefix) ?? nowMs;
       this.#closedAtMs.set(prefix, closedAtMs);
-      if (this.#vacated.has(prefix) || nowMs - closedAtMs < graceMs) continue;
+      if (this.#vacated.has(prefix) || nowMs - closedAtMs < keepClaimsAfterCloseMs) continue;
       this.#vacated.add(prefix);
       due.push(block);
     }
@@ -68,7 +68,7 @@ export class VacatedBlocks {
 
   #isClosed(block: BlockRef): boolean {
     const { files, place, state } = this.#context;
-    if (!isVacating(state, block)) return false;
+    if (!isWithdrawingForLeave(state, block)) return false;
     return blockState(files, place, block.pool, prefixOf(block.prefix)) === 'draining';
   }
 }

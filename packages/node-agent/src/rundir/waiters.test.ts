@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixOf } from '@hedgerow/core/address';
 import { openPlace, publishBlock, publishPool, type RunPlace } from '@hedgerow/core/claims';
-import { exclusionsHash, ticketsPath } from '@hedgerow/core/internal/noSpace';
+import { exclusionsHash, wakeupTicketsPath } from '@hedgerow/core/internal/noSpace';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeFiles as files } from './nodeFiles.ts';
-import { Waiters } from './waiters.ts';
+import { WaitingAdds } from './waiters.ts';
 
 const pool = { name: 'p', prefix: '10.0.0.0/24', blockLength: 30, subnet: 'pool' } as const;
 const plain = { name: 'p', pool: 'p' };
 let place: RunPlace;
-let waiters: Waiters;
+let waiters: WaitingAdds;
 let told: unknown[];
 let nowMs: number;
 
@@ -21,10 +21,10 @@ beforeEach(() => {
   place = { root, boot: join(root, 'boot') };
   openPlace(files, place);
   publishPool(files, place, pool, 0);
-  files.mkdir(ticketsPath(place));
+  files.mkdir(wakeupTicketsPath(place));
   [told, nowMs] = [[], 0];
   const onRequest = (request: unknown): void => void told.push(request);
-  waiters = new Waiters({
+  waiters = new WaitingAdds({
     files,
     place,
     nowMs: () => nowMs,
@@ -38,7 +38,7 @@ afterEach(() => {
 });
 
 const pathOf = (sinceMs: number, request = 'p'): string =>
-  `${ticketsPath(place)}/${request}@${sinceMs}-ab`;
+  `${wakeupTicketsPath(place)}/${request}@${sinceMs}-ab`;
 
 /** Creates tickets. Returns a function that lists how often each was woken. */
 function wait(times: readonly number[], request = 'p'): () => readonly number[] {
@@ -101,7 +101,7 @@ test('the files that register waiting ADDs expire, including half-written ones',
   waiters.check([plain]);
   nowMs += 5_000;
   waiters.check();
-  expect([told.length, readdirSync(ticketsPath(place))]).toEqual([1, []]);
+  expect([told.length, readdirSync(wakeupTicketsPath(place))]).toEqual([1, []]);
 });
 
 test('a survey that finds the pool full wakes, once, the ADDs that were waiting before it', () => {

@@ -9,15 +9,15 @@ import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/claim
 import {
   countFreeForRequest,
   exclusionsHash,
-  type FoundWish,
+  type ListedBlockRequest,
   parseTicketName,
   type TicketName,
-  ticketsPath,
+  wakeupTicketsPath,
 } from '@hedgerow/core/internal/noSpace';
 import { takeWaitingVm } from './handover.ts';
 
-/** What `Waiters` needs. */
-export interface WaitersContext {
+/** What `WaitingAdds` needs. */
+export interface WaitingAddsContext {
   readonly files: Files;
   readonly place: RunPlace;
   /** Reads a monotonic clock. */
@@ -54,18 +54,18 @@ const wakeIntervalMs = 250;
  * The agent removes a ticket after this time, so that the tickets of killed processes stop counting. A pipe with a
  * reader is exempt. An ADD that is still waiting creates its ticket again.
  */
-const leaseMs = 5_000;
+const ticketLifetimeMs = 5_000;
 
 /** Counts and wakes the ADDs that wait for a block in one run directory. */
-export class Waiters {
-  readonly #context: WaitersContext;
+export class WaitingAdds {
+  readonly #context: WaitingAddsContext;
   /** The requests for space that tickets refer to, by name. */
   readonly #requests = new Map<string, SpaceWish>();
   #tickets = new Map<string, TrackedTicket>();
   #poolStatus: AgentFile['pools'] = {};
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(context: WaitersContext) {
+  constructor(context: WaitingAddsContext) {
     this.#context = context;
   }
 
@@ -73,14 +73,14 @@ export class Waiters {
    * Wakes the waiting ADDs that can get an address, and reports requests for space to the reducer. `newRequests` has the
    * requests that have just arrived. `hasOpened` is true if a block has just opened or closed.
    */
-  check(newRequests: readonly FoundWish[] = [], hasOpened = false): void {
+  check(newRequests: readonly ListedBlockRequest[] = [], hasOpened = false): void {
     const { reportUsage, onRequest } = this.#context;
     this.stop();
     for (const { name, ...request } of newRequests) this.#requests.set(name, request);
     // Report the blocks' usage before counting tickets. In the other order, an ADD that finishes in between would count
     // both as waiting and as allocated.
-    const isAnyCounted = [...this.#requests.values()].some(({ requested }) => !requested);
-    if (hasOpened || isAnyCounted) reportUsage();
+    const needsTicketCount = [...this.#requests.values()].some(({ requested }) => !requested);
+    if (hasOpened || needsTicketCount) reportUsage();
     const queues = this.#queues();
     const freshNames = new Set(newRequests.map(({ name }) => name));
     for (const [name, request] of this.#requests) {
@@ -99,7 +99,7 @@ export class Waiters {
         );
     }
     const countDelayMs = hasOpened ? delayAfterOpenMs : checkIntervalMs;
-    const pauseMs = isAnyCounted ? countDelayMs : checkIntervalMs * this.#requests.size;
+    const pauseMs = needsTicketCount ? countDelayMs : checkIntervalMs * this.#requests.size;
     if (this.#requests.size > 0) this.#timer = setTimeout(() => this.check(), pauseMs).unref();
   }
 
@@ -150,7 +150,7 @@ export class Waiters {
   #queues(): ReadonlyMap<string, readonly QueuedTicket[]> {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
-    const names = files.readdir(ticketsPath(place));
+    const names = files.readdir(wakeupTicketsPath(place));
     const before = this.#tickets;
     this.#tickets = new Map();
     const queues = new Map<string, QueuedTicket[]>();
@@ -164,8 +164,8 @@ export class Waiters {
         tracked.ticket !== undefined && this.#requests.has(tracked.ticket.requestName);
       // Expire a ticket early if the agent does not know its request for space, as after a restart. The waiting plugin
       // then repeats the request.
-      const isDue = nowMs - tracked.leaseStartMs >= (isKnown ? leaseMs : wakeIntervalMs);
-      const isExpired = isDue && !(isKnown && hasReader(`${ticketsPath(place)}/${name}`));
+      const isDue = nowMs - tracked.leaseStartMs >= (isKnown ? ticketLifetimeMs : wakeIntervalMs);
+      const isExpired = isDue && !(isKnown && hasReader(`${wakeupTicketsPath(place)}/${name}`));
       if (isDue) tracked.leaseStartMs = nowMs;
       if (isExpired) this.#wake(name, true);
       else this.#tickets.set(name, tracked);
@@ -211,7 +211,7 @@ export class Waiters {
 
   #wake(name: string, shouldRemove = false): boolean {
     const { files, place } = this.#context;
-    const path = `${ticketsPath(place)}/${name}`;
+    const path = `${wakeupTicketsPath(place)}/${name}`;
     const isWoken = wake(path, shouldRemove);
     if (!isWoken) files.unlink(path);
     return isWoken;

@@ -9,7 +9,7 @@ import { type Estate, firstEstate } from '@hedgerow/core/estate';
 import { type AcceptorRecord, seedBallot } from '@hedgerow/core/register';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { keyFromSeed } from '../identity/keys/index.ts';
-import { syncTimes } from '../support/timings.ts';
+import { diskSyncTimes } from '../support/timings.ts';
 import { createStore, databasePath, openStore, type Store } from './index.ts';
 
 const owner = keyFromSeed(new Uint8Array(32).fill(1)).member;
@@ -134,9 +134,9 @@ describe('the registers that a guardian stores', () => {
 
   it('are written in the same disk sync as queued updates', () => {
     const store = opened();
-    const syncs = syncTimes.count;
+    const syncs = diskSyncTimes.count;
     must(store.persistAcceptor(recordAt(1), [Uint8Array.of(7)]));
-    expect(syncTimes.count).toBe(syncs + 1);
+    expect(diskSyncTimes.count).toBe(syncs + 1);
     const again = reopened(store);
     expect(must(again.loadAcceptors())).toEqual([recordAt(1)]);
     expect(must(again.loadUpdates()).at(-1)).toEqual(Uint8Array.of(7));

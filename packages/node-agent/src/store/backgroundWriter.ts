@@ -12,10 +12,10 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { keepDiskSpace, openForSyncs, type SyncedFile, whileRenamed } from '../support/disk.ts';
-import { syncTimes } from '../support/timings.ts';
+import { diskSyncTimes } from '../support/timings.ts';
 import { guardWrites, type StorageResult, transactUnsynced, tryStorage } from './database.ts';
 import type { WalMonitor } from './walMonitor.ts';
-import { isLogLong, logPath, maxLogPages } from './writeAheadLog.ts';
+import { isWalLong, maxWalPages, walPath } from './writeAheadLog.ts';
 
 interface Files {
   readonly main: SyncedFile;
@@ -66,7 +66,7 @@ export class BackgroundWriter {
       whileRenamed(this.#path, () => this.#database.close());
     // After a failed merge, keep the log unchanged, so that the next start merges it again.
     else if (isMergeLost)
-      keepDiskSpace(logPath(this.#path), new Uint8Array(), () => this.#database.close());
+      keepDiskSpace(walPath(this.#path), new Uint8Array(), () => this.#database.close());
     else closeDatabase();
     // Close these last, because closing any descriptor of a file ends the process's lock on it.
     this.#files?.main.close();
@@ -76,20 +76,20 @@ export class BackgroundWriter {
 
   async #commit(work: () => void): Promise<StorageResult<void>> {
     if (!this.#checkSoleWriter().ok) return this.#health;
-    this.#files ??= { log: openForSyncs(logPath(this.#path)), main: openForSyncs(this.#path) };
+    this.#files ??= { log: openForSyncs(walPath(this.#path)), main: openForSyncs(this.#path) };
     const committed = this.#withoutAutoCheckpoint(() =>
       transactUnsynced(this.#database, this.#path, work),
     );
     this.#hasLaterTransaction = false;
     const startedAtMs = performance.now();
     await this.#files.log.sync();
-    syncTimes.record(performance.now() - startedAtMs);
+    diskSyncTimes.record(performance.now() - startedAtMs);
     return committed.ok ? this.#health : committed;
   }
 
   async #restartLongLog(): Promise<void> {
     const files = this.#files;
-    if (!files || !this.#health.ok || this.#hasLaterTransaction || !isLogLong(files.log)) return;
+    if (!files || !this.#health.ok || this.#hasLaterTransaction || !isWalLong(files.log)) return;
     await this.#executeAndSync('PRAGMA wal_checkpoint', files.main);
     if (!this.#health.ok) return;
     // Restart the log by rewriting a single page. A power cut then leaves the old log whole, or spoils its first
@@ -115,7 +115,7 @@ export class BackgroundWriter {
     try {
       return work();
     } finally {
-      this.#database.exec(`PRAGMA wal_autocheckpoint = ${maxLogPages}`);
+      this.#database.exec(`PRAGMA wal_autocheckpoint = ${maxWalPages}`);
     }
   }
 

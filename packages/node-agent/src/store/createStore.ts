@@ -14,13 +14,13 @@ import {
 } from './database.ts';
 import { writeMeta } from './meta.ts';
 import { registerRow } from './registerRow.ts';
-import { schema } from './schema.ts';
+import { createTablesSql } from './schema.ts';
 import { databasePath } from './store.ts';
-import type { NewStore } from './types.ts';
-import { insertUpdate } from './updateLog.ts';
+import type { NewStoreContents } from './types.ts';
+import { insertUpdateSql } from './updateLog.ts';
 
 /** Creates `hedgerow.db`, never over an existing one. Codes: `storage-exists` and `StorageFault`. */
-export function createStore(directory: string, contents: NewStore): Result<void> {
+export function createStore(directory: string, contents: NewStoreContents): Result<void> {
   const path = databasePath(directory);
   const tempPath = `${path}.${randomBytes(6).toString('hex')}.new`;
   try {
@@ -45,17 +45,17 @@ export function createStore(directory: string, contents: NewStore): Result<void>
   }
 }
 
-function buildStore(tempPath: string, contents: NewStore): StorageResult<void> {
+function buildStore(tempPath: string, contents: NewStoreContents): StorageResult<void> {
   createDurably(tempPath, '', 0o600);
   const opened = tryStorage(tempPath, () => connect(tempPath));
   if (!opened.ok) return opened;
   const database = opened.value;
   try {
     return transactDurably(database, tempPath, () => {
-      database.exec(schema);
+      database.exec(createTablesSql);
       writeMeta(database, contents.storeId, contents);
       registerRow(database, tempPath, contents.member).write(contents.register);
-      const insert = database.prepare(insertUpdate);
+      const insert = database.prepare(insertUpdateSql);
       for (const bytes of contents.updates) insert.run({ bytes });
     });
   } finally {

@@ -15,7 +15,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from './database.ts';
 import {
   archiveDamagedState,
-  checkUnused,
+  checkStateDirUnused,
   createState,
   damagedState,
   databasePath,
@@ -195,7 +195,7 @@ it('a state directory is archived only if it is damaged, and an interrupted arch
   expect(damagedState(directory)).toEqual(damaged);
   must(archiveDamagedState(directory, damaged));
   expect(readdirSync(folder).sort()).toEqual(['hedgerow.db', 'hedgerow.db-wal', 'key']);
-  expect([checkUnused(directory).ok, existsSync(`${path}-wal`)]).toEqual([true, false]);
+  expect([checkStateDirUnused(directory).ok, existsSync(`${path}-wal`)]).toEqual([true, false]);
 });
 
 it('a database of schema 9 gains the name log, which is read in pages and checked', async () => {

@@ -13,11 +13,14 @@ it.each([
   ['an unknown function', 'SELECT absent(?)'],
   ['a broken constraint', 'INSERT INTO t VALUES (length(?), NULL)'],
   ['a wrong type', "INSERT INTO t VALUES (?, 'name')"],
-])('an SQL statement with %s is reported as a bug in Hedgerow, even during the check for damage', (_, sql) => {
-  const work = (): unknown => database.prepare(sql).run('text');
-  expect(tryStorage('db', work)).toMatchObject({ error: bug });
-  expect(tryStorage('db', work, 'storage-corrupt')).toMatchObject({ error: bug });
-});
+])(
+  'an SQL statement with %s is reported as a bug in Hedgerow, even during the check for damage',
+  (_, sql) => {
+    const work = (): unknown => database.prepare(sql).run('text');
+    expect(tryStorage('db', work)).toMatchObject({ error: bug });
+    expect(tryStorage('db', work, 'storage-corrupt')).toMatchObject({ error: bug });
+  },
+);
 
 it('a file that cannot be opened is blamed on neither Hedgerow nor the disk', () => {
   expect(openDatabase('/dev/null/db')).toMatchObject({

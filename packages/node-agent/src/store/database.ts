@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { replaceThisHostAdvice } from '@hedgerow/core/internal/diagnostics';
-import { syncTimes } from '../support/timings.ts';
-import { isManagedByUp } from '../support/upHost.ts';
+import { diskSyncTimes } from '../support/timings.ts';
+import { isManagedByUpCommand } from '../support/upHost.ts';
 import { CorruptionError, defineRowSum } from './rowChecksums.ts';
 
 /** The codes of a failed database operation. */
@@ -30,7 +30,7 @@ const busyTimeoutMs = 250;
  * Maps SQLite's primary result codes (sqlite.org/rescode.html) to storage faults. An extended code has its primary code
  * in the low byte. Any other code indicates a bug in Hedgerow.
  */
-const faults: Readonly<Record<number, StorageFault>> = {
+const faultsBySqliteCode: Readonly<Record<number, StorageFault>> = {
   3: 'storage-io',
   5: 'storage-busy',
   6: 'storage-busy',
@@ -45,12 +45,13 @@ const faults: Readonly<Record<number, StorageFault>> = {
   26: 'storage-corrupt',
 };
 
-const sqliteErrorCode = 1;
+const sqliteGenericErrorCode = 1;
 
 /** Matches errors that are caused by the statement, and not by the file. SQLite gives both the same generic code. */
-const badStatement = /syntax error|unrecognized token|no such function|wrong number of arguments/;
+const badStatementPattern =
+  /syntax error|unrecognized token|no such function|wrong number of arguments/;
 
-const explanations: Readonly<Record<StorageFault, string>> = {
+const faultExplanations: Readonly<Record<StorageFault, string>> = {
   'storage-full': 'the disk, or the quota on it, is full. Nothing was changed. Free some space',
   'storage-io':
     'the operating system failed or refused an operation. Nothing was changed. Check the permissions of the file and ' +
@@ -73,8 +74,8 @@ const explanations: Readonly<Record<StorageFault, string>> = {
 };
 
 /** Says how to replace a member whose database is damaged or missing. */
-export function replacementAdvice(stateDir: string): string {
-  return isManagedByUp(stateDir)
+export function replaceMemberAdvice(stateDir: string): string {
+  return isManagedByUpCommand(stateDir)
     ? replaceThisHostAdvice
     : 'Stop the containers of this host, then run `hedgerow rejoin TOKEN` to join again as a new member';
 }
@@ -88,11 +89,11 @@ export function storageRefusal(
   const suffix = detail === '' ? '' : ` (${detail})`;
   const advice =
     fault === 'storage-corrupt'
-      ? `. ${replacementAdvice(dirname(path))}. See docs/runbooks/storage-failure.md`
+      ? `. ${replaceMemberAdvice(dirname(path))}. See docs/runbooks/storage-failure.md`
       : '';
   return refuse(
     fault,
-    `Cannot use the database ${path}: ${explanations[fault]}${advice}${suffix}.`,
+    `Cannot use the database ${path}: ${faultExplanations[fault]}${advice}${suffix}.`,
   );
 }
 
@@ -141,7 +142,7 @@ export function transactDurably<T>(
   path: string,
   work: () => T,
 ): StorageResult<T> {
-  return transact(database, path, work, (ms) => syncTimes.record(ms));
+  return transact(database, path, work, (ms) => diskSyncTimes.record(ms));
 }
 
 function transact<T>(
@@ -205,8 +206,10 @@ export function tryStorage<T>(
       return storageRefusal('storage-corrupt', path, error.message);
     const { code, errcode, message } = error as Error & { code?: string; errcode?: number };
     if (code !== 'ERR_SQLITE_ERROR' || errcode === undefined) throw error;
-    const isMismatch = errcode === sqliteErrorCode && !badStatement.test(message);
-    const fault = isMismatch ? queryFault : (faults[errcode & 0xff] ?? 'storage-internal');
+    const isMismatch = errcode === sqliteGenericErrorCode && !badStatementPattern.test(message);
+    const fault = isMismatch
+      ? queryFault
+      : (faultsBySqliteCode[errcode & 0xff] ?? 'storage-internal');
     return storageRefusal(fault, path, `SQLite ${errcode}: ${message}`);
   }
 }

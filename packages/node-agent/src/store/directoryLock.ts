@@ -70,9 +70,9 @@ function findOrAcquireLock(directory: string): Result<readonly [string, Lock]> {
   );
 }
 
-type Outcome = 'locked' | 'busy' | 'unsupported';
+type LockOutcome = 'locked' | 'busy' | 'unsupported';
 
-function takeLock(file: number): Outcome {
+function takeLock(file: number): LockOutcome {
   for (const pauseMs of retryDelaysMs) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
     const outcome = runFlock(file);
@@ -81,7 +81,7 @@ function takeLock(file: number): Outcome {
   return 'busy';
 }
 
-function runFlock(file: number): Outcome {
+function runFlock(file: number): LockOutcome {
   try {
     const { spawnSync } = process.getBuiltinModule('node:child_process');
     const { status, stderr } = spawnSync('flock', ['-n', '3'], {

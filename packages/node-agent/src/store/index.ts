@@ -8,19 +8,19 @@ export { archiveDamagedState, type DamagedState, damagedState, moveState } from 
 export { importedNameNote } from './notes.ts';
 export { repeatedOverrides, storeOverrides } from './overrides.ts';
 export { isDiskFull } from './preallocation.ts';
-export { exportedSchema, readSchemaVersion, v010Schema } from './schema.ts';
+export { exportedSchemaVersion, readSchemaVersion, v010SchemaVersion } from './schema.ts';
 export {
   authorityKeyPath,
-  checkUnused,
+  checkStateDirUnused,
   createState,
   deletePreparedKey,
   hasPreparedKey,
   keyForNewMember,
   keyPath,
+  type OpenedState,
   openState,
   prepareKey,
-  type State,
 } from './state.ts';
 export { checkPrivate, checkStateDirectory, prepareStateDirectory } from './stateDirectory.ts';
 export { databasePath, openStore } from './store.ts';
-export type { KnownToken, NewStore, Store, TokenUse } from './types.ts';
+export type { KnownToken, NewStoreContents, Store, TokenUse } from './types.ts';

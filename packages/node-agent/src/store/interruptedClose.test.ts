@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { checkUnused, createState, databasePath, keyPath, openState } from './index.ts';
+import { checkStateDirUnused, createState, databasePath, keyPath, openState } from './index.ts';
 import { codeOf, contents, key, TestStores } from './testStores.ts';
 
 let stores: TestStores;
@@ -53,5 +53,5 @@ it('a file left by an interrupted close never replaces an existing database', ()
 it('a state directory with only the renamed database of an interrupted close counts as used', () => {
   renameSync(path, `${path}.aside`);
   rmSync(keyPath(stores.directory));
-  expect(codeOf(checkUnused(stores.directory))).toBe('state-used');
+  expect(codeOf(checkStateDirUnused(stores.directory))).toBe('state-used');
 });

@@ -20,7 +20,7 @@ type Notes = Pick<Store, 'note' | 'putNotes'>;
 
 /** The note with the marker's file name and the identities of both files, separated by spaces. */
 const markerNote = 'marker';
-const markerName = /^marker\.[0-9a-f]{16}$/;
+const markerNamePattern = /^marker\.[0-9a-f]{16}$/;
 
 /** The marker is not empty, so that jobs which delete empty files leave it. */
 const markerText = 'Hedgerow uses this file to recognize a copy of its state directory.\n';
@@ -54,21 +54,25 @@ function hasStableInodes(directory: string): boolean {
 
 /** The names of the marker files in a directory. */
 export function listMarkers(directory: string): readonly string[] {
-  return listDirectory(directory).filter((name) => markerName.test(name));
+  return listDirectory(directory).filter((name) => markerNamePattern.test(name));
 }
 
-function identityOf(path: string): string {
+function fileIdentityOf(path: string): string {
   const { ino, birthtimeNs } = statSync(path, { bigint: true });
   return `${ino}@${birthtimeNs}`;
 }
 
 function fingerprint(directory: string, name: string): string {
-  return [name, identityOf(join(directory, name)), identityOf(databasePath(directory))].join(' ');
+  return [
+    name,
+    fileIdentityOf(join(directory, name)),
+    fileIdentityOf(databasePath(directory)),
+  ].join(' ');
 }
 
 /** True if a file has the recorded identity, as far as a file system of this type keeps it. @internal */
 export function isSameFile(path: string, recorded: string, type: number): boolean {
-  const found = identityOf(path);
+  const found = fileIdentityOf(path);
   return type === btrfsMagic ? found.split('@')[0] === recorded.split('@')[0] : found === recorded;
 }
 

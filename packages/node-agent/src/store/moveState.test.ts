@@ -3,7 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, test } from 'vitest';
-import { checkUnused, createState, moveState, openState, prepareStateDirectory } from './index.ts';
+import {
+  checkStateDirUnused,
+  createState,
+  moveState,
+  openState,
+  prepareStateDirectory,
+} from './index.ts';
 import { contents, key } from './testStores.ts';
 
 let home: string;
@@ -26,7 +32,7 @@ function memberIn(directory: string): string | undefined {
 it('moveState moves the member, and leaves the old directory unused', () => {
   must(moveState(from, to));
   expect(memberIn(to)).toBe(key.member);
-  expect(checkUnused(from).ok).toBe(true);
+  expect(checkStateDirUnused(from).ok).toBe(true);
 });
 
 it('moveState refuses a target that has a member, and a source that is open', () => {
@@ -51,7 +57,7 @@ test.each([1, 2, 3])(
     must(prepareStateDirectory(to));
     for (const step of steps.slice(0, done)) step();
     const [here, there] = done < 3 ? [from, to] : [to, from];
-    expect(checkUnused(there).ok).toBe(true);
+    expect(checkStateDirUnused(there).ok).toBe(true);
     expect(memberIn(here)).toBe(key.member);
     if (here === from) must(moveState(from, to));
     expect(memberIn(to)).toBe(key.member);

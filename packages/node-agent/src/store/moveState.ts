@@ -8,15 +8,15 @@ import { loadKey } from '../identity/keys/index.ts';
 import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { listMarkers } from './marker.ts';
-import { checkUnused, commitDraftKey, draftKeyPath, keyPath, openState } from './state.ts';
+import { checkStateDirUnused, commitDraftKey, draftKeyPath, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
-import { logPath } from './writeAheadLog.ts';
+import { walPath } from './writeAheadLog.ts';
 
 /**
  * Moves the state to another directory on the same file system, creating that if necessary. Renaming the database is
  * the commit point: after a crash, exactly one of the directories has a usable state. Codes: those of `openState` and
- * `checkUnused`.
+ * `checkStateDirUnused`.
  */
 export function moveState(from: string, to: string): Result<void> {
   const state = openState(from, { releasesPreallocated: true });
@@ -24,14 +24,14 @@ export function moveState(from: string, to: string): Result<void> {
   const { member } = state.value.key;
   // Close the store before the move, because closing merges the write-ahead log into the database file.
   state.value.store.close();
-  if (existsSync(logPath(databasePath(from))))
+  if (existsSync(walPath(databasePath(from))))
     return refuse(
       'state-io',
       `The state in ${from} could not be moved, because its disk is full or failing. Free some space, then repeat this command.`,
     );
   const prepared = prepareStateDirectory(to);
   if (!prepared.ok) return prepared;
-  const unused = checkUnused(to);
+  const unused = checkStateDirUnused(to);
   if (!unused.ok) return unused;
   const [sourceKey, targetKey] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
@@ -82,7 +82,7 @@ export function archiveDamagedState(directory: string, { folder }: DamagedState)
   const database = databasePath(directory);
   try {
     mkdirDurably(folder, 0o700);
-    for (const path of [database, logPath(database), `${database}-journal`, keyPath(directory)]) {
+    for (const path of [database, walPath(database), `${database}-journal`, keyPath(directory)]) {
       if (!existsSync(path)) continue;
       renameDurably(path, join(folder, basename(path)));
     }

@@ -5,20 +5,20 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Store } from './types.ts';
 
-type Override = 'adopt' | 'alone';
-type Overrides = Readonly<Partial<Record<Override, boolean>>>;
+type StartOverride = 'adopt' | 'alone';
+type StartOverrides = Readonly<Partial<Record<StartOverride, boolean>>>;
 
 const overridesNote = 'overrides';
 
-function enabledOverrides(options: Overrides): readonly Override[] {
+function enabledOverrides(options: StartOverrides): readonly StartOverride[] {
   return (['adopt', 'alone'] as const).filter((name) => options[name] === true);
 }
 
 /** The overrides of this start that the previous start had too. Codes: `storage-...`. */
 export function repeatedOverrides(
   store: Pick<Store, 'note'>,
-  options: Overrides,
-): Result<readonly Override[]> {
+  options: StartOverrides,
+): Result<readonly StartOverride[]> {
   const note = store.note(overridesNote);
   if (!note.ok) return note;
   const previous = note.value?.split(' ') ?? [];
@@ -28,7 +28,7 @@ export function repeatedOverrides(
 /** Stores the overrides of this start, if they differ from the stored ones. Codes: `storage-...`. */
 export function storeOverrides(
   store: Pick<Store, 'note' | 'putNotes'>,
-  options: Overrides,
+  options: StartOverrides,
 ): Result<void> {
   const note = store.note(overridesNote);
   if (!note.ok) return note;

@@ -11,7 +11,7 @@ import { ok } from '@hedgerow/core';
 import { keepDiskSpace } from '../support/disk.ts';
 import { type StorageResult, tryStorage } from './database.ts';
 import type { Store } from './types.ts';
-import { blankHeader, logPath, maxLogPages, pageBytes } from './writeAheadLog.ts';
+import { blankHeader, maxWalPages, pageBytes, walPath } from './writeAheadLog.ts';
 
 /** The size of the log, and of the free pages. */
 const preallocatedBytes = 1024 * 1024;
@@ -26,7 +26,7 @@ export function createPreallocation(
   path: string,
   { putNotes }: Pick<Store, 'putNotes'>,
 ): Pick<Store, 'preallocate' | 'close'> {
-  database.exec(`PRAGMA wal_autocheckpoint = ${maxLogPages}`);
+  database.exec(`PRAGMA wal_autocheckpoint = ${maxWalPages}`);
   return {
     preallocate(): StorageResult<void> {
       const free = tryStorage(path, () => database.prepare('PRAGMA freelist_count').get());
@@ -42,7 +42,7 @@ export function createPreallocation(
     close(): void {
       // SQLite deletes the log once it has merged it into the database.
       if (isLogPreallocated(path))
-        keepDiskSpace(logPath(path), blankHeader, () => database.close());
+        keepDiskSpace(walPath(path), blankHeader, () => database.close());
       else database.close();
     },
   };
@@ -50,7 +50,7 @@ export function createPreallocation(
 
 function isLogPreallocated(path: string): boolean {
   try {
-    return statSync(logPath(path)).size >= preallocatedBytes;
+    return statSync(walPath(path)).size >= preallocatedBytes;
   } catch {
     return false;
   }

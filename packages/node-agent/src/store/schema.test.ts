@@ -1,11 +1,11 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
-import { checkSchema, readSchemaVersion, schema } from './schema.ts';
+import { checkSchema, createTablesSql, readSchemaVersion } from './schema.ts';
 
 /** A database of today's schema with one note, and the number of that schema. */
 function today() {
   const database = new DatabaseSync(':memory:');
-  database.exec(`${schema} INSERT INTO notes (name, value) VALUES ('kept', 'yes');`);
+  database.exec(`${createTablesSql} INSERT INTO notes (name, value) VALUES ('kept', 'yes');`);
   const version = Number(database.prepare('PRAGMA user_version').get()?.['user_version']);
   const notes = () =>
     database

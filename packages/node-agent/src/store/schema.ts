@@ -17,7 +17,7 @@ import { rowChecksums } from './rowChecksums.ts';
 const schemaVersion = 11;
 
 /** The schema of a node that has announced feature level 6. It has the same tables, and only keeps 0.4.0 out. */
-const encryptionSchema = 12;
+const encryptionSchemaVersion = 12;
 
 /** The checksum column (see rowChecksums.ts). It has a default, because a schema migration could not add it otherwise. */
 const checksumColumn = 'sum INTEGER NOT NULL DEFAULT 0';
@@ -54,16 +54,16 @@ const migrations: Migrations = {
 };
 
 /** The schema of 0.1.0 (commit 623671a). Its clusters have no authority, so they are imported instead of migrated. */
-export const v010Schema = 2;
+export const v010SchemaVersion = 2;
 
 /** The schema version that marks an exported database of 0.1.0, so that no agent of any version starts on it again. */
-export const exportedSchema = 623_671;
+export const exportedSchemaVersion = 623_671;
 
 /** SQLite's `application_id` for Hedgerow's databases: "HEDG" in ASCII. */
 const applicationId = 0x48454447;
 
 /** The SQL that creates the tables in an empty database. */
-export const schema: string = `
+export const createTablesSql: string = `
   PRAGMA application_id = ${applicationId};
   PRAGMA user_version = ${schemaVersion};
   -- who this store belongs to; written once
@@ -100,8 +100,8 @@ export function readSchemaVersion(database: DatabaseSync, path: string): Storage
   const found = tryStorage(
     path,
     () => ({
-      application: pragma(database, 'application_id'),
-      version: pragma(database, 'user_version'),
+      application: readPragma(database, 'application_id'),
+      version: readPragma(database, 'user_version'),
       tables: database
         .prepare('SELECT name FROM sqlite_schema')
         .all()
@@ -132,8 +132,9 @@ export function checkSchema(
   if (!found.ok) return found;
   const version = found.value;
   if (version === targetVersion) return ok(undefined);
-  if (version === encryptionSchema && targetVersion === schemaVersion) return ok(undefined);
-  if (version === v010Schema || version === exportedSchema) return refuseNotImported(path, version);
+  if (version === encryptionSchemaVersion && targetVersion === schemaVersion) return ok(undefined);
+  if (version === v010SchemaVersion || version === exportedSchemaVersion)
+    return refuseNotImported(path, version);
   const detail = `schema ${version}, known is ${targetVersion}`;
   if (version > targetVersion) return storageRefusal('storage-newer', path, detail);
   const steps: string[] = [];
@@ -150,17 +151,17 @@ export function checkSchema(
 
 /** See `Store.markEncryption`. */
 export function markEncryption(database: DatabaseSync, path: string): StorageResult<void> {
-  const version = tryStorage(path, () => pragma(database, 'user_version'));
+  const version = tryStorage(path, () => readPragma(database, 'user_version'));
   if (!version.ok) return version;
-  if (version.value >= encryptionSchema) return ok(undefined);
+  if (version.value >= encryptionSchemaVersion) return ok(undefined);
   return transactDurably(database, path, () =>
-    database.exec(`PRAGMA user_version = ${encryptionSchema}`),
+    database.exec(`PRAGMA user_version = ${encryptionSchemaVersion}`),
   );
 }
 
 function refuseNotImported(path: string, version: number): StorageResult<never> {
   const next =
-    version === exportedSchema
+    version === exportedSchemaVersion
       ? 'This node is exported already: "hedgerow import 623671a" lists the steps that remain'
       : 'Run "hedgerow import 623671a", which lists the steps; containers keep running and keep their addresses';
   return refuse(
@@ -169,6 +170,6 @@ function refuseNotImported(path: string, version: number): StorageResult<never> 
   );
 }
 
-function pragma(database: DatabaseSync, name: string): number {
+function readPragma(database: DatabaseSync, name: string): number {
   return Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
 }

@@ -8,14 +8,14 @@ import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/in
 import { removeDrafts, removeDurably, renameDurably, renamedPathOf } from '../support/disk.ts';
 import { listDirectory } from '../support/files.ts';
 import { createStore } from './createStore.ts';
-import { replacementAdvice } from './database.ts';
+import { replaceMemberAdvice } from './database.ts';
 import { finishInterruptedClose } from './interruptedClose.ts';
 import { checkStateDirectory, checkStatePath, prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath, openStore, type StoreOptions } from './store.ts';
-import type { NewStore, Store } from './types.ts';
+import type { NewStoreContents, Store } from './types.ts';
 
 /** A member's key and its database, open. */
-export interface State {
+export interface OpenedState {
   readonly key: AgentKey;
   readonly store: Store;
 }
@@ -38,7 +38,7 @@ export function draftKeyPath(directory: string, member: MemberId): string {
 /**
  * Refuses a directory that has a key or a database, and a path that is no directory. Codes: `state-used`, `state-io`.
  */
-export function checkUnused(directory: string): Result<void> {
+export function checkStateDirUnused(directory: string): Result<void> {
   const database = databasePath(directory);
   const used = [keyPath(directory), database, renamedPathOf(database)].find((path) =>
     existsSync(path),
@@ -57,11 +57,15 @@ export function checkUnused(directory: string): Result<void> {
  * Creates a new member's state, and its directory if necessary. After a crash, the directory either counts as unused or
  * has a state that `openState` opens.
  */
-export function createState(directory: string, key: AgentKey, contents: NewStore): Result<void> {
+export function createState(
+  directory: string,
+  key: AgentKey,
+  contents: NewStoreContents,
+): Result<void> {
   if (contents.member !== key.member) throw new Error('the register belongs to another key');
   const prepared = prepareStateDirectory(directory);
   if (!prepared.ok) return prepared;
-  const unused = checkUnused(directory);
+  const unused = checkStateDirUnused(directory);
   if (!unused.ok) return unused;
   const draft = draftKeyPath(directory, key.member);
   removeDurably(draft);
@@ -73,10 +77,10 @@ export function createState(directory: string, key: AgentKey, contents: NewStore
 }
 
 /** Opens the state of a member that joined before, and locks it against a second agent. */
-export function openState(directory: string, options: StoreOptions = {}): Result<State> {
+export function openState(directory: string, options: StoreOptions = {}): Result<OpenedState> {
   const checked = checkStateDirectory(directory);
   if (!checked.ok) return checked;
-  const dropped = dropUsedKey(directory);
+  const dropped = dropUsedPreparedKey(directory);
   if (!dropped.ok) return dropped;
   const finished = finishInterruptedClose(directory);
   if (!finished.ok) return finished;
@@ -121,7 +125,7 @@ function checkHasDatabase(directory: string): Result<void> {
     'state-lost',
     `${directory} has a key but no database: the record of what this host owns and granted is lost, so it ` +
       'cannot run. Do not restore an old copy of the database: addresses would be allocated twice. ' +
-      `${replacementAdvice(directory)}.`,
+      `${replaceMemberAdvice(directory)}.`,
   );
 }
 
@@ -167,7 +171,7 @@ function preparedKeyPath(directory: string): string {
 
 /** Stores a key for a future member, or returns the one that is already stored. Refuses a directory with a member. */
 export function prepareKey(directory: string, key: AgentKey = createKey()): Result<AgentKey> {
-  const unused = checkUnused(directory);
+  const unused = checkStateDirUnused(directory);
   if (!unused.ok) return unused;
   const prepared = prepareStateDirectory(directory);
   if (!prepared.ok) return prepared;
@@ -193,8 +197,8 @@ export function hasPreparedKey(directory: string): boolean {
  * Deletes a prepared key that a crash has left beside its member. Otherwise a join after that member's end would use its
  * identity again. Code: `state-io`.
  */
-function dropUsedKey(directory: string): Result<void> {
-  if (!hasPreparedKey(directory) || checkUnused(directory).ok) return ok(undefined);
+function dropUsedPreparedKey(directory: string): Result<void> {
+  if (!hasPreparedKey(directory) || checkStateDirUnused(directory).ok) return ok(undefined);
   try {
     return ok(deletePreparedKey(directory));
   } catch (error) {

@@ -25,7 +25,7 @@ export type StateDirectoryFault =
   | 'state-io';
 
 /** The names of the keys and the database files in a state directory. */
-const secretFiles = /^(key|key\.\w+\.new|prepared-key|authority\.key|hedgerow\.db.*)$/;
+const secretFilePattern = /^(key|key\.\w+\.new|prepared-key|authority\.key|hedgerow\.db.*)$/;
 
 /** Advice by error code, for failures that creating the directory by hand would not fix. */
 const remedies: Readonly<Record<string, string>> = {
@@ -48,7 +48,7 @@ export function prepareStateDirectory(path: string): Result<void, Refusal<StateD
     mkdirDurably(path, 0o700);
     restrictIfEmpty(path);
   } catch (error) {
-    const { code = '', message } = causeOf(path, error as NodeJS.ErrnoException);
+    const { code = '', message } = mkdirFailureCause(path, error as NodeJS.ErrnoException);
     const advice = remedies[code] ?? 'Create it (mode 0700), or choose another with `stateDir`';
     return refuse(
       'state-io',
@@ -69,7 +69,7 @@ function restrictIfEmpty(path: string): void {
  * Finds why a directory could not be created, by testing write access to its nearest existing parent. Node's own error
  * can mislead: on a read-only file system, it is ENOENT.
  */
-function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoException {
+function mkdirFailureCause(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoException {
   let ancestor = path;
   while (!existsSync(ancestor)) ancestor = dirname(ancestor);
   try {
@@ -122,7 +122,7 @@ function isGroupVolume({ mode, uid, gid }: Stats): boolean {
 /** Removes the group's access to the keys and the database, which Kubernetes grants again at each mount. */
 function restrictSecretFiles(path: string): Result<void, Refusal<StateDirectoryFault>> {
   try {
-    for (const name of readdirSync(path).filter((each) => secretFiles.test(each))) {
+    for (const name of readdirSync(path).filter((each) => secretFilePattern.test(each))) {
       const file = join(path, name);
       const stat = lstatSync(file);
       if (stat.isFile() && stat.uid === geteuid?.()) chmodSync(file, stat.mode & 0o707);
@@ -158,9 +158,9 @@ function refuseUnusable(path: string, error: unknown): Result<never, Refusal<Sta
   );
 }
 
-type Refused = ReturnType<typeof refuse<StateDirectoryFault>> | undefined;
+type OptionalRefusal = ReturnType<typeof refuse<StateDirectoryFault>> | undefined;
 
-function checkOwner(path: string, stat: Stats): Refused {
+function checkOwner(path: string, stat: Stats): OptionalRefusal {
   const user = geteuid?.();
   if (user === undefined || stat.uid === user) return undefined;
   return refuse(
@@ -170,7 +170,7 @@ function checkOwner(path: string, stat: Stats): Refused {
   );
 }
 
-function checkMode(path: string, stat: Stats): Refused {
+function checkMode(path: string, stat: Stats): OptionalRefusal {
   const mode = (stat.mode & 0o777).toString(8).padStart(4, '0');
   if ((stat.mode & 0o077) !== 0) {
     return refuse(
@@ -186,7 +186,7 @@ function checkMode(path: string, stat: Stats): Refused {
   );
 }
 
-function checkWritable(path: string): Refused {
+function checkWritable(path: string): OptionalRefusal {
   try {
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK);
     return undefined;

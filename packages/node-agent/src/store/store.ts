@@ -22,10 +22,10 @@ import { registerRow } from './registerRow.ts';
 import { checkRows } from './rowChecksums.ts';
 import { checkSchema, markEncryption } from './schema.ts';
 import { createTokenMethods } from './tokens.ts';
-import type { Store, Write } from './types.ts';
+import type { Store, StoreWrite } from './types.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
 import { WalMonitor } from './walMonitor.ts';
-import { syncLog } from './writeAheadLog.ts';
+import { syncWal } from './writeAheadLog.ts';
 
 /** Tunables of a store. */
 export interface StoreOptions {
@@ -69,7 +69,7 @@ function openLocked(path: string, options: StoreOptions, unlock: () => void): St
 
 /** Migrates the database and checks its rows. After the migration, a missing table or column means damage. */
 function checkDatabase(database: DatabaseSync, path: string): StorageResult<void> {
-  const synced = syncLog(path);
+  const synced = syncWal(path);
   if (!synced.ok) return synced;
   const migrated = checkSchema(database, path);
   return migrated.ok ? tryStorage(path, () => checkRows(database), 'storage-corrupt') : migrated;
@@ -77,7 +77,7 @@ function checkDatabase(database: DatabaseSync, path: string): StorageResult<void
 
 /** Throws if writing `next` would roll the register back to an earlier ballot. */
 function assertBallotOrder(last: Versioned, next: Versioned): void {
-  if (isBefore(next, last)) {
+  if (hasEarlierBallot(next, last)) {
     throw new Error(
       `the register went back from ballot ${ballotText(last)} to ${ballotText(next)}`,
     );
@@ -107,7 +107,7 @@ function assembleStore(
   const background = new BackgroundWriter(database, path, monitor.value);
   let last = loaded.value;
 
-  const persist = (write: Write): StorageResult<void> => {
+  const persist = (write: StoreWrite): StorageResult<void> => {
     const next = write.register ?? last;
     assertBallotOrder(last, next);
     const updates = write.updates ?? [];
@@ -155,7 +155,7 @@ function limitSize(database: DatabaseSync, maxBytes: number): void {
 }
 
 /** True if `one` has an earlier epoch, or an earlier ballot in the same epoch. Each epoch begins at ballot 0. */
-function isBefore(one: Versioned, other: Versioned): boolean {
+function hasEarlierBallot(one: Versioned, other: Versioned): boolean {
   const epochDifference = one.estate.guardians.epoch - other.estate.guardians.epoch;
   return epochDifference === 0 ? one.ballot.counter < other.ballot.counter : epochDifference < 0;
 }

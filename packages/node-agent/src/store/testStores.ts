@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { must, type Result } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
-import { type NewStore, openStore, type Store } from './index.ts';
+import { type NewStoreContents, openStore, type Store } from './index.ts';
 import type { StoreOptions } from './store.ts';
 
 /** The key of the member that owns the test stores. */
@@ -51,7 +51,7 @@ export function registerAt(counter: number): Versioned {
 }
 
 /** What a store is created with. */
-export const contents: NewStore = {
+export const contents: NewStoreContents = {
   member: key.member,
   network,
   genesis: new Uint8Array([1, 2, 3]),

@@ -16,7 +16,7 @@ export interface StoreIdentity {
 }
 
 /** All that `init` or `join` puts into a new store, in one transaction. */
-export interface NewStore extends StoreIdentity {
+export interface NewStoreContents extends StoreIdentity {
   /** The database's random id, from `newStoreId`. */
   readonly storeId: string;
   readonly register: Versioned;
@@ -45,7 +45,7 @@ interface StoredCheckpoint {
 }
 
 /** The data that `Store.persist` writes in one transaction. */
-export interface Write {
+export interface StoreWrite {
   readonly register?: Versioned;
   readonly updates?: readonly Uint8Array[];
 }
@@ -85,7 +85,7 @@ export interface Store {
   /** The update of this number, if there is one. */
   readUpdate(number: number): StorageResult<Uint8Array | undefined>;
   /** Stores the register, updates or both in one transaction. Throws if the ballot decreases, which would be a bug. */
-  persist(write: Write): StorageResult<void>;
+  persist(write: StoreWrite): StorageResult<void>;
   /** Stores updates that other members sent. */
   appendUpdates(updates: readonly Uint8Array[]): StorageResult<void>;
   /** The latest checkpoint, if there is one. */

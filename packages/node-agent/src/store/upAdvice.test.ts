@@ -8,7 +8,10 @@ vi.mock('../support/upHost.ts', () => ({
 it.each([
   ['/of-up', ['hedgerow down --force', 'hedgerow up TOKEN', 'hedgerow up']],
   ['/other', ['hedgerow rejoin TOKEN']],
-])('the error for a damaged database in the state directory %s advises the commands %j', (stateDir, commands) => {
-  const refused = storageRefusal('storage-corrupt', `${stateDir}/state.db`);
-  expect(!refused.ok && refused.error.message.match(/hedgerow [^`]+/g)).toEqual(commands);
-});
+])(
+  'the error for a damaged database in the state directory %s advises the commands %j',
+  (stateDir, commands) => {
+    const refused = storageRefusal('storage-corrupt', `${stateDir}/state.db`);
+    expect(!refused.ok && refused.error.message.match(/hedgerow [^`]+/g)).toEqual(commands);
+  },
+);

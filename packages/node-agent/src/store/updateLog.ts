@@ -6,7 +6,7 @@ import { assertIntact, selectChecked } from './rowChecksums.ts';
 import type { Store } from './types.ts';
 
 /** Appends one update. */
-export const insertUpdate = 'INSERT INTO updates (bytes, sum) VALUES (:bytes, row_sum(:bytes))';
+export const insertUpdateSql = 'INSERT INTO updates (bytes, sum) VALUES (:bytes, row_sum(:bytes))';
 
 /** The table of updates. */
 interface UpdateLog {
@@ -20,10 +20,10 @@ interface UpdateLog {
 
 /** Opens the table that stores the updates of the replicated set. */
 export function updateLog(database: DatabaseSync, path: string): UpdateLog {
-  const numbers = new WeakMap<Uint8Array, number>();
-  const insert = database.prepare(insertUpdate);
+  const rowIdsByUpdate = new WeakMap<Uint8Array, number>();
+  const insert = database.prepare(insertUpdateSql);
   const append = (update: Uint8Array): void => {
-    numbers.set(update, Number(insert.run({ bytes: update }).lastInsertRowid));
+    rowIdsByUpdate.set(update, Number(insert.run({ bytes: update }).lastInsertRowid));
   };
   const select = database.prepare(`${selectChecked('bytes', 'updates')} WHERE id = ?`);
   return {
@@ -35,18 +35,18 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
           .all(after, limit)
           .map((row) => {
             const update = row['bytes'] as Uint8Array;
-            numbers.set(update, Number(row['id']));
+            rowIdsByUpdate.set(update, Number(row['id']));
             return update;
           }),
       ),
-    numberOf: (update) => numbers.get(update),
+    numberOf: (update) => rowIdsByUpdate.get(update),
     read: (number) =>
       tryStorage(path, () => assertIntact(select.get(number))?.['bytes'] as Uint8Array | undefined),
     compact: (updates) =>
       transactDurably(database, path, () => {
         database.exec('DELETE FROM updates');
         for (const update of updates) append(update);
-        database.exec(markCompacted);
+        database.exec(markCompactedSql);
       }),
   };
 }
@@ -80,4 +80,4 @@ export function checkpointRow(
 }
 
 /** Marks the checkpoint as compacted. It runs in the transaction that replaces the updates. */
-const markCompacted = 'UPDATE checkpoint SET compacted = 1, sum = row_sum(bytes, 1)';
+const markCompactedSql = 'UPDATE checkpoint SET compacted = 1, sum = row_sum(bytes, 1)';

@@ -6,7 +6,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { ok } from '@hedgerow/core';
 import { type StorageResult, storageRefusal } from './database.ts';
-import { blankHeader, logPath } from './writeAheadLog.ts';
+import { blankHeader, walPath } from './writeAheadLog.ts';
 
 /** Compares the log with how this process left it. */
 export class WalMonitor {
@@ -25,7 +25,7 @@ export class WalMonitor {
 
   private constructor(path: string) {
     this.#path = path;
-    this.#file = openSync(logPath(path), 'r');
+    this.#file = openSync(walPath(path), 'r');
     this.recordOwnWrite();
   }
 

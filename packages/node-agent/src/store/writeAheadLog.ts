@@ -6,30 +6,32 @@ import { type StorageResult, storageRefusal } from './database.ts';
 /** The size of a page of the database. */
 export const pageBytes: number = 4096;
 /** The log starts again after this many pages. The rest of its space is for the transaction that passes this limit. */
-export const maxLogPages: number = 200;
+export const maxWalPages: number = 200;
 
-const header = { bytes: 32, saltAt: 16 };
-const frame = { bytes: 24 + pageBytes, saltAt: 8 };
+const headerLayout = { bytes: 32, saltAt: 16 };
+const frameLayout = { bytes: 24 + pageBytes, saltAt: 8 };
 const saltBytes = 8;
 
 /** SQLite reads a log without a valid header as empty. */
-export const blankHeader: Uint8Array = new Uint8Array(header.bytes);
+export const blankHeader: Uint8Array = new Uint8Array(headerLayout.bytes);
 
 /** The write-ahead log of the database at `path`. */
-export function logPath(path: string): string {
+export function walPath(path: string): string {
   return `${path}-wal`;
 }
 
-/** True if the log has `maxLogPages` pages. Each start of the log draws a salt, which its header and its frames carry. */
-export function isLogLong(log: SyncedFile): boolean {
-  const lastFrameAt = header.bytes + (maxLogPages - 1) * frame.bytes;
-  return log.read(lastFrameAt + frame.saltAt, saltBytes).equals(log.read(header.saltAt, saltBytes));
+/** True if the log has `maxWalPages` pages. Each start of the log draws a salt, which its header and its frames carry. */
+export function isWalLong(log: SyncedFile): boolean {
+  const lastFrameAt = headerLayout.bytes + (maxWalPages - 1) * frameLayout.bytes;
+  return log
+    .read(lastFrameAt + frameLayout.saltAt, saltBytes)
+    .equals(log.read(headerLayout.saltAt, saltBytes));
 }
 
 /** Syncs what a killed process has left in the log. The next one reads that, and may repeat a vote without a write. */
-export function syncLog(path: string): StorageResult<void> {
+export function syncWal(path: string): StorageResult<void> {
   try {
-    syncFile(logPath(path));
+    syncFile(walPath(path));
     return ok(undefined);
   } catch (error) {
     return storageRefusal('storage-io', path, (error as Error).message);

@@ -11,7 +11,7 @@ export function reportBug(error: unknown): void {
 }
 
 /** Calls a handler. An exception is reported, and does not end the caller's stream or loop. */
-export function callGuarded(handler: () => void): void {
+export function callReportingBugs(handler: () => void): void {
   try {
     handler();
   } catch (error) {

@@ -31,7 +31,7 @@ type Contents = string | Uint8Array;
 /** Creates or replaces a file, with this mode whatever the umask is. A program that runs the old file is not disturbed. */
 export function writeDurably(path: string, contents: Contents, mode: number): void {
   withDraft(path, (draft) => {
-    writeNew(draft, contents, mode);
+    writeNewFile(draft, contents, mode);
     renameSync(draft, path);
   });
 }
@@ -39,7 +39,7 @@ export function writeDurably(path: string, contents: Contents, mode: number): vo
 /** Creates a file. Throws `EEXIST` instead of replacing one. */
 export function createDurably(path: string, contents: Contents, mode: number): void {
   withDraft(path, (draft) => {
-    writeNew(draft, contents, mode);
+    writeNewFile(draft, contents, mode);
     try {
       linkSync(draft, path);
     } catch (error) {
@@ -246,7 +246,7 @@ function ignoreErrors(step: () => void): void {
   }
 }
 
-function writeNew(path: string, contents: Contents, mode: number): void {
+function writeNewFile(path: string, contents: Contents, mode: number): void {
   const file = openSync(path, 'wx', mode);
   try {
     writeFileSync(file, contents);

@@ -11,7 +11,7 @@ const mebibyte = 1024 * kibibyte;
 export const maxAddressListBytes: number = 500 * mebibyte;
 
 /** Size limits in bytes. docs/reference/import-files.md lists them. */
-const limits: Readonly<Record<InputKind, number>> = {
+const maxBytesByKind: Readonly<Record<InputKind, number>> = {
   'address list': maxAddressListBytes,
   'authority key': kibibyte,
   'configuration file': mebibyte,
@@ -101,7 +101,7 @@ export function unicodeEncodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'ut
 }
 
 function checkSize(size: number, kind: InputKind): void {
-  const limit = limits[kind];
+  const limit = maxBytesByKind[kind];
   if (size <= limit) return;
   const text = limit < mebibyte ? `${limit / kibibyte} KiB` : `${limit / mebibyte} MiB`;
   throw new RangeError(`it is too large (${kind}: at most ${text})`);

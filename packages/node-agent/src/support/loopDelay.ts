@@ -10,17 +10,17 @@ const sampleIntervalMs = 1000;
 /** How late each sample of the last minute was. */
 export const loopDelays: Timings = new Timings(60);
 
-const users = new Set<object>();
+const samplerUsers = new Set<object>();
 let timer: NodeJS.Timeout | undefined;
 
 /** Samples the delay until every caller has called the function that it got. */
 export function sampleLoopDelay(): () => void {
   const user = {};
-  if (users.size === 0) scheduleSample();
-  users.add(user);
+  if (samplerUsers.size === 0) scheduleSample();
+  samplerUsers.add(user);
   return () => {
-    users.delete(user);
-    if (users.size > 0) return;
+    samplerUsers.delete(user);
+    if (samplerUsers.size > 0) return;
     clearTimeout(timer);
     loopDelays.clear();
   };

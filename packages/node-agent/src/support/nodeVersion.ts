@@ -4,7 +4,7 @@
  * Returns why this version of Node (`22.13.1`) cannot run an agent, or undefined if it can. The state database needs
  * `isTransaction` of `node:sqlite` to roll back a failed write. Node 22.13 and every Node 23 have the module without it.
  */
-export function unsupportedNode(version: string): string | undefined {
+export function nodeVersionProblem(version: string): string | undefined {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major >= 24 || (major === 22 && minor >= 18)) return undefined;
   return (

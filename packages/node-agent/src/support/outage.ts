@@ -21,7 +21,7 @@ const outageConditions: ReadonlySet<string> = new Set([
 ]);
 
 /** True for a connection that failed because no agent answered. */
-export function isUnanswered({ code, cause, args }: Condition): boolean {
+export function isUnansweredDial({ code, cause, args }: Condition): boolean {
   return code === 'connection' && (cause === 'all-moved' || noAnswerFaults.has(args?.['fault']));
 }
 

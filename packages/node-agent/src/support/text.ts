@@ -12,8 +12,8 @@ export function formatCount(addresses: number): string {
   return addresses < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
 }
 
-/** An `formatCount` with its noun: "1 address", "256 addresses". */
-export function addressCount(addresses: number): string {
+/** A count with its noun: "1 address", "256 addresses". */
+export function addressCountText(addresses: number): string {
   return addresses === 1 ? '1 address' : `${formatCount(addresses)} addresses`;
 }
 
@@ -21,15 +21,15 @@ export function addressCount(addresses: number): string {
  * How many characters of an id are shown. All ids share the first 8, and finding a key that matches the next 8 is
  * impractical.
  */
-const idLength = 16;
+const shortIdLength = 16;
 
 /** The start of a member's id, which commands accept in place of the full id. */
 export function shortId(member: MemberId): string {
-  return member.slice(0, idLength);
+  return member.slice(0, shortIdLength);
 }
 
 /** Formats a duration in the largest whole unit that fits: `24 h`, `90 min`, `3 s`. */
-export function timeText(ms: number): string {
+export function roundedDurationText(ms: number): string {
   const seconds = Math.round(ms / 1000);
   if (seconds < 120) return `${seconds} s`;
   const minutes = Math.round(seconds / 60);
@@ -75,13 +75,13 @@ export function printableText(text: string, colour: boolean): string {
 }
 
 /** Control and formatting characters such as U+202E, other characters without a glyph, and the mark of undecodable bytes. */
-const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\ufffd]/gu;
+const invisibleChars = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\ufffd]/gu;
 
 /** Replaces each character that could hide or reorder text with its JSON escape, such as `\u202e`. */
 export function escapeInvisible(text: string): string {
   const escapeUnit = (unit: string): string =>
     `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return text.replace(invisible, (found) => found.split('').map(escapeUnit).join(''));
+  return text.replace(invisibleChars, (found) => found.split('').map(escapeUnit).join(''));
 }
 
 /** JSON for a terminal. It escapes the control characters that `JSON.stringify` leaves, which `printableText` would replace. */

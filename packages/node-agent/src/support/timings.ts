@@ -47,4 +47,4 @@ export class Timings {
 }
 
 /** The durations of the database's syncs. */
-export const syncTimes: Timings = new Timings(8);
+export const diskSyncTimes: Timings = new Timings(8);

@@ -51,14 +51,14 @@ function* forEachSteps<T>(items: Iterable<T>, visit: (item: T) => void): Steps<v
   }
 }
 
-const sortedPerTurn = 2048;
+const itemsSortedPerTurn = 2048;
 
 /** Returns a sorted copy. The built-in sort merges two sorted halves in linear time, so no turn does more than one pass. */
 export async function sortInTurns<T>(
   items: readonly T[],
   compare: (one: T, other: T) => number,
 ): Promise<T[]> {
-  if (items.length <= sortedPerTurn) return items.toSorted(compare);
+  if (items.length <= itemsSortedPerTurn) return items.toSorted(compare);
   const middle = Math.floor(items.length / 2);
   const first = await sortInTurns(items.slice(0, middle), compare);
   const second = await sortInTurns(items.slice(middle), compare);

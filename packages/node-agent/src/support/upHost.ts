@@ -8,6 +8,6 @@ export const defaultStateDir = '/var/lib/hedgerow';
 export const upDoneFile = '/etc/hedgerow/up.done';
 
 /** True if `up` and `down` manage the member in this state directory. */
-export function isManagedByUp(stateDir: string): boolean {
+export function isManagedByUpCommand(stateDir: string): boolean {
   return stateDir === defaultStateDir && existsSync(upDoneFile);
 }

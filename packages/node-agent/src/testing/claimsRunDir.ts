@@ -29,9 +29,9 @@ import {
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import {
+  canInheritDurableAddresses,
   type DurableBinding,
   hasSelfDeparted,
-  isDurableInheritable,
 } from '@hedgerow/core/internal/durable';
 import { buildBinding, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import {
@@ -41,7 +41,7 @@ import {
   readVmReport,
   removeVmQuery,
   type VmReport,
-  writeNames,
+  writeStickyNames,
   writeVmQuery,
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
@@ -55,7 +55,7 @@ import type { BlockContext } from '../rundir/blocks.ts';
 import { DurableAddresses } from '../rundir/durable.ts';
 import { takeWaitingVm } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
-import { acceptLost, lostBlocks } from '../rundir/loss.ts';
+import { acceptLostBlocks, lostBlocks } from '../rundir/loss.ts';
 import { withRequestedAddress } from './requests.ts';
 
 /** The names of the file operations that modify the file system. */
@@ -88,13 +88,13 @@ function noteStore(disk: Disk): Parameters<typeof readBlockJournal>[0] {
 }
 
 /** Removes every file of the given kinds below a directory. */
-function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'][]): void {
+function removeFilesBelow(files: Files, path: string, kinds: readonly FileStat['kind'][]): void {
   const names = files.readdir(path);
   for (const name of typeof names === 'string' ? [] : names) {
     const child = `${path}/${name}`;
     const stat = files.lstat(child);
     if (typeof stat === 'string') continue;
-    if (stat.kind === 'directory') removeBelow(files, child, kinds);
+    if (stat.kind === 'directory') removeFilesBelow(files, child, kinds);
     if (!kinds.includes(stat.kind)) continue;
     if (stat.kind === 'directory') files.rmdir(child);
     else files.unlink(child);
@@ -104,7 +104,7 @@ function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'
 const root = '/run';
 const cooldownMs = 30_000;
 /** One in this many plugin calls is killed, before one of its first `maxOpsBeforeKill` file operations. */
-const killOneIn = 20;
+const pluginCallsPerKill = 20;
 const maxOpsBeforeKill = 24;
 /** The agent sweeps the run directory once in this many polls. */
 const pollsPerSweep = 60;
@@ -216,7 +216,7 @@ export class ClaimsRunDir implements RunDir {
   }
 
   setNames(lists: Parameters<NonNullable<RunDir['setNames']>>[0]): void {
-    for (const [pool, list] of lists) writeNames(this.files, this.paths, pool, list);
+    for (const [pool, list] of lists) writeStickyNames(this.files, this.paths, pool, list);
   }
 
   /** @internal */
@@ -350,12 +350,12 @@ export class ClaimsRunDir implements RunDir {
   }
 
   wipe(): void {
-    removeBelow(this.files, root, ['directory', 'file', 'symlink']);
+    removeFilesBelow(this.files, root, ['directory', 'file', 'symlink']);
     this.isDirty = true;
   }
 
   tidy(): void {
-    removeBelow(this.files, root, ['symlink']);
+    removeFilesBelow(this.files, root, ['symlink']);
     this.isDirty = true;
   }
 
@@ -365,7 +365,7 @@ export class ClaimsRunDir implements RunDir {
   acceptLoss(): void {
     const { context, keeper } = this;
     const lost = lostBlocks(context, keeper.trackedBlocks());
-    must(acceptLost(context, lost));
+    must(acceptLostBlocks(context, lost));
     keeper.lossAccepted(lost);
     this.isDirty = true;
   }
@@ -396,7 +396,7 @@ export class ClaimsRunDir implements RunDir {
         state,
         dispatch: (input) => node.take(input),
         hasEnded: () => hasSelfDeparted(state, { replica }),
-        isInheritable: () => isDurableInheritable({ replica: node.replica ?? replica }),
+        isInheritable: () => canInheritDurableAddresses({ replica: node.replica ?? replica }),
         nowMs: () => node.cluster.nowMs,
       });
       this.durable.load(disk.register.estate);
@@ -491,7 +491,7 @@ export class ClaimsRunDir implements RunDir {
 
   /** Runs a call of the plugin; one that is killed is repeated whole. */
   private runWithRandomKill<R>(call: (files: Files) => R): R {
-    if (this.parts.random() * killOneIn >= 1) return call(this.files);
+    if (this.parts.random() * pluginCallsPerKill >= 1) return call(this.files);
     let operationsLeft = Math.floor(this.parts.random() * maxOpsBeforeKill);
     const before = (): void => {
       operationsLeft -= 1;

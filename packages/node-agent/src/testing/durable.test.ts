@@ -2,7 +2,7 @@
 
 import { fakeSigner } from '@hedgerow/core/crypto';
 import { recordId, signRecord } from '@hedgerow/core/entries';
-import { durableCount } from '@hedgerow/core/internal/durable';
+import { durableAddressCount } from '@hedgerow/core/internal/durable';
 import { answersOf, durableKept } from '@hedgerow/core/internal/durableTesting';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import {
@@ -15,9 +15,9 @@ import {
   tellForget,
 } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { dueToForget } from '../agent/forgetting/policy.ts';
+import { decideForgets } from '../agent/forgetting/policy.ts';
 import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
-import { durableNames } from './durable.ts';
+import { durableNamesWorkload } from './durable.ts';
 
 const options: ClusterOptions = {
   pools: [{ name: 'default', prefix: '10.96.0.0/25', blockLength: 29, subnet: 'pool' }],
@@ -31,7 +31,7 @@ const options: ClusterOptions = {
   runDir: claimsRunDir,
   featureLevels: [featureLevel],
   checkers: allCheckers,
-  faultEvents: [...survivableFaultEvents, durableNames],
+  faultEvents: [...survivableFaultEvents, durableNamesWorkload],
 };
 
 /** A cluster whose second node has two durable addresses. Callers get their answers, and make no further calls. */
@@ -42,7 +42,7 @@ function stage(nodes: number, more: ClusterOptions = {}) {
     expect(cluster.violation).toBe(undefined);
   };
   wait(60_000);
-  durableNames.play(cluster, [Number.POSITIVE_INFINITY]);
+  durableNamesWorkload.play(cluster, [Number.POSITIVE_INFINITY]);
   const [other, owner] = cluster.nodes as readonly SimNode[] as [SimNode, SimNode];
   const run = owner.run as ClaimsRunDir;
   const claim = (char: string) =>
@@ -82,11 +82,11 @@ it('durable addresses survive random reboots and torn writes', () => {
     crashAfterPersist: 20,
     diskFull: 6,
   };
-  const events = { faults, actions: [{ atMs: 0, name: durableNames.name, args: [8_000] }] };
+  const events = { faults, actions: [{ atMs: 0, name: durableNamesWorkload.name, args: [8_000] }] };
   const { violation, cluster } = simulate({ seed: 1, nodes: 3, lastsMs: 300_000, events }, options);
   expect(violation).toBe(undefined);
   expect(cluster.coverage.faults.get('durableAnswer')).toBeGreaterThan(10);
-  expect(cluster.registers.all().map(durableCount)).toEqual([0, 0, 0]);
+  expect(cluster.registers.all().map(durableAddressCount)).toEqual([0, 0, 0]);
 });
 
 it('a node that boots alone opens offline blocks with the claims of their durable addresses', () => {
@@ -101,18 +101,18 @@ it('a node that boots alone opens offline blocks with the claims of their durabl
 it('a node with a restored disk recovers its durable addresses from its guardians', () => {
   const { owner, powerOff, fill } = stage(4, { checkers: () => [durableKept()] });
   powerOff();
-  while (durableCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
+  while (durableAddressCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
   owner.memory.forget();
   owner.start();
   fill();
-  expect(durableCount(owner.disk.register.estate)).toBe(2);
+  expect(durableAddressCount(owner.disk.register.estate)).toBe(2);
 });
 
 it('a node keeps durable claims that its restored disk lacks until its guardians answer', () => {
   const { owner, run, wait, isolate } = stage(4, { checkers: () => [durableKept()] });
   const before = run.stock('default', []);
   owner.crash('stop', false);
-  while (durableCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
+  while (durableAddressCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
   owner.memory.forget();
   isolate();
   owner.start();
@@ -125,7 +125,7 @@ it('a node without guardians detects that its restored disk lacks a durable addr
     checkers: () => [durableKept()],
   });
   powerOff();
-  while (durableCount(owner.disk.register.estate) > 1) owner.disk.rollBack(1);
+  while (durableAddressCount(owner.disk.register.estate) > 1) owner.disk.rollBack(1);
   owner.memory.forget();
   owner.start();
   wait(30_000);
@@ -230,7 +230,7 @@ it('a node yields a disputed block only after its durable addresses are released
     if (owner.isUp) powerOff();
     owner.start();
     wait(120_000);
-    expect(durableCount(owner.disk.register.estate)).toBe(2);
+    expect(durableAddressCount(owner.disk.register.estate)).toBe(2);
     expect(owner.alarms.map(({ code }) => code)).toContain('strays');
     expect(other.replica?.rulings.waiting).toMatchObject([{ missing: [owner.member] }]);
   }
@@ -244,7 +244,7 @@ it('a node yields a disputed block only after its durable addresses are released
 it('a member with durable addresses is never forgotten automatically', () => {
   const peer = { member: 'm', name: 'birch', connected: false, lastHeardMs: null };
   const verdict = (durable: number) =>
-    dueToForget(
+    decideForgets(
       { gone: {}, forgotten: {} },
       { status: { name: 'alder', peers: [{ ...peer, durable }] }, elapsedMs: 0, forgetAfterMs: 1 },
       () => 'off',

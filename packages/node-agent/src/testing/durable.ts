@@ -1,15 +1,15 @@
 /** Runs the agent's durable allocations on simulated nodes, and reports the answers to the checker `durableKept`. */
 
 import {
+  canInheritDurableAddresses,
   type DurableBinding,
-  durableCount,
+  durableAddressCount,
   durableKey,
-  isDurableInheritable,
   mayChangeDurable,
 } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { durableEvents, noteAnswer, noteRelease } from '@hedgerow/core/internal/durableTesting';
-import { durableLevel } from '@hedgerow/core/internal/levels';
+import { durableAddressLevel } from '@hedgerow/core/internal/levels';
 import {
   type Action,
   action,
@@ -19,15 +19,15 @@ import {
   survivableFaultEvents,
   tellForget,
 } from '@hedgerow/core/testing';
-import { checkLevel } from '../agent/admission/levels.ts';
+import { checkFeatureLevel } from '../agent/admission/levels.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import type { ClaimsRunDir } from './claimsRunDir.ts';
 
 const tickIntervalMs = 250;
-const names = ['a', 'b', 'c', 'd'];
+const workloadNames = ['a', 'b', 'c', 'd'];
 
 /** A workload that allocates and releases a few durable names on every node, and releases all after the faults. */
-export const durableNames: FaultEvent = {
+export const durableNamesWorkload: FaultEvent = {
   ...durableEvents.durableNames,
   hourly: () => 0,
   draw: () => [],
@@ -64,7 +64,7 @@ function runNodeWorkload(node: Machine, random: Random | undefined): void {
 
 function allocateOrRelease(node: Machine, durable: DurableAddresses, random: Random): void {
   const { cluster, state, replica } = node;
-  const name = names[random.below(names.length)] ?? '';
+  const name = workloadNames[random.below(workloadNames.length)] ?? '';
   const key = durableKey(name);
   const pool = cluster.poolNames[random.below(cluster.poolNames.length)] ?? '';
   const id = durableId({ key, pool });
@@ -72,8 +72,8 @@ function allocateOrRelease(node: Machine, durable: DurableAddresses, random: Ran
   const bound = durable.bindingsForName({ key, pool }).at(-1);
   if (bound) return release(node, durable, bound);
   if (
-    (node.featureLevel ?? 0) < durableLevel ||
-    !checkLevel({ env: { replica }, shell: { state } }, durableLevel, '').ok
+    (node.featureLevel ?? 0) < durableAddressLevel ||
+    !checkFeatureLevel({ env: { replica }, shell: { state } }, durableAddressLevel, '').ok
   )
     return;
   durable.storeName([id], name);
@@ -92,7 +92,7 @@ function release(node: Machine, durable: DurableAddresses, binding: DurableBindi
  * whenever no member can inherit them.
  */
 function releasesOnLeave({ index, replica }: Machine): boolean {
-  return index % 4 === 3 || !replica || !isDurableInheritable({ replica });
+  return index % 4 === 3 || !replica || !canInheritDurableAddresses({ replica });
 }
 
 /** This fault removes a node that has durable addresses. The node either leaves, or dies and is forgotten. */
@@ -102,7 +102,7 @@ export const removeDurableHolder: FaultEvent = {
   draw: () => [],
   play(cluster, [holderPick = 0, removalKind = 0]) {
     const holders = cluster.nodes.filter(
-      ({ isGone, disk }) => !isGone && durableCount(disk.register.estate) > 0,
+      ({ isGone, disk }) => !isGone && durableAddressCount(disk.register.estate) > 0,
     );
     const holder = holders[holderPick % holders.length];
     const removal = survivableFaultEvents.find(
@@ -128,7 +128,9 @@ export const removeDurableHolder: FaultEvent = {
 export function durableActions(seed: number): readonly Action[] {
   const random = new Random(seed, 47);
   if (!random.chance(0.35)) return [];
-  const workload = action(0, durableNames, { pauseMs: Math.round(random.scaled(2_000, 40_000)) });
+  const workload = action(0, durableNamesWorkload, {
+    pauseMs: Math.round(random.scaled(2_000, 40_000)),
+  });
   const removals = Array.from({ length: random.below(3) }, () =>
     action(60_000 + random.below(400_000), removeDurableHolder, {
       which: random.below(1024),

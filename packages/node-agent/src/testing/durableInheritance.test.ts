@@ -1,6 +1,6 @@
 // Durable addresses pass to an heir under scripted faults. The mutants in tests/sim/mutants/durable.ts name these tests.
 
-import { durableCount, durableKey, namesOf } from '@hedgerow/core/internal/durable';
+import { durableAddressCount, durableKey, namesOf } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { answersOf } from '@hedgerow/core/internal/durableTesting';
 import { featureLevel } from '@hedgerow/core/internal/levels';
@@ -15,7 +15,7 @@ import {
 } from '@hedgerow/core/testing';
 import { expect, it, vi } from 'vitest';
 import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
-import { durableNames } from './durable.ts';
+import { durableNamesWorkload } from './durable.ts';
 import { mainMix } from './mainMix.ts';
 
 const options: ClusterOptions = {
@@ -85,7 +85,7 @@ function stage(size: number, more: ClusterOptions = {}) {
       expect(node.state?.blocks.get(`default ${prefix}`)?.used).toBeGreaterThanOrEqual(6);
   };
   wait(60_000);
-  durableNames.play(cluster, [Number.POSITIVE_INFINITY]);
+  durableNamesWorkload.play(cluster, [Number.POSITIVE_INFINITY]);
   for (const name of 'ab') add(owner, name);
   expect(answersOf(cluster).size).toBe(2);
   return { nodes, owner, heir, third, wait, until, add, leave, forget, interruptTransfer, fill };
@@ -200,7 +200,7 @@ it('a node stores durable names in its register only once all members are upgrad
     wait(5_000);
   }
   expect(namesOn(owner)).toEqual(['a', 'b']);
-  expect(durableCount(estateOf(owner))).toBe(2);
+  expect(durableAddressCount(estateOf(owner))).toBe(2);
   expect(owner.replica?.levels?.needed).toBe(4);
 });
 

@@ -10,7 +10,7 @@ import { isUnconnectedByDesign, msSinceContact } from '../agent/status/peers.ts'
 import type { PeerStatus } from '../contract/status.ts';
 
 /** Sets `--forget-after` on all present and future nodes, until the faults end. */
-export const forgetAfter: FaultEvent = {
+export const forgetAfterEvent: FaultEvent = {
   name: 'forgetAfter',
   args: [{ name: 'afterMs', says: 'the value of the option', least: 30_000, most: 300_000 }],
   hourly: () => 0,
@@ -20,7 +20,7 @@ export const forgetAfter: FaultEvent = {
     const observe = (): void => {
       if (cluster.healedAtMs !== undefined) return;
       for (const node of cluster.nodes) {
-        observers[node.index] ??= createObserver(node as SimNode, afterMs);
+        observers[node.index] ??= createForgetAfterTick(node as SimNode, afterMs);
         observers[node.index]?.();
       }
       cluster.after(observationIntervalMs(afterMs), observe);
@@ -30,7 +30,7 @@ export const forgetAfter: FaultEvent = {
   },
 };
 
-function createObserver(node: SimNode, afterMs: number): () => void {
+function createForgetAfterTick(node: SimNode, afterMs: number): () => void {
   const { cluster } = node;
   const dueMembers = createForgetPolicy(node, afterMs);
   let lastQuorumMs = cluster.nowMs;

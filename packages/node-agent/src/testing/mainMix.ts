@@ -21,21 +21,25 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 import { claimsRunDir } from './claimsRunDir.ts';
-import { cordonsKeepGuardians, drainsComplete, openBlocksKept } from './drains/checkers.ts';
+import {
+  cordonGuardiansChecker,
+  drainsCompleteChecker,
+  openBlocksKeptChecker,
+} from './drains/checkers.ts';
 import { drainActions, drainEvents } from './drains/events.ts';
-import { durableActions, durableNames, removeDurableHolder } from './durable.ts';
-import { forgetAfter } from './forgetAfter.ts';
+import { durableActions, durableNamesWorkload, removeDurableHolder } from './durable.ts';
+import { forgetAfterEvent } from './forgetAfter.ts';
 import { devicePool } from './nameLog/pool.ts';
-import { sharedNames, sharedNamesServed } from './nameLog/workload.ts';
-import { bootForgotten } from './pins.ts';
-import { forgetRunning, probedBlocksStayHeld, probedHoldDownMs } from './probes.ts';
+import { nameLogLivenessChecker, nameLogWorkload } from './nameLog/workload.ts';
+import { bootForgottenNode } from './pins.ts';
+import { forgetRunningNode, probedBlocksStayHeld, shortHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
 import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowScans.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
-const featureShares = {
+const seedShareByFeature = {
   yjsReplica: 0.3,
   defaultTimers: 0.3,
   defaultWatermarks: 0.5,
@@ -58,7 +62,7 @@ const featureShares = {
  * These features add actions to a run's script, and use their own random streams. Each value is the share of seeds that
  * have the feature.
  */
-const scriptedShares = {
+const seedShareByScriptedFeature = {
   smallStart: 0.2,
   forgottenWhileRunning: 0.2,
   requestedAddresses: 0.4,
@@ -68,29 +72,37 @@ const scriptedShares = {
   drains: 0.3,
 };
 
-type Feature = keyof typeof featureShares | keyof typeof scriptedShares | 'zonedPools';
+type Feature =
+  | keyof typeof seedShareByFeature
+  | keyof typeof seedShareByScriptedFeature
+  | 'zonedPools';
 
 /**
  * The share of seeds that have each of these events. They are drawn more often than other faults, because they are part
  * of ordinary use, or take effect only after another fault.
  */
-const frequentFaultShares: Faults = {
+const seedShareByFrequentFault: Faults = {
   ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, upgrade: 0.8, join: 0.4, partition: 0.4 },
   ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
   ...{ leave: 0.2, churn: 0.25 },
 };
 
 /** Seeds with the name log lose, copy and restore disks more often, because its voters rely on theirs. */
-const frequentWithNameLog: Faults = { ...frequentFaultShares, wipe: 0.4, clone: 0.4, restore: 0.4 };
+const faultSharesWithNameLog: Faults = {
+  ...seedShareByFrequentFault,
+  wipe: 0.4,
+  clone: 0.4,
+  restore: 0.4,
+};
 
 /**
  * These faults get higher hourly rates, because they would otherwise seldom matter. A member must depart early in a run
  * for a checkpoint to cover that, and `forget` has an effect only while a node is unreachable.
  */
-const highRates: Faults = { leave: 24, churn: 24, forget: 120, wrongForget: 1_200 };
+const raisedHourlyRates: Faults = { leave: 24, churn: 24, forget: 120, wrongForget: 1_200 };
 
 /** The minimum and maximum events per node and hour. Announcements grow the set, so that checkpoints become due. */
-const workload: Readonly<Record<string, readonly [number, number]>> = {
+const workloadHourlyRates: Readonly<Record<string, readonly [number, number]>> = {
   add: [5, 60],
   del: [5, 120],
   retry: [1, 20],
@@ -99,19 +111,19 @@ const workload: Readonly<Record<string, readonly [number, number]>> = {
 
 const faultEvents: readonly FaultEvent[] = [
   ...survivableFaultEvents.map((event): FaultEvent => {
-    const rates = workload[event.name];
+    const rates = workloadHourlyRates[event.name];
     return rates ? { ...event, hourly: (_, random) => random.scaled(...rates) } : event;
   }),
-  forgetAfter,
+  forgetAfterEvent,
   ...zoneEvents,
-  durableNames,
+  durableNamesWorkload,
   requestAddress,
-  forgetRunning,
+  forgetRunningNode,
   slowHostScans,
   acceptLossAtStart,
   removeDurableHolder,
-  sharedNames,
-  bootForgotten,
+  nameLogWorkload,
+  bootForgottenNode,
   slowHardware,
   ...drainEvents,
 ];
@@ -121,8 +133,8 @@ export function featuresOf(seed: number): readonly string[] {
   const draw = (table: Record<string, number>, random: Random): string[] =>
     Object.entries(table).flatMap(([name, share]) => (random.chance(share) ? [name] : []));
   const features = [
-    ...draw(featureShares, new Random(seed, 31)),
-    ...draw(scriptedShares, new Random(seed, 61)),
+    ...draw(seedShareByFeature, new Random(seed, 31)),
+    ...draw(seedShareByScriptedFeature, new Random(seed, 61)),
   ];
   return hasZonedPools(seed) ? [...features, 'zonedPools'] : features;
 }
@@ -138,7 +150,9 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const random = new Random(seed, 32);
   const size = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
   const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
-  const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
+  const actions = has('forgetAfter')
+    ? [{ atMs: 0, name: forgetAfterEvent.name, args: [afterMs] }]
+    : [];
   const olderLevel = featureLevel - 1;
   const options: ClusterOptions = {
     ...drawPools(has, random),
@@ -148,10 +162,10 @@ export function mainMix(seed: number): ReturnType<Preset> {
     checkers: () => [
       ...allCheckers(),
       probedBlocksStayHeld(),
-      sharedNamesServed(),
-      openBlocksKept(),
-      drainsComplete(),
-      cordonsKeepGuardians(),
+      nameLogLivenessChecker(),
+      openBlocksKeptChecker(),
+      drainsCompleteChecker(),
+      cordonGuardiansChecker(),
     ],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
     featureLevels: has('olderAgents') ? [olderLevel, featureLevel, olderLevel] : [featureLevel],
@@ -164,22 +178,22 @@ export function mainMix(seed: number): ReturnType<Preset> {
     fillsPools: has('smallPool') && has('filledIfSmall'),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
-  const lastsMs = 600_000;
+  const runDurationMs = 600_000;
   const { nodes, joins } = drawStartAndJoins(has, new Random(seed, 62), size);
   const events = {
     faults: drawFaults(
       new Random(seed, 33),
-      has('nameLog') ? frequentWithNameLog : frequentFaultShares,
+      has('nameLog') ? faultSharesWithNameLog : seedShareByFrequentFault,
     ),
     actions: [
       ...actions,
       ...durableActions(seed),
-      ...scriptedActions(has, seed, lastsMs),
-      ...slowScanActions(seed, nodes, lastsMs),
+      ...scriptedActions(has, seed, runDurationMs),
+      ...slowScanActions(seed, nodes, runDurationMs),
       ...joins,
     ],
   };
-  return { script: { seed, nodes, lastsMs, events }, options };
+  return { script: { seed, nodes, lastsMs: runDurationMs, events }, options };
 }
 
 /**
@@ -205,13 +219,18 @@ function scriptedActions(
   lastsMs: number,
 ): readonly Action[] {
   return [
-    ...(has('nameLog') ? [action(0, sharedNames)] : []),
+    ...(has('nameLog') ? [action(0, nameLogWorkload)] : []),
     ...(has('zonedPools') ? zoneActions(seed, lastsMs) : []),
     ...(has('forgottenWhileRunning')
-      ? [action(10_000, forgetRunning, { node: new Random(seed, 63).below(1024) })]
+      ? [action(10_000, forgetRunningNode, { node: new Random(seed, 63).below(1024) })]
       : []),
     ...(has('pinnedBlocks')
-      ? [action(30_000, bootForgotten, { node: new Random(seed, 65).below(1024), clock: seed % 4 })]
+      ? [
+          action(30_000, bootForgottenNode, {
+            node: new Random(seed, 65).below(1024),
+            clock: seed % 4,
+          }),
+        ]
       : []),
     ...(has('slowHardware') ? slowHardwareActions(new Random(seed, 66)) : []),
     ...(has('drains') ? drainActions(new Random(seed, 71), lastsMs) : []),
@@ -233,11 +252,11 @@ function drawStartAndJoins(
   const length = random.chance(2 / 3) ? size - nodes : 0;
   const joins = Array.from({ length }, () => action(random.below(400_000), 'join'));
   const isReplacing = nodes === 2 && random.chance(0.6);
-  return { nodes, joins: isReplacing ? [...drawReplacement(random), ...joins] : joins };
+  return { nodes, joins: isReplacing ? [...drawJoinDuringOutage(random), ...joins] : joins };
 }
 
 /** Draws actions in which a third node joins just as one of the first two stops, for minutes or permanently. */
-function drawReplacement(random: Random): readonly Action[] {
+function drawJoinDuringOutage(random: Random): readonly Action[] {
   const atMs = 5_000 + random.below(30_000);
   const node = random.below(2);
   const outage = random.chance(0.5)
@@ -252,7 +271,7 @@ function drawFaults(random: Random, faultShares: Faults): Faults {
   const faults: Partial<Record<FaultName, number>> = {};
   for (const name of faultNames) {
     const { unit } = faultTable[name];
-    const maxRate = highRates[name] ?? faultTable[name].most;
+    const maxRate = raisedHourlyRates[name] ?? faultTable[name].most;
     const rate =
       unit === 'share'
         ? random.scaled(maxRate / 100, maxRate / 2)
@@ -292,7 +311,7 @@ function drawTuning(has: (feature: Feature) => boolean, random: Random): Partial
   return {
     ...(!has('defaultTimers') && timers),
     ...(!has('defaultTimers') &&
-      (has('forgottenWhileRunning') || has('pinnedBlocks')) && { forgetRestMs: probedHoldDownMs }),
+      (has('forgottenWhileRunning') || has('pinnedBlocks')) && { forgetRestMs: shortHoldDownMs }),
     ...(!has('defaultWatermarks') && watermarks),
     ...(has('partialMesh') && { meshUpTo: 4 }),
   };

@@ -2,7 +2,7 @@
 import { action, type FaultEvent, type Machine, type World } from '@hedgerow/core/testing';
 import { isWorking, playAction } from './probes.ts';
 
-const retryMs = 10_000;
+const victimSearchRetryMs = 10_000;
 const yearMs = 365 * 86_400_000;
 /** How far the clock is off at the boot: a year ahead, a year behind, at 1970, or not at all. Milliseconds. */
 const clockErrorsMs = [yearMs, -yearMs, -1e12, 0];
@@ -10,7 +10,7 @@ const clockErrorsMs = [yearMs, -yearMs, -1e12, 0];
 const downtimeMs = 240_000;
 
 /** Waits for a node with pins that the cluster can lose. It dies, is forgotten, and later boots without a network. */
-export const bootForgotten: FaultEvent = {
+export const bootForgottenNode: FaultEvent = {
   name: 'bootForgotten',
   args: [
     { name: 'node', says: 'which of the nodes with pins', least: 0, most: 1023 },
@@ -19,12 +19,12 @@ export const bootForgotten: FaultEvent = {
   hourly: () => 0,
   draw: (random) => [random.below(1024), random.below(clockErrorsMs.length)],
   play(cluster, [pick = 0, clock = 0]) {
-    switchOff(cluster, pick, clockErrorsMs[clock] ?? 0);
+    switchOffPinningNode(cluster, pick, clockErrorsMs[clock] ?? 0);
     return 'a node with pinned blocks is going to be forgotten, and to boot again';
   },
 };
 
-function switchOff(cluster: World, pick: number, clockErrorMs: number): void {
+function switchOffPinningNode(cluster: World, pick: number, clockErrorMs: number): void {
   if (cluster.healedAtMs !== undefined) return;
   const nodesWithPins = cluster.nodes.filter(
     (node) => isWorking(node) && node.disk.offline?.pinned,
@@ -32,10 +32,12 @@ function switchOff(cluster: World, pick: number, clockErrorMs: number): void {
   const victim = nodesWithPins[pick % nodesWithPins.length];
   if (victim) playAction(cluster, action(0, 'die', { node: victim.index }));
   if (!victim?.isDead)
-    return cluster.after(retryMs, () => switchOff(cluster, pick + 1, clockErrorMs));
+    return cluster.after(victimSearchRetryMs, () =>
+      switchOffPinningNode(cluster, pick + 1, clockErrorMs),
+    );
   // Try several times, because other faults often make a `forget` fail.
   for (let attempt = 1; attempt <= 6; attempt += 1)
-    cluster.after(attempt * retryMs, () => forget(victim, pick + attempt));
+    cluster.after(attempt * victimSearchRetryMs, () => forget(victim, pick + attempt));
   cluster.after(downtimeMs, () => boot(victim, clockErrorMs));
 }
 
@@ -58,7 +60,7 @@ function boot(victim: Machine, clockErrorMs: number): void {
   victim.wallErrorMs = clockErrorMs;
   playAction(cluster, action(0, 'revive', { which: poweredOff.indexOf(victim) }));
   for (let round = 1; round <= 6; round += 1) {
-    cluster.after(round * retryMs, () => {
+    cluster.after(round * victimSearchRetryMs, () => {
       for (const { index } of cluster.nodes) playAction(cluster, action(0, 'add', { node: index }));
     });
   }

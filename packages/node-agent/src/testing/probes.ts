@@ -13,37 +13,37 @@ import {
 } from '@hedgerow/core/testing';
 
 /** The hold-down in runs that forget a running node. It is short enough to end before the faults do. */
-export const probedHoldDownMs: number = 90_000;
+export const shortHoldDownMs: number = 90_000;
 
-const retryMs = 10_000;
+const forgetRetryMs = 10_000;
 const partitionMs = 400_000;
 /** Only this many nodes, from index 0, can be cut off, because a partition stores its nodes as bits of one number. */
 const maxPartitionNodes = 52;
 
 /** Waits for a node with containers that the cluster can lose, cuts it off from the other agents, and forgets it. */
-export const forgetRunning: FaultEvent = {
+export const forgetRunningNode: FaultEvent = {
   name: 'forgetRunning',
   args: [{ name: 'node', says: 'which of the nodes with containers', least: 0, most: 1023 }],
   hourly: () => 0,
   draw: (random) => [random.below(1024)],
   play(cluster, [pick = 0]) {
-    cutOff(cluster, pick);
+    cutOffAndForget(cluster, pick);
     return 'an operator is going to forget a node that runs containers';
   },
 };
 
-function cutOff(cluster: World, pick: number): void {
+function cutOffAndForget(cluster: World, pick: number): void {
   if (cluster.healedAtMs !== undefined) return;
   const working = cluster.nodes.slice(0, maxPartitionNodes).filter(isWorking);
   const nodesWithContainers = working.filter(({ containers }) => containers.running.length > 0);
   const victim = nodesWithContainers[pick % nodesWithContainers.length];
   if (victim === undefined) working[pick % working.length]?.containers.add();
   if (victim === undefined || working.length < 4)
-    return cluster.after(retryMs, () => cutOff(cluster, pick + 1));
+    return cluster.after(forgetRetryMs, () => cutOffAndForget(cluster, pick + 1));
   playAction(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: partitionMs }));
   // Try several times, because other faults often make a `forget` fail.
   for (let attempt = 1; attempt <= 12; attempt += 1) {
-    cluster.after(attempt * retryMs, () =>
+    cluster.after(attempt * forgetRetryMs, () =>
       playAction(cluster, action(0, 'wrongForget', { node: pick + attempt, other: victim.index })),
     );
   }

@@ -10,16 +10,16 @@ import {
   type Space,
 } from '@hedgerow/core/testing';
 
-const pickRange = { least: 0, most: 1023 };
+const pickArgBounds = { least: 0, most: 1023 };
 
 /** A container requests an address of some node's space. The address may be in use, in cooldown or in hold-down. */
 export const requestAddress: FaultEvent = {
   name: 'requestAddress',
   args: [
-    { name: 'node', says: 'where the container starts', ...pickRange },
-    { name: 'owner', says: 'whose space the address lies in', ...pickRange },
-    { name: 'holding', says: 'which of its prefixes', ...pickRange },
-    { name: 'address', says: 'which address of the first block', ...pickRange },
+    { name: 'node', says: 'where the container starts', ...pickArgBounds },
+    { name: 'owner', says: 'whose space the address lies in', ...pickArgBounds },
+    { name: 'holding', says: 'which of its prefixes', ...pickArgBounds },
+    { name: 'address', says: 'which address of the first block', ...pickArgBounds },
   ],
   hourly: () => 0,
   draw: (random) => Array.from({ length: 4 }, () => random.below(1024)),

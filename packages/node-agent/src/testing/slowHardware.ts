@@ -2,7 +2,7 @@
 import { type Action, action, type FaultEvent, type Random } from '@hedgerow/core/testing';
 
 /** A restart resets the share of a checkpoint job, so the fault sets it again at this interval. */
-const renewMs = 1_000;
+const reapplyIntervalMs = 1_000;
 
 /** Slows one node's disk until the faults end, and its checkpoint computations until the next restart after that. */
 export const slowHardware: FaultEvent = {
@@ -21,7 +21,7 @@ export const slowHardware: FaultEvent = {
       const isActive = cluster.healedAtMs === undefined;
       node.disk.voteMs = isActive ? voteMs : undefined;
       if (node.state?.checkpoints) Object.assign(node.state.checkpoints, { itemsPerStep: items });
-      if (isActive) cluster.after(renewMs, renew);
+      if (isActive) cluster.after(reapplyIntervalMs, renew);
     };
     renew();
     return `${node.name} takes up to ${voteMs} ms to store a vote, and computes ${items} items per step`;

@@ -8,12 +8,12 @@ import { ClaimsRunDir } from './claimsRunDir.ts';
 /** The milliseconds that a stopping agent gets to send its last heartbeat. */
 const shutdownGraceMs = 5;
 
-const node = { name: 'node', says: 'picks the node', least: 0, most: 11 };
+const nodeArg = { name: 'node', says: 'picks the node', least: 0, most: 11 };
 
 /** Makes one node slow to open blocks and to report them as withdrawn, until the faults end. */
 export const slowHostScans: FaultEvent = {
   name: 'slowLooks',
-  args: [node, { name: 'mostMs', says: 'the longest look', least: 50, most: 5_000 }],
+  args: [nodeArg, { name: 'mostMs', says: 'the longest look', least: 50, most: 5_000 }],
   hourly: () => 0,
   draw: () => [],
   play(cluster, [pick = 0, maxScanMs = 0]) {
@@ -35,7 +35,7 @@ export const slowHostScans: FaultEvent = {
  */
 export const acceptLossAtStart: FaultEvent = {
   name: 'acceptLossAtStart',
-  args: [node, { name: 'afterMs', says: 'the time since the start', least: 1, most: 5_000 }],
+  args: [nodeArg, { name: 'afterMs', says: 'the time since the start', least: 1, most: 5_000 }],
   hourly: () => 0,
   draw: () => [],
   play(cluster, [pick = 0, afterMs = 0]) {

@@ -2,13 +2,13 @@
 import { levelOfPool } from '@hedgerow/core/internal/levels';
 import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
 
-const node = { name: 'node', says: 'the node', least: 0, most: 1023 };
+const nodeArg = { name: 'node', says: 'the node', least: 0, most: 1023 };
 /** The simulated zones. Nodes start only in the first three. */
 const zones = ['zone-0', 'zone-1', 'zone-2', 'zone-3'];
 
-const zonePools: FaultEvent = {
+const setPoolZones: FaultEvent = {
   name: 'zonePools',
-  args: [node, { name: 'zones', says: 'one bit per zone; 0: all nodes', least: 0, most: 15 }],
+  args: [nodeArg, { name: 'zones', says: 'one bit per zone; 0: all nodes', least: 0, most: 15 }],
   hourly: () => 0,
   draw: (random) => [random.below(1024), random.below(16)],
   play({ nodes, replicas }, [pick = 0, bits = 0]) {
@@ -23,9 +23,9 @@ const zonePools: FaultEvent = {
   },
 };
 
-const moveZone: FaultEvent = {
+const moveNodeToZone: FaultEvent = {
   name: 'moveZone',
-  args: [node, { name: 'zone', says: 'its new zone; 4: none', least: 0, most: 4 }],
+  args: [nodeArg, { name: 'zone', says: 'its new zone; 4: none', least: 0, most: 4 }],
   hourly: () => 0,
   draw: (random) => [random.below(1024), random.below(5)],
   play(cluster, [pick = 0, at = 0]) {
@@ -39,7 +39,7 @@ const moveZone: FaultEvent = {
 };
 
 /** The simulated events that change zones. One changes the pools' zones, and one restarts an agent in another zone. */
-export const zoneEvents: readonly FaultEvent[] = [zonePools, moveZone];
+export const zoneEvents: readonly FaultEvent[] = [setPoolZones, moveNodeToZone];
 
 /** True if this seed restricts pools to zones, as 15% of the seeds do. */
 export function hasZonedPools(seed: number): boolean {
@@ -50,7 +50,7 @@ export function hasZonedPools(seed: number): boolean {
 export function zoneActions(seed: number, lastsMs: number): readonly Action[] {
   const random = new Random(seed, 34);
   return Array.from({ length: 1 + random.below(6) }, (_, at) => {
-    const { name, draw } = at === 0 || random.chance(0.4) ? zonePools : moveZone;
+    const { name, draw } = at === 0 || random.chance(0.4) ? setPoolZones : moveNodeToZone;
     return { atMs: random.below(at === 0 ? lastsMs / 5 : lastsMs), name, args: draw(random) };
   });
 }

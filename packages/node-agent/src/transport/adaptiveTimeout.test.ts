@@ -12,15 +12,18 @@ it.each([
   [499, 1],
   [1000, 3],
   [3_600_000, 8],
-])('an event loop stall of %i ms during a timeout multiplies the timeout by %i', (delayMs, multiplier) => {
-  const expire = vi.fn();
-  setAdaptiveTimeout(1000, expire);
-  vi.spyOn(loopDelays, 'within').mockReturnValue([0, delayMs, 0]);
-  vi.advanceTimersByTime(multiplier * 1000 - 1);
-  expect(expire).not.toHaveBeenCalled();
-  vi.advanceTimersByTime(20);
-  expect(expire).toHaveBeenCalledOnce();
-});
+])(
+  'an event loop stall of %i ms during a timeout multiplies the timeout by %i',
+  (delayMs, multiplier) => {
+    const expire = vi.fn();
+    setAdaptiveTimeout(1000, expire);
+    vi.spyOn(loopDelays, 'within').mockReturnValue([0, delayMs, 0]);
+    vi.advanceTimersByTime(multiplier * 1000 - 1);
+    expect(expire).not.toHaveBeenCalled();
+    vi.advanceTimersByTime(20);
+    expect(expire).toHaveBeenCalledOnce();
+  },
+);
 
 it('a timeout can be cancelled after it has stretched', () => {
   vi.spyOn(loopDelays, 'within').mockReturnValue([1000]);

@@ -7,14 +7,14 @@ import { loopDelays } from '../support/loopDelay.ts';
 /** A timeout grows to at most this multiple. A higher value makes a slow node notice a dead peer later. */
 export const maxTimeoutFactor = 8;
 /** Each such delay of the event loop adds 1 to the multiplier. `roundTripsTimeoutMs` has room for a shorter one. */
-const delayStepMs = 500;
+const loopDelayPerFactorMs = 500;
 /** How long a delay counts. */
 const delayWindowMs = 30_000;
 
 /** The current multiplier: 1 on a healthy node, and at most `maxTimeoutFactor`. */
 export function timeoutFactor(): number {
   const maxLoopDelayMs = Math.max(0, ...loopDelays.within(delayWindowMs));
-  return Math.min(maxTimeoutFactor, 1 + Math.floor(maxLoopDelayMs / delayStepMs));
+  return Math.min(maxTimeoutFactor, 1 + Math.floor(maxLoopDelayMs / loopDelayPerFactorMs));
 }
 
 /**
@@ -26,11 +26,11 @@ export function setAdaptiveTimeout(
   onTimeout: () => void,
   multiplier: () => number = timeoutFactor,
 ): () => void {
-  let periods = 0;
+  let elapsedPeriods = 0;
   let pendingCheck: NodeJS.Immediate | undefined;
   const checkExpiry = (): void => {
-    periods += 1;
-    if (periods < multiplier()) timer.refresh();
+    elapsedPeriods += 1;
+    if (elapsedPeriods < multiplier()) timer.refresh();
     else onTimeout();
   };
   // Let the event loop sample its delay and read the sockets first: after a stall, the answer may be unread.

@@ -16,18 +16,18 @@ import {
 import { and, fmt, optional, or, value } from '@multiformats/multiaddr-matcher/utils';
 
 const hostCodes = [CODE_IP4, CODE_IP6, CODE_DNS, CODE_DNS4, CODE_DNS6];
-const host = or(...hostCodes.map((code) => value(code)));
-const addressMatcher = fmt(and(host, value(CODE_TCP), optional(value(CODE_P2P))));
+const hostMatcher = or(...hostCodes.map((code) => value(code)));
+const addressMatcher = fmt(and(hostMatcher, value(CODE_TCP), optional(value(CODE_P2P))));
 
 /** The default listen addresses. On a host without IPv6, libp2p continues with the first alone. */
 export const defaultListen: readonly string[] = ['/ip4/0.0.0.0/tcp/4710', '/ip6/::/tcp/4710'];
 
 /** Longest text worth parsing: a DNS name has at most 253 characters. */
-const maxLength = 400;
+const maxAddressLength = 400;
 
 /** Parses an agent's multiaddr. Throws an error whose message is a clause that says why it is invalid. */
 export function parseAgentAddress(text: string): Multiaddr {
-  if (text.length > maxLength) throw new Error('it is too long');
+  if (text.length > maxAddressLength) throw new Error('it is too long');
   const address = multiaddr(text);
   if (addressMatcher.exactMatch(address)) return address;
   throw new Error('it is not TCP, or the port is followed by something other than a member id');

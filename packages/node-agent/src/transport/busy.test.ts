@@ -4,11 +4,11 @@ import type { Message } from '@hedgerow/core/cluster';
 import { encodeMessage, maxFrameBytes } from '@hedgerow/core/codec';
 import { lpStream, multiaddrConnectionPair, streamPair } from '@libp2p/utils';
 import { expect, test, vi } from 'vitest';
-import { syncTimes } from '../support/timings.ts';
+import { diskSyncTimes } from '../support/timings.ts';
 import { Compressor } from './compression.ts';
 import { readMessages } from './inbox.ts';
-import { createOutbox } from './outbox.ts';
-import { watchedMuxer } from './watchedMuxer.ts';
+import { createSendQueue } from './outbox.ts';
+import { muxerWithPingTimeout } from './watchedMuxer.ts';
 
 const squeezer = new Compressor('0'.repeat(64));
 
@@ -42,7 +42,7 @@ test('other work runs during a burst of messages', async () => {
 });
 
 test('the reader yields to other work after each message that caused a disk sync', async () => {
-  const { got, arrive } = await reading(() => syncTimes.record(1));
+  const { got, arrive } = await reading(() => diskSyncTimes.record(1));
   arrive(20);
   await immediate();
   expect(got.length).toBe(1);
@@ -62,7 +62,7 @@ test('a burst that is larger than the buffer arrives whole', async () => {
 test('an urgent frame overtakes a full queue', async () => {
   const [here, there] = await streamPair();
   const frames = lpStream(there);
-  const outbox = createOutbox(here, 4);
+  const outbox = createSendQueue(here, 4);
   const queued = [1, 2, 3, 4, 5, 6, 7].map((byte) => outbox.push(Uint8Array.of(byte), byte > 5));
   expect(queued).toEqual([true, true, true, true, false, true, false]);
   for (const byte of [1, 6, 2, 3, 4]) expect((await frames.read()).get(0)).toBe(byte);
@@ -70,7 +70,7 @@ test('an urgent frame overtakes a full queue', async () => {
 
 test('a connection stays open despite an unanswered ping as long as other data arrives', async () => {
   const [here] = multiaddrConnectionPair();
-  const muxer = watchedMuxer(20)().createStreamMuxer(here);
+  const muxer = muxerWithPingTimeout(20)().createStreamMuxer(here);
   const ping = vi.fn(({ signal }: { signal?: AbortSignal } = {}) => {
     here.dispatchEvent(Object.assign(new Event('message'), { data: new Uint8Array() }));
     return new Promise((_, reject) => signal?.addEventListener('abort', reject));

@@ -15,7 +15,7 @@ const minCompressBytes = 384;
  * The highest accepted compression ratio, so that a small frame cannot cost the receiver much memory and time. A
  * message that compresses better is sent uncompressed.
  */
-const maxRatio = 64;
+const maxCompressionRatio = 64;
 
 /** zlib settings that use little memory, because allocating it takes most of the time for a short message. */
 const zlibOptions = { windowBits: 13, memLevel: 5, level: 4 } as const;
@@ -52,7 +52,7 @@ export class Compressor {
     const options = { ...zlibOptions, dictionary, info: true, ...chunkOptions(bytes.length) };
     const compressed = releaseOutputBuffer(deflateRawSync(bytes, options)).buffer;
     const isWorthwhile =
-      compressed.length < bytes.length && compressed.length * maxRatio >= bytes.length;
+      compressed.length < bytes.length && compressed.length * maxCompressionRatio >= bytes.length;
     return isWorthwhile ? buildFrame(deflatedTag, compressed) : buildFrame(plainTag, bytes);
   }
 
@@ -61,7 +61,7 @@ export class Compressor {
     const bytes = frame.subarray(1);
     if (frame[0] === plainTag) return bytes.length <= maxBytes ? bytes : undefined;
     if (frame[0] !== deflatedTag || bytes.length === 0) return undefined;
-    const maxOutputLength = Math.min(maxBytes, bytes.length * maxRatio);
+    const maxOutputLength = Math.min(maxBytes, bytes.length * maxCompressionRatio);
     const dictionary = this.#dictionary;
     const options = { dictionary, maxOutputLength, info: true, ...chunkOptions(3 * bytes.length) };
     try {
@@ -88,7 +88,7 @@ function buildFrame(kind: number, bytes: Uint8Array): Uint8Array {
 
 /**
  * The compression dictionary: typical encoded messages, the most frequent last. It is part of the protocol, so a change
- * needs new numbers in `directVersions` and `gossipTopic`.
+ * needs new numbers in `directProtocolVersions` and `gossipTopic`.
  */
 export function buildDictionary(network: NetworkId): Uint8Array {
   const key = '12D3KooW';

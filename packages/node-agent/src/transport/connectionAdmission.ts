@@ -7,10 +7,10 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { ConnectionGater, MultiaddrConnection, PeerId } from '@libp2p/interface';
 import type { MembershipCheck } from './membershipCheck.ts';
-import type { Limits } from './types.ts';
+import type { TransportLimits } from './types.ts';
 
-const firstBlockMs = 1000;
-const maxBlockMs = 600_000;
+const firstPeerBlockMs = 1000;
+const maxPeerBlockMs = 600_000;
 /** A peer's protocol violations are forgiven if it commits no new one for this long after it was last blocked. */
 const offenceExpiryMs = 3_600_000;
 /**
@@ -42,7 +42,7 @@ export class PeerBlocklist {
     const last = this.#offenders.get(member);
     const hasCleanRecord = last === undefined || nowMs - last.blockedUntilMs > offenceExpiryMs;
     const offences = hasCleanRecord ? 0 : last.offences;
-    const blockMs = Math.min(firstBlockMs * 2 ** offences, maxBlockMs);
+    const blockMs = Math.min(firstPeerBlockMs * 2 ** offences, maxPeerBlockMs);
     this.#offenders.delete(member);
     this.#offenders.set(member, { offences: offences + 1, blockedUntilMs: nowMs + blockMs });
     const [oldest] = this.#offenders.keys();
@@ -57,11 +57,11 @@ export class PeerBlocklist {
 }
 
 /** The limit on connections per member. Both sides may dial at once, and an old connection may linger. */
-const maxPerMember = 4;
+const maxConnectionsPerMember = 4;
 
 /** Decides which connections libp2p accepts, by the limits per host and member and the list of blocked peers. */
 export class ConnectionAdmission {
-  readonly #limits: Pick<Limits, 'maxPending' | 'maxConnections'>;
+  readonly #limits: Pick<TransportLimits, 'maxPending' | 'maxConnections'>;
   readonly #blocklist = new PeerBlocklist();
   readonly membership: MembershipCheck;
   /**
@@ -76,7 +76,10 @@ export class ConnectionAdmission {
   #pendingCount = 0;
   #openCount = 0;
 
-  constructor(limits: Pick<Limits, 'maxPending' | 'maxConnections'>, membership: MembershipCheck) {
+  constructor(
+    limits: Pick<TransportLimits, 'maxPending' | 'maxConnections'>,
+    membership: MembershipCheck,
+  ) {
     this.#limits = limits;
     this.membership = membership;
   }
@@ -137,7 +140,7 @@ export class ConnectionAdmission {
     const keys = [`host ${hostOf(connection)}`, `member ${member}`] as const;
     const [fromHost = 0, fromMember = 0] = keys.map((key) => this.#openByKey.get(key) ?? 0);
     const half = this.#limits.maxConnections / 2;
-    if (fromMember >= maxPerMember) return true;
+    if (fromMember >= maxConnectionsPerMember) return true;
     if (this.#openCount >= this.#limits.maxConnections && !this.permanentPeers.has(member))
       return true;
     if (!this.membership.admits(member) && (this.#openCount >= half || fromHost >= half / 2))

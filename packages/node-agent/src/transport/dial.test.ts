@@ -2,7 +2,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
 import { createKey } from '../identity/keys/index.ts';
 import { dialAddresses, isOwnAddress } from './dial.ts';
-import { explainDial } from './failures.ts';
+import { explainDialFailure } from './failures.ts';
 
 const [self, other] = [createKey().member, createKey().member];
 const listen = ['/ip4/0.0.0.0/tcp/4710'];
@@ -52,17 +52,17 @@ describe('the reason of a failed dial', () => {
 
   it('names the address where another node answered', () => {
     const error = new AggregateError([refused, found('K3')]);
-    const { code, message } = explainDial(error, ['/a', '/b'], self);
+    const { code, message } = explainDialFailure(error, ['/a', '/b'], self);
     expect(code).toBe('wrong-identity');
     expect(message).toContain('at /b is not');
   });
 
   it('is that this node dialled itself only if no other address failed', () => {
     const error = new AggregateError([found(self), refused]);
-    const { code, message } = explainDial(error, ['/a', '/b'], self);
+    const { code, message } = explainDialFailure(error, ['/a', '/b'], self);
     expect(code).toBe('refused');
     expect(message).toContain('at /b:');
-    expect(explainDial(found(self), '/a', self).code).toBe('self');
+    expect(explainDialFailure(found(self), '/a', self).code).toBe('self');
   });
 });
 

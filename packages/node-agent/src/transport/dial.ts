@@ -8,7 +8,7 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
 import { withAdaptiveTimeout } from './adaptiveTimeout.ts';
 import { memberIdOf } from './agentAddress.ts';
-import { explainDial, SameAddressError } from './failures.ts';
+import { explainDialFailure, SameAddressError } from './failures.ts';
 import { dialTimeoutMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
@@ -38,7 +38,7 @@ export async function dialAddresses(
     );
     return ok(remotePeer);
   } catch (error) {
-    return { ok: false, error: explainDial(error, candidates.map(String), self) };
+    return { ok: false, error: explainDialFailure(error, candidates.map(String), self) };
   }
 }
 

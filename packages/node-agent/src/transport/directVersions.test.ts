@@ -1,7 +1,12 @@
 import type { Message } from '@hedgerow/core/cluster';
 import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
 import { afterEach, expect, it } from 'vitest';
-import { type DirectVersion, directVersions, version9, version10 } from './directVersions.ts';
+import {
+  type DirectProtocolVersion,
+  directProtocolVersions,
+  version9,
+  version10,
+} from './directVersions.ts';
 import { closeAll, connect, type Peer, resend, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
@@ -10,7 +15,7 @@ afterEach(closeAll);
 const novelty = { type: 'novelty' } as unknown as Message;
 
 /** A next version whose bytes differ in every message, so that a frame read by the wrong version is refused. */
-const next: DirectVersion = {
+const next: DirectProtocolVersion = {
   version: 1000,
   encode: (message) =>
     message === novelty ? Uint8Array.of(0xff) : Uint8Array.of(0xff, ...encodeMessage(message)),
@@ -23,7 +28,7 @@ const released = (n: number) => startPeer(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
 it('the agent speaks protocol versions 9 to 15', () => {
-  expect(directVersions.map(({ version }) => version)).toEqual([15, 14, 13, 12, 11, 10, 9]);
+  expect(directProtocolVersions.map(({ version }) => version)).toEqual([15, 14, 13, 12, 11, 10, 9]);
 });
 
 it('protocol version 10 (0.1.2) carries no message of a later version', () => {
@@ -40,8 +45,8 @@ it('protocol version 9 carries no survey, and omits isWaiting from requests', ()
 it('requests have the batch field only from protocol version 13', () => {
   const request = { type: 'request', pool: 'p', length: 32, needed: true, inCounter: 0 } as const;
   const marked = { ...request, batch: 'more' } as const;
-  const [current] = directVersions;
-  const released = directVersions.filter(({ version }) => version < 13);
+  const [current] = directProtocolVersions;
+  const released = directProtocolVersions.filter(({ version }) => version < 13);
   expect(current.decode(current.encode(marked) as Uint8Array)).toEqual({ ok: true, value: marked });
   for (const { encode } of released) expect(encode(marked)).toEqual(encodeMessage(request));
 });
@@ -142,7 +147,9 @@ it.each([{ durableName: 'laptop' }, { durableNames: '' }, { keepsDurable: true }
     const versionsOf = (change: object) => {
       const ask = { type: 'accept', body: { kind: 'step', step: { changes: [change] } } };
       const write = { type: 'register', ask } as unknown as Message;
-      return directVersions.filter(({ encode }) => encode(write)).map(({ version }) => version);
+      return directProtocolVersions
+        .filter(({ encode }) => encode(write))
+        .map(({ version }) => version);
     };
     expect(versionsOf({ kind: 'bindDurable' })).toEqual([15, 14, 13, 12, 11]);
     expect(versionsOf({ kind: 'accept', ...field })).toEqual([15, 14, 13]);
@@ -155,11 +162,11 @@ it('messages about clones and copied disks are sent only from protocol version 1
   const about = { epoch: 0, taken: 0, given: 0 };
   const plain = { type: 'hello', network: `sha256:${hash}`, bootNonce: 'y', hash, about } as const;
   const full = { ...plain, isCopied: true, awaitsOperator: true, disowned } as const;
-  const released = directVersions.find(({ version }) => version === 14);
+  const released = directProtocolVersions.find(({ version }) => version === 14);
   expect(released?.encode(full)).toEqual(released?.encode({ ...plain, isCopied: true, disowned }));
-  const [current] = directVersions;
+  const [current] = directProtocolVersions;
   expect(current.decode(current.encode(full) as Uint8Array)).toEqual({ ok: true, value: full });
-  for (const { encode } of directVersions.filter(({ version }) => version < 14)) {
+  for (const { encode } of directProtocolVersions.filter(({ version }) => version < 14)) {
     expect(encode(full)).toEqual(encode(plain));
     expect(encode({ type: 'disowned', disowned })).toBeUndefined();
   }

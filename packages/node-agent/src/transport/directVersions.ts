@@ -7,7 +7,7 @@ import type { Change } from '@hedgerow/core/estate';
 import { withCause, withoutCause } from './legacyRefusals.ts';
 
 /** How one version puts the reducer's messages on the wire. */
-export interface DirectVersion {
+export interface DirectProtocolVersion {
   readonly version: number;
   /** Encodes a message. Returns undefined if this version cannot express it, because the peer would disconnect. */
   encode(message: Message): Uint8Array | undefined;
@@ -88,10 +88,10 @@ function writesChange(message: Message, matches: (change: Change) => boolean): b
   return body.kind !== 'keep' && body.step?.changes.some(matches) === true;
 }
 
-const isPartial = (change: Change): boolean =>
+const isPartialReclaim = (change: Change): boolean =>
   change.kind === 'reclaim' && change.isPartial === true;
 const isAfterVersion9 = (change: Change): boolean =>
-  change.kind === 'coalesce' || isPartial(change);
+  change.kind === 'coalesce' || isPartialReclaim(change);
 
 /**
  * True if the message names a checkpoint. Version 9 drops it instead of removing the field, because the peer would then
@@ -111,7 +111,7 @@ const handoverOrDurableStrings = [
 ].map(cborText);
 
 /** The CBOR encodings of the field names that show that a message carries durable names, or passes them to an heir. */
-const inheritanceStrings = ['durableName', 'durableNames', 'keepsDurable'].map(cborText);
+const durableNameFieldStrings = ['durableName', 'durableNames', 'keepsDurable'].map(cborText);
 
 function cborText(text: string): Buffer {
   return Buffer.from(String.fromCharCode(0x60 + text.length) + text);
@@ -127,7 +127,7 @@ function dropIfContains(texts: readonly Buffer[], bytes: Uint8Array): Uint8Array
  * the address as free space.
  */
 function dropHandoverOrDurable(bytes: Uint8Array): Uint8Array | undefined {
-  return dropIfContains([...handoverOrDurableStrings, ...inheritanceStrings], bytes);
+  return dropIfContains([...handoverOrDurableStrings, ...durableNameFieldStrings], bytes);
 }
 
 function decodeLegacy(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
@@ -136,7 +136,7 @@ function decodeLegacy(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
 }
 
 /** The direct protocol of release 0.1.1. */
-export const version9: DirectVersion = {
+export const version9: DirectProtocolVersion = {
   version: 9,
   encode: (message) =>
     typesOfVersion9.has(message.type) &&
@@ -161,11 +161,11 @@ const typesOfVersion10: ReadonlySet<string> = new Set([
 ]);
 
 /** The direct protocol of 0.1.2. It adds `request.isWaiting`, the change `coalesce`, and the fields of checkpoints. */
-export const version10: DirectVersion = {
+export const version10: DirectProtocolVersion = {
   version: 10,
   encode: (message) =>
     typesOfVersion10.has(message.type) &&
-    !writesChange(message, isPartial) &&
+    !writesChange(message, isPartialReclaim) &&
     !isAfterVersion13(message)
       ? dropHandoverOrDurable(encodeMessage(toVersion10(withoutCause(message))))
       : undefined,
@@ -176,11 +176,11 @@ export const version10: DirectVersion = {
 const typesOfVersion11: ReadonlySet<string> = new Set([...typesOfVersion10, 'handover', 'handOut']);
 
 /** The direct protocol of 0.2.0. Like earlier versions, it does not carry the cause of a refused `forget`. */
-export const version11: DirectVersion = {
+export const version11: DirectProtocolVersion = {
   version: 11,
   encode: (message) =>
     typesOfVersion11.has(message.type) && !isAfterVersion13(message)
-      ? dropIfContains(inheritanceStrings, encodeMessage(toVersion12(withoutCause(message))))
+      ? dropIfContains(durableNameFieldStrings, encodeMessage(toVersion12(withoutCause(message))))
       : undefined,
   decode: decodeLegacy,
 };
@@ -200,17 +200,17 @@ function isAfterVersion13(message: Message): boolean {
 }
 
 /** The direct protocol of 0.2.1. */
-const version12: DirectVersion = {
+const version12: DirectProtocolVersion = {
   version: 12,
   encode: (message) =>
     isAfterVersion13(message)
       ? undefined
-      : dropIfContains(inheritanceStrings, encodeMessage(toVersion12(message))),
+      : dropIfContains(durableNameFieldStrings, encodeMessage(toVersion12(message))),
   decode: decodeMessage,
 };
 
 /** The direct protocol of 0.3.0. */
-const version13: DirectVersion = {
+const version13: DirectProtocolVersion = {
   version: 13,
   encode: (message) =>
     isAfterVersion13(message) ? undefined : encodeMessage(toVersion13(message)),
@@ -218,7 +218,7 @@ const version13: DirectVersion = {
 };
 
 /** The direct protocol of 0.4.0. */
-const version14: DirectVersion = {
+const version14: DirectProtocolVersion = {
   version: 14,
   encode: (message) =>
     isAfterVersion14(message) ? undefined : encodeMessage(toVersion14(message)),
@@ -226,13 +226,17 @@ const version14: DirectVersion = {
 };
 
 /** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
-const version15: DirectVersion = { version: 15, encode: encodeMessage, decode: decodeMessage };
+const version15: DirectProtocolVersion = {
+  version: 15,
+  encode: encodeMessage,
+  decode: decodeMessage,
+};
 
 /** At least one version, the newest first. */
-export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
+export type DirectProtocolVersions = readonly [DirectProtocolVersion, ...DirectProtocolVersion[]];
 
 /** The versions that this program speaks. */
-export const directVersions: DirectVersions = [
+export const directProtocolVersions: DirectProtocolVersions = [
   version15,
   version14,
   version13,

@@ -36,7 +36,7 @@ export const queryRules: ExchangeRules = {
   maxReplyBytes: 256 * 1024,
 };
 
-const rules: Record<Exchange, ExchangeRules> = {
+const rulesByExchange: Record<Exchange, ExchangeRules> = {
   keys: noticeRules,
   leave: noticeRules,
   about: statusRules,
@@ -65,13 +65,15 @@ export class Exchanges {
   async send(exchange: Exchange, member: MemberId, request?: Uint8Array): Promise<Outcome> {
     const queue =
       this.#queues.get(exchange) ??
-      new ExchangeQueue(rules[exchange], (to, bytes) => this.#perform(exchange, to, bytes));
+      new ExchangeQueue(rulesByExchange[exchange], (to, bytes) =>
+        this.#perform(exchange, to, bytes),
+      );
     this.#queues.set(exchange, queue);
     return queue.send(member, request);
   }
 
   async #perform(exchange: Exchange, member: MemberId, request: Uint8Array): Promise<Outcome> {
-    const { timeoutMs, maxReplyBytes = 0 } = rules[exchange];
+    const { timeoutMs, maxReplyBytes = 0 } = rulesByExchange[exchange];
     const signal = AbortSignal.timeout(timeoutMs + 2 * this.#roundTripMs(member));
     let stream: Stream | undefined;
     try {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainDial, reasonOf } from './failures.ts';
+import { explainDialFailure, reasonOf } from './failures.ts';
 
 class StreamResetError extends Error {
   override readonly name = 'StreamResetError';
@@ -13,5 +13,5 @@ test.each([
   [undefined, 'the connection ended without a reason'],
 ])('the connection error %s is reported with a readable reason', (error, reason) => {
   expect(reasonOf(error)).toBe(reason);
-  expect(explainDial(error, '/ip4/192.0.2.1/tcp/1').message).not.toContain('undefined');
+  expect(explainDialFailure(error, '/ip4/192.0.2.1/tcp/1').message).not.toContain('undefined');
 });

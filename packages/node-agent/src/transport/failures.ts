@@ -112,7 +112,7 @@ export class SameAddressError extends Error {
  * Explains a failed dial. With several addresses, `error` has one error per address, in order, and the message names
  * only the addresses that had the reported fault. `self` is the dialling node's id, to detect that it reached itself.
  */
-export function explainDial(
+export function explainDialFailure(
   error: unknown,
   where: string | readonly string[],
   self?: MemberId,
@@ -140,7 +140,7 @@ function reachedSelf(symptoms: string, self: MemberId | undefined): boolean {
 }
 
 /** Explains a failure to listen, and names the addresses that failed. */
-export function explainListen(error: unknown, listen: readonly string[]): Result<never> {
+export function explainListenFailure(error: unknown, listen: readonly string[]): Result<never> {
   const symptoms = flattenErrorText(error);
   const failedAddresses = listen.filter((address) => symptoms.includes(`${address}: `));
   const where = (failedAddresses.length > 0 ? failedAddresses : listen).join(', ');

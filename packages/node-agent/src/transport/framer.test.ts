@@ -1,11 +1,11 @@
 import type { Message } from '@hedgerow/core/cluster';
 import { describe, expect, it, vi } from 'vitest';
 import { Compressor } from './compression.ts';
-import { directVersions } from './directVersions.ts';
+import { directProtocolVersions } from './directVersions.ts';
 import { createFramer } from './framer.ts';
 
 const squeezer = new Compressor(`sha256:${'7e'.repeat(32)}`);
-const [newest] = directVersions;
+const [newest] = directProtocolVersions;
 const request: Message = {
   type: 'request',
   pool: 'default',
@@ -33,7 +33,7 @@ describe('the framer', () => {
 
   it('gives each peer the frame of its own protocol version', () => {
     const frameOf = createFramer(squeezer);
-    const older = directVersions.find(({ version }) => version === 12) ?? newest;
+    const older = directProtocolVersions.find(({ version }) => version === 12) ?? newest;
     expect(messageIn(frameOf(request, newest))).toHaveProperty('batch');
     expect(messageIn(frameOf(request, older))).not.toHaveProperty('batch');
     expect(frameOf(request, { ...newest, encode: () => undefined })).toBeUndefined();

@@ -4,14 +4,14 @@
 // the same large answer again and again, which is then compressed only once.
 import type { Message } from '@hedgerow/core/cluster';
 import type { Compressor } from './compression.ts';
-import type { DirectVersion } from './directVersions.ts';
+import type { DirectProtocolVersion } from './directVersions.ts';
 
 /** Returns the frame of a message, or undefined if the version cannot express it. Throws what `encode` throws. */
-export type Framer = (message: Message, version: DirectVersion) => Uint8Array | undefined;
+export type Framer = (message: Message, version: DirectProtocolVersion) => Uint8Array | undefined;
 
 interface CachedFrame {
   readonly message: Message;
-  readonly version: DirectVersion;
+  readonly version: DirectProtocolVersion;
   readonly bytes: Uint8Array;
   readonly frame: Uint8Array;
 }

@@ -14,9 +14,13 @@ import {
 } from '@libp2p/gossipsub';
 import { type Stream, serviceDependencies } from '@libp2p/interface';
 import type { Compressor } from './compression.ts';
-import { type Components, type MembershipCheck, membersOnlyRegistrar } from './membershipCheck.ts';
+import {
+  type Libp2pComponents,
+  type MembershipCheck,
+  membersOnlyRegistrar,
+} from './membershipCheck.ts';
 import { gossipTopic } from './protocols.ts';
-import type { Verdict } from './types.ts';
+import type { GossipVerdict } from './types.ts';
 
 /** Longest update that is gossiped. Longer ones travel by anti-entropy. */
 export const maxGossipBytes: number = 256 * 1024;
@@ -47,13 +51,13 @@ const fanOutOptions = {
 } as const;
 
 /** The factory from which libp2p creates the gossip service. */
-export type GossipService = (components: GossipSubComponents & Components) => GossipSub;
+export type GossipService = (components: GossipSubComponents & Libp2pComponents) => GossipSub;
 
 /**
  * Processes a gossiped update, and says whether to forward it. `update` is undefined if the frame was malformed or too
  * long.
  */
-type GossipValidator = (from: MemberId, update: Uint8Array | undefined) => Verdict;
+type GossipValidator = (from: MemberId, update: Uint8Array | undefined) => GossipVerdict;
 
 /**
  * Creates a gossipsub service for `createLibp2p`, with limits on the memory that a peer can make this node use. The
@@ -189,4 +193,4 @@ const verdicts = {
   accept: TopicValidatorResult.Accept,
   ignore: TopicValidatorResult.Ignore,
   reject: TopicValidatorResult.Reject,
-} as const satisfies Record<Verdict, TopicValidatorResult>;
+} as const satisfies Record<GossipVerdict, TopicValidatorResult>;

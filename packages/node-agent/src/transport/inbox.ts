@@ -8,9 +8,9 @@ import { maxFrameBytes } from '@hedgerow/core/codec';
 import { utf8 } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
-import { syncTimes } from '../support/timings.ts';
+import { diskSyncTimes } from '../support/timings.ts';
 import type { Compressor } from './compression.ts';
-import { type DirectVersion, directVersions } from './directVersions.ts';
+import { type DirectProtocolVersion, directProtocolVersions } from './directVersions.ts';
 import { type PeerBudget, PeerThrottle } from './peerThrottle.ts';
 
 const malformedFrame = refuse(
@@ -30,7 +30,7 @@ export async function readMessages(
   ready: Promise<boolean>,
   compressor: Compressor,
   deliver: (message: Message, bytes: number) => string | undefined | Promise<string | undefined>,
-  version: DirectVersion = directVersions[0],
+  version: DirectProtocolVersion = directProtocolVersions[0],
   budget: PeerBudget = new PeerThrottle().budgetFor(''),
 ): Promise<string | undefined> {
   const frames = lpStream(stream, {
@@ -43,7 +43,7 @@ export async function readMessages(
     for (;;) {
       const frame = (await frames.read()).subarray();
       await throttle(stream, budget);
-      const syncs = syncTimes.count;
+      const syncs = diskSyncTimes.count;
       let delivery: ReturnType<typeof deliver>;
       let fault: string | undefined;
       budget.charge(() => {
@@ -52,7 +52,7 @@ export async function readMessages(
         if (decoded.ok) delivery = deliver(decoded.value, frame.length);
         else fault = decoded.error.message;
       });
-      const hasSynced = syncTimes.count > syncs;
+      const hasSynced = diskSyncTimes.count > syncs;
       if (fault !== undefined) {
         stream.abort(new Error(fault));
         return fault;

@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { encodeMessage } from '@hedgerow/core/codec';
 import { expect, it } from 'vitest';
-import { directVersions, version9, version10, version11 } from './directVersions.ts';
+import { directProtocolVersions, version9, version10, version11 } from './directVersions.ts';
 
 const released = [version9, version10, version11];
 
@@ -47,7 +47,7 @@ it('older agents get a refused forget without its cause field, even for a cause 
 });
 
 it('the current protocol version carries the cause of a refused forget, and infers none from the message', () => {
-  const [{ encode, decode }] = directVersions;
+  const [{ encode, decode }] = directProtocolVersions;
   for (const message of [refused('other words', 'connected'), refused('birch is still running')])
     expect(must(decode(encode(message) ?? new Uint8Array()))).toEqual(message);
 });

@@ -18,7 +18,7 @@ const prefixByCause: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Patterns for the causes that 0.1.1 words differently. Do not change them. That release parses no refusals itself. */
-const olderPatterns: ReadonlyMap<string, RegExp> = new Map([
+const v011PatternsByCause: ReadonlyMap<string, RegExp> = new Map([
   ['still-running', /^[\w, ]+ hears? \w+: it runs/],
   ['connected', /^\w+ is connected again/],
   ['not-operator', /^only an operator or an authority may order/],
@@ -30,7 +30,7 @@ export function withCause(message: Message): Message {
   const { owner, result } = message;
   for (const [cause, prefix] of prefixByCause) {
     const hasPrefix = result.message.startsWith(prefix.replace('OWNER', owner));
-    if (hasPrefix || olderPatterns.get(cause)?.test(result.message))
+    if (hasPrefix || v011PatternsByCause.get(cause)?.test(result.message))
       return { ...message, result: { ...result, cause } };
   }
   return message;

@@ -5,14 +5,19 @@ import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
-import { callGuarded, detach, reportBug } from '../support/bugs.ts';
+import { callReportingBugs, detach, reportBug } from '../support/bugs.ts';
 import { Compressor } from './compression.ts';
 import type { ConnectionAdmission } from './connectionAdmission.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
-import { directVersions } from './directVersions.ts';
+import { directProtocolVersions } from './directVersions.ts';
 import type { Outcome } from './exchangeQueue.ts';
 import { Exchanges } from './exchanges.ts';
-import { explainListen, logLevelFor, nothingToDial, rejectedGossipReason } from './failures.ts';
+import {
+  explainListenFailure,
+  logLevelFor,
+  nothingToDial,
+  rejectedGossipReason,
+} from './failures.ts';
 import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import { NameLogStreams } from './nameLogStreams.ts';
@@ -22,14 +27,14 @@ import { type Exchange, nameLogProtocol } from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { dropReasons, Sessions } from './sessions.ts';
 import { registerStreamHandlers } from './streamHandlers.ts';
-import { Traffic } from './traffic.ts';
+import { TrafficCounters } from './traffic.ts';
 import type {
   DialFault,
   DialState,
-  Limits,
   Log,
   PeerAddresses,
   Transport,
+  TransportLimits,
   TransportOptions,
   TransportStats,
 } from './types.ts';
@@ -42,7 +47,7 @@ export class Libp2pTransport implements Transport {
   readonly #admission: ConnectionAdmission;
   readonly #sessions: Sessions;
   readonly #redialer: Redialer;
-  readonly #traffic = new Traffic();
+  readonly #traffic = new TrafficCounters();
   readonly #compressor: Compressor;
   readonly #onDemand: OnDemandConnections;
   readonly #nameLog: NameLogStreams;
@@ -53,7 +58,7 @@ export class Libp2pTransport implements Transport {
   constructor(
     options: TransportOptions,
     node: Libp2p<Services>,
-    limits: Limits,
+    limits: TransportLimits,
     log: Log,
     admission: ConnectionAdmission,
   ) {
@@ -61,7 +66,7 @@ export class Libp2pTransport implements Transport {
     this.#options = options;
     this.#node = node;
     this.#log = log;
-    const { network, versions = directVersions } = options;
+    const { network, versions = directProtocolVersions } = options;
     const { maxQueuedBytes, idleMs, maxOnDemand } = limits;
     const [compressor, traffic] = [new Compressor(network), this.#traffic];
     this.#compressor = compressor;
@@ -79,7 +84,9 @@ export class Libp2pTransport implements Transport {
       {
         onOpened: (peer) => {
           this.#redialer.connected(peer);
-          callGuarded(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
+          callReportingBugs(() =>
+            options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)),
+          );
           // Let `hello` go first: a peer that does not know this node yet accepts no other message.
           setImmediate(() => {
             for (const message of this.#onDemand.takeQueued(peer)) this.send(peer, message);
@@ -88,9 +95,10 @@ export class Libp2pTransport implements Transport {
         onClosed: (peer, isSilent) => {
           this.#traffic.dropPeer(peer);
           this.#redialer.disconnected(peer);
-          callGuarded(() => options.handlers.onDisconnected(peer, isSilent));
+          callReportingBugs(() => options.handlers.onDisconnected(peer, isSilent));
         },
-        onMessage: (from, message) => callGuarded(() => options.handlers.onMessage(from, message)),
+        onMessage: (from, message) =>
+          callReportingBugs(() => options.handlers.onMessage(from, message)),
         rejectionReason: (peer) => options.handlers.rejectionReason(peer),
         onRejected: (peer, message) => this.#redialer.refused(peer, message),
         onViolation: (peer, fault) => this.#blockPeer(peer, fault),
@@ -142,7 +150,7 @@ export class Libp2pTransport implements Transport {
       await this.#node.start();
     } catch (error) {
       await this.#node.stop();
-      return explainListen(error, listen);
+      return explainListenFailure(error, listen);
     }
     this.#listenToGossip();
     for (const address of bootstrap) this.#addBootstrap(address);
@@ -321,7 +329,7 @@ export class Libp2pTransport implements Transport {
 
   #reportFault(where: string, { code, message }: Refusal<DialFault>): void {
     this.#log(logLevelFor(code), message, { where, code });
-    callGuarded(() => this.#options.handlers.onDialFault?.(code));
+    callReportingBugs(() => this.#options.handlers.onDialFault?.(code));
   }
 
   #blockPeer(peer: MemberId, fault: string): void {

@@ -9,7 +9,7 @@ import { timeoutFactor } from './adaptiveTimeout.ts';
 import { roundTripsTimeoutMs } from './protocols.ts';
 
 /** How long a peer may take to prove that it is a member. */
-const proofTimeoutMs = roundTripsTimeoutMs(2);
+const membershipProofTimeoutMs = roundTripsTimeoutMs(2);
 /** How long a non-member may stay connected: longer than a join request or a `hello` takes. */
 export const nonMemberTimeoutMs = 10_000;
 const pollIntervalMs = 50;
@@ -17,7 +17,7 @@ const pollIntervalMs = 50;
 type Registrar = GossipSubComponents['registrar'];
 
 /** The components of libp2p that `membersOnlyRegistrar` uses. */
-export interface Components {
+export interface Libp2pComponents {
   readonly registrar: Registrar;
   readonly events: TypedEventTarget<Libp2pEvents>;
 }
@@ -38,7 +38,10 @@ export class MembershipCheck {
   }
 
   /** Resolves to true as soon as the peer is known as a member, or to false after the adaptive timeout `timeoutMs`. */
-  async waitForMember(peer: MemberId, timeoutMs: number = proofTimeoutMs): Promise<boolean> {
+  async waitForMember(
+    peer: MemberId,
+    timeoutMs: number = membershipProofTimeoutMs,
+  ): Promise<boolean> {
     const startedAtMs = performance.now();
     while (!this.admits(peer)) {
       if (performance.now() - startedAtMs > timeoutMs * timeoutFactor()) return false;
@@ -54,7 +57,7 @@ export class MembershipCheck {
  * soon as it connects. That saves libp2p's identify exchange, which costs two streams and a signature.
  */
 export function membersOnlyRegistrar(
-  { registrar, events }: Components,
+  { registrar, events }: Libp2pComponents,
   membership: MembershipCheck,
 ): Registrar {
   const topologies = new Set<Topology>();

@@ -6,18 +6,18 @@ import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { callGuarded, detach } from '../support/bugs.ts';
+import { callReportingBugs, detach } from '../support/bugs.ts';
 import { createYielder } from './inbox.ts';
 import type { MembershipCheck } from './membershipCheck.ts';
-import { createOutbox, type Outbox } from './outbox.ts';
+import { createSendQueue, type SendQueue } from './outbox.ts';
 import { roundTripsTimeoutMs } from './protocols.ts';
-import type { Traffic } from './traffic.ts';
+import type { TrafficCounters } from './traffic.ts';
 
 interface Options {
   readonly node: Libp2p;
   readonly protocol: string;
   readonly membership: MembershipCheck;
-  readonly traffic: Traffic;
+  readonly traffic: TrafficCounters;
   readonly maxQueuedBytes: number;
   /** Dials a member, if this node does not stay connected to it. */
   reach(member: MemberId): Promise<unknown>;
@@ -33,7 +33,7 @@ const maxPendingFrames = 16;
 export class NameLogStreams {
   readonly #options: Options;
   /** By member, the queue of its open stream, or the frames that wait for the stream to open. */
-  readonly #outgoing = new Map<MemberId, Outbox | Uint8Array[]>();
+  readonly #outgoing = new Map<MemberId, SendQueue | Uint8Array[]>();
 
   constructor(options: Options) {
     this.#options = options;
@@ -64,7 +64,7 @@ export class NameLogStreams {
     const stream = await this.#dial(to).catch(() => undefined);
     if (stream?.status !== 'open') return void this.#outgoing.delete(to);
     stream.addEventListener('close', () => this.#outgoing.delete(to), { once: true });
-    this.#outgoing.set(to, createOutbox(stream, this.#options.maxQueuedBytes));
+    this.#outgoing.set(to, createSendQueue(stream, this.#options.maxQueuedBytes));
     for (const frame of pendingFrames) this.send(to, frame);
   }
 
@@ -91,7 +91,7 @@ export class NameLogStreams {
         const frame = (await frames.read()).subarray();
         if (!membership.admits(from)) break;
         traffic.received(frame.length, from);
-        callGuarded(() => receive(from, frame));
+        callReportingBugs(() => receive(from, frame));
         await maybeYield(frame.length);
       }
       stream.abort(new Error('the peer is not a member'));

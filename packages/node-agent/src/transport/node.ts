@@ -11,9 +11,9 @@ import { maxDialledAddresses } from './multiaddrs.ts';
 import { noiseCrypto } from './noiseCrypto.ts';
 import { pskProtector } from './preSharedKey.ts';
 import { dialTimeoutMs, handshakeTimeoutMs, roundTripsTimeoutMs } from './protocols.ts';
-import { stagedTcp } from './stagedTcp.ts';
-import type { Limits } from './types.ts';
-import { watchedMuxer } from './watchedMuxer.ts';
+import { tcpWithStageTimeouts } from './stagedTcp.ts';
+import type { TransportLimits } from './types.ts';
+import { muxerWithPingTimeout } from './watchedMuxer.ts';
 
 /** The libp2p services that run beside Hedgerow's own protocols. */
 export type Services = { gossip: GossipSub };
@@ -27,14 +27,14 @@ interface NodeOptions {
   readonly pollKey?: Uint8Array | undefined;
   readonly listen: readonly string[];
   readonly advertise: readonly string[];
-  readonly limits: Limits;
+  readonly limits: TransportLimits;
   readonly onWrongKey: (address: string) => void;
   /** Decides which peers may connect. By default, all may. */
   readonly gater?: ConnectionGater;
 }
 
 /** The default limits. They allow a few hundred members to restart at once, or to share one IP address. */
-export const defaultLimits: Limits = {
+export const defaultLimits: TransportLimits = {
   maxConnections: 512,
   maxOnDemand: 64,
   maxPending: 64,
@@ -55,7 +55,7 @@ export function createNode(options: NodeOptions, gossip: GossipService): Promise
 }
 
 /** A node without gossip, which a joining node uses to send its join request. */
-export function createBareNode(options: NodeOptions): Promise<Libp2p> {
+export function createNodeWithoutGossip(options: NodeOptions): Promise<Libp2p> {
   return createLibp2p({ ...commonOptions(options), services: {} });
 }
 
@@ -97,12 +97,12 @@ function commonOptions(
     ...('DEBUG' in process.env ? {} : { logger: { forComponent: () => silentLogger } }),
     privateKey: key.privateKey,
     addresses: { listen: [...listen], announce: [...advertise] },
-    transports: [stagedTcp(maxConnections + 2 * limits.maxPending)],
+    transports: [tcpWithStageTimeouts(maxConnections + 2 * limits.maxPending)],
     connectionEncrypters: [noise({ crypto: noiseCrypto })],
-    streamMuxers: [watchedMuxer()],
+    streamMuxers: [muxerWithPingTimeout()],
     connectionProtector: pskProtector(keys, onWrongKey, options.pollKey),
     connectionGater: gater,
-    // Turn off libp2p's connection monitor, because `watchedMuxer` detects dead connections.
+    // Turn off libp2p's connection monitor, because `muxerWithPingTimeout` detects dead connections.
     connectionMonitor: { enabled: false },
     connectionManager: {
       maxConnections,
@@ -114,7 +114,7 @@ function commonOptions(
       // Keep the advertised order: the member knows best which of its addresses others can reach.
       addressSorter: () => 0,
       dialTimeout: dialTimeoutMs,
-      // These two cannot adapt, so set them so high that the timeouts of `stagedTcp` apply first.
+      // These two cannot adapt, so set them so high that the timeouts of `tcpWithStageTimeouts` apply first.
       addressDialTimeout: maxTimeoutFactor * handshakeTimeoutMs,
       inboundUpgradeTimeout: maxTimeoutFactor * handshakeTimeoutMs,
       outboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,

@@ -3,11 +3,11 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { callGuarded } from '../support/bugs.ts';
+import { callReportingBugs } from '../support/bugs.ts';
 import { noticeRules } from './exchanges.ts';
 import type { MembershipCheck } from './membershipCheck.ts';
 
-const maxBytes = 1024;
+const maxNoticeBytes = 1024;
 const { streams, timeoutMs } = noticeRules;
 
 /** Receives members' notices on this protocol. */
@@ -25,10 +25,10 @@ export async function handleNotices(
         if (!(await membership.waitForMember(from))) throw new Error('the peer is not a member');
         const signal = AbortSignal.timeout(timeoutMs);
         const notice = (
-          await lpStream(stream, { maxDataLength: maxBytes }).read({ signal })
+          await lpStream(stream, { maxDataLength: maxNoticeBytes }).read({ signal })
         ).subarray();
         await stream.close({ signal });
-        callGuarded(() => onNotice(from, notice));
+        callReportingBugs(() => onNotice(from, notice));
       } catch (error) {
         stream.abort(error as Error);
       }

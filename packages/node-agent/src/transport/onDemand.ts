@@ -10,14 +10,14 @@ import { detach } from '../support/bugs.ts';
 import { addressesOf } from './multiaddrs.ts';
 import { roundTripsTimeoutMs } from './protocols.ts';
 import type { Redialer } from './redial.ts';
-import type { Traffic } from './traffic.ts';
+import type { TrafficCounters } from './traffic.ts';
 import type { TransportOptions } from './types.ts';
 
 /** How long a message waits for its connection: enough to dial and to open a session. */
 const connectTimeoutMs = roundTripsTimeoutMs(9);
 /** The limits on queued messages per member, and on members with queued messages. */
-const maxMessages = 32;
-const maxMembers = 256;
+const maxQueuedPerMember = 32;
+const maxMembersWithQueues = 256;
 
 interface MemberQueue {
   readonly messages: Message[];
@@ -44,9 +44,9 @@ export class PendingMessages {
       this.#queues.delete(member);
     }
     const known = this.#queues.get(to);
-    if (known === undefined && this.#queues.size >= maxMembers) return false;
+    if (known === undefined && this.#queues.size >= maxMembersWithQueues) return false;
     const messages = known?.messages ?? [];
-    if (messages.length >= maxMessages) return false;
+    if (messages.length >= maxQueuedPerMember) return false;
     messages.push(message);
     // Reinsert the member, so that the map stays in order of expiry.
     this.#queues.delete(to);
@@ -76,7 +76,7 @@ const [retryWindowMs, pollIntervalMs] = [3_000, 50];
 interface OnDemandOptions extends Pick<TransportOptions, 'lookUpAddresses'> {
   readonly node: Pick<Libp2p, 'getConnections'>;
   readonly redialer: Pick<Redialer, 'dialOnDemand' | 'isPermanentPeer' | 'isConnecting'>;
-  readonly traffic: Traffic;
+  readonly traffic: TrafficCounters;
   readonly idleMs: number;
   readonly maxOnDemand: number;
   readonly disconnect: (peer: MemberId) => Promise<void>;

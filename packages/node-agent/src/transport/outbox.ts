@@ -6,7 +6,7 @@ import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 
 /** A queue in front of a stream. */
-export interface Outbox {
+export interface SendQueue {
   /**
    * Queues a frame, or drops it and returns false if the queue is full. An urgent frame goes ahead of the others, and
    * may exceed the queue's limit slightly.
@@ -27,7 +27,7 @@ const maxReasonBytes = 2048;
 const urgentLimitFactor = 1.25;
 
 /** Creates the send queue of a stream, which holds at most `maxQueuedBytes`. */
-export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
+export function createSendQueue(stream: Stream, maxQueuedBytes: number): SendQueue {
   const frames = lpStream(stream, { maxDataLength: 1 + maxFrameBytes });
   const waiting: Uint8Array[] = [];
   const urgent: Uint8Array[] = [];

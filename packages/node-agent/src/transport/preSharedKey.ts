@@ -17,7 +17,7 @@ const handshakeTimeoutMs = roundTripsTimeoutMs(2);
  * The first bytes that each side sends encrypted. They only detect a wrong key: an attacker could echo them. The
  * encryption and the handshake that follows keep attackers out.
  */
-const proof: Uint8Array = new TextEncoder().encode('hedgerow/key-proof/2\n');
+const keyProofBytes: Uint8Array = new TextEncoder().encode('hedgerow/key-proof/2\n');
 
 /** The two sides have different pre-shared keys. */
 class WrongKeyError extends Error {
@@ -43,7 +43,7 @@ export function pskProtector(
   onWrongKey: (address: string) => void,
   pollKey?: Uint8Array,
 ): () => ConnectionProtector {
-  const refusals = new Map<string, number>();
+  const refusalCountByAddress = new Map<string, number>();
   return () => ({
     protect: (connection, options) =>
       withAdaptiveTimeout(handshakeTimeoutMs, async (timeout) => {
@@ -55,8 +55,8 @@ export function pskProtector(
         const signal = AbortSignal.any(signals);
         const address = addressOf(connection);
         const acceptedKeys = keys();
-        if (acceptedKeys.length === 1) refusals.clear();
-        const refusalCount = refusals.get(address) ?? 0;
+        if (acceptedKeys.length === 1) refusalCountByAddress.clear();
+        const refusalCount = refusalCountByAddress.get(address) ?? 0;
         const selected =
           connection.direction === 'outbound'
             ? await announceKey(
@@ -70,7 +70,8 @@ export function pskProtector(
         });
         if (stream !== undefined) return stream;
         // An outbound failure is logged like any other failed dial, so only an inbound one calls `onWrongKey`.
-        if (connection.direction === 'outbound') refusals.set(address, refusalCount + 1);
+        if (connection.direction === 'outbound')
+          refusalCountByAddress.set(address, refusalCount + 1);
         else onWrongKey(address);
         throw new WrongKeyError('the other side has another pre-shared key');
       }),
@@ -129,11 +130,11 @@ async function exchangeProofs(
   try {
     const bytes = byteStream(await encryptConnection(connection, psk, signal));
     const [remoteProof] = await Promise.all([
-      bytes.read({ bytes: proof.length, signal }),
-      bytes.write(proof, { signal }),
+      bytes.read({ bytes: keyProofBytes.length, signal }),
+      bytes.write(keyProofBytes, { signal }),
     ]);
     const stream = bytes.unwrap();
-    return Buffer.from(remoteProof.subarray()).equals(proof) ? stream : undefined;
+    return Buffer.from(remoteProof.subarray()).equals(keyProofBytes) ? stream : undefined;
   } catch (error) {
     throw new NoHandshakeError(
       `no handshake under the pre-shared key: ${(error as Error).message}`,
@@ -152,7 +153,7 @@ const ivLength = 16;
 const counterLength = 4;
 
 type SendResult = ReturnType<AbstractMultiaddrConnection['sendData']>;
-type Data = Parameters<AbstractMultiaddrConnection['sendData']>[0];
+type OutgoingData = Parameters<AbstractMultiaddrConnection['sendData']>[0];
 
 /** Exchanges random IVs, and returns the connection encrypted with the 32-byte `key`. Rejects if the signal aborts. */
 export async function encryptConnection(
@@ -170,7 +171,7 @@ export async function encryptConnection(
     bytes.write(localIv, { signal }),
   ]);
   const inner = bytes.unwrap() as MultiaddrConnection;
-  return new KeyedConnection(
+  return new PskEncryptedConnection(
     inner,
     streamCipher(key, localIv),
     streamCipher(key, remoteIv.subarray()),
@@ -185,7 +186,7 @@ export async function encryptConnection(
  * It replaces `@libp2p/pnet`, whose cipher keeps the state of all connections in one memory area that only grows. After
  * one chunk of 0.7 MB or a few thousand connections, that crashes the process about a thousand messages later.
  */
-class KeyedConnection extends AbstractMultiaddrConnection {
+class PskEncryptedConnection extends AbstractMultiaddrConnection {
   readonly #inner: MultiaddrConnection;
   readonly #encrypt: Cipher;
 
@@ -210,7 +211,7 @@ class KeyedConnection extends AbstractMultiaddrConnection {
     await this.#inner.close(options);
   }
 
-  override sendData(data: Data): SendResult {
+  override sendData(data: OutgoingData): SendResult {
     const canSendMore = this.#inner.send(this.#encrypt(data.subarray()));
     return { sentBytes: data.byteLength, canSendMore };
   }

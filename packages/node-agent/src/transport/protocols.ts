@@ -1,6 +1,6 @@
 // Protocol names. They include the cluster id, so members of different clusters never negotiate a protocol.
 import type { NetworkId } from '@hedgerow/core/crypto';
-import { directVersions } from './directVersions.ts';
+import { directProtocolVersions } from './directVersions.ts';
 
 /** How many hex digits of the cluster id appear in protocol names. Every signature covers the whole id. */
 const clusterIdDigits = 16;
@@ -14,7 +14,7 @@ export const joinWithLevelProtocol = '/hedgerow/join/3';
 /** Returns the name of the protocol for direct messages in a cluster. The default version is the newest. */
 export function directProtocol(
   network: NetworkId,
-  version: number = directVersions[0].version,
+  version: number = directProtocolVersions[0].version,
 ): string {
   return `/hedgerow/${shortClusterId(network)}/direct/${version}`;
 }

@@ -272,14 +272,17 @@ describe('the redialer', () => {
   it.each([
     ['refused', 0],
     ['wrong-key', 1],
-  ])('after the dial of a contact address fails with %s, lists %i such addresses in its status', async (fault, count) => {
-    const { redialer } = world(() => fault);
-    redialer.setContacts(new Map([[place, 'member-z']]));
-    redialer.start();
-    await vi.advanceTimersByTimeAsync(minute);
-    expect(redialer.states()).toHaveLength(count);
-    redialer.stop();
-  });
+  ])(
+    'after the dial of a contact address fails with %s, lists %i such addresses in its status',
+    async (fault, count) => {
+      const { redialer } = world(() => fault);
+      redialer.setContacts(new Map([[place, 'member-z']]));
+      redialer.start();
+      await vi.advanceTimersByTimeAsync(minute);
+      expect(redialer.states()).toHaveLength(count);
+      redialer.stop();
+    },
+  );
 
   it('dials a member immediately at a newly announced address', async () => {
     const { attempts, connected, redialer } = world((address) =>

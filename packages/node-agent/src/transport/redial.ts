@@ -10,12 +10,12 @@ import { detach } from '../support/bugs.ts';
 import { timeoutFactor } from './adaptiveTimeout.ts';
 import {
   type DialResult,
+  type DialTarget,
   isDialling,
   isSelf,
-  newTarget,
+  newDialTarget,
   resetBackoff,
   rotateAddresses,
-  type Target,
   updateAddresses,
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
@@ -35,17 +35,17 @@ class UnverifiedDialLimiter {
   readonly #attempts = new RateLimiter(unverifiedDialRate);
 
   /** How long the rate limit delays the next dial to this target, in milliseconds. */
-  waitMs(target: Target): number {
-    const usage = target.isKnownToExist ? undefined : this.#attempts.get(kindOf(target));
+  waitMs(target: DialTarget): number {
+    const usage = target.isKnownToExist ? undefined : this.#attempts.get(rateLimitKeyOf(target));
     return usage !== undefined && usage.consumedPoints >= unverifiedDialRate.points
       ? usage.msBeforeNext
       : 0;
   }
 
   /** Dials the target. The attempt counts toward the rate limit unless the target answers. */
-  async attempt(target: Target, dial: () => Promise<DialResult>): Promise<void> {
+  async attempt(target: DialTarget, dial: () => Promise<DialResult>): Promise<void> {
     if (target.isKnownToExist) return void (await dial());
-    const kind = kindOf(target);
+    const kind = rateLimitKeyOf(target);
     this.#attempts.penalty(kind);
     if ((await dial()).ok) this.#attempts.reward(kind);
   }
@@ -55,7 +55,7 @@ class UnverifiedDialLimiter {
  * Returns which rate limit applies to a dial. First attempts and retries have separate limits, so that retries to
  * stopped members cannot delay the first dial to others.
  */
-function kindOf({ failures }: Target): string {
+function rateLimitKeyOf({ failures }: DialTarget): string {
   return failures === 0 ? 'first' : 'again';
 }
 
@@ -67,10 +67,13 @@ const onDemandDialTimeoutMs = 10_000;
  * them.
  */
 class OnDemandTargets {
-  readonly #targets = new Map<MemberId, { readonly target: Target; readonly untilMs: number }>();
+  readonly #targets = new Map<
+    MemberId,
+    { readonly target: DialTarget; readonly untilMs: number }
+  >();
 
   add(member: MemberId, addresses: readonly string[]): void {
-    const target = this.get(member) ?? newTarget(member, addresses, 0);
+    const target = this.get(member) ?? newDialTarget(member, addresses, 0);
     updateAddresses(target, addresses);
     this.#targets.set(member, { target, untilMs: performance.now() + onDemandDialTimeoutMs });
   }
@@ -80,12 +83,12 @@ class OnDemandTargets {
     this.#targets.delete(member);
   }
 
-  get(member: MemberId): Target | undefined {
+  get(member: MemberId): DialTarget | undefined {
     return this.#targets.get(member)?.target;
   }
 
   /** Returns the on-demand dials that have not expired, or are in progress. Drops the others. */
-  targets(): readonly Target[] {
+  targets(): readonly DialTarget[] {
     const nowMs = performance.now();
     for (const [member, { target, untilMs }] of this.#targets) {
       if (untilMs <= nowMs && !isDialling(target)) this.#targets.delete(member);
@@ -100,7 +103,7 @@ const firstPauseMs = 250;
  * While no member is connected, the pause between dials to one member is at most this time multiplied by the number of
  * members to dial. Such a node can afford to retry sooner, because it has little else to do.
  */
-const isolatedPauseMs = 4000;
+const isolatedPausePerMemberMs = 4000;
 
 /** Faults that do not clear quickly, and therefore get the longest pause at once. */
 const persistentFaults: ReadonlySet<DialFault> = new Set([
@@ -120,7 +123,7 @@ function backoffMs(fault: DialFault, failures: number, missingPeers: number): nu
   return Math.min(
     doubledMs,
     redialMs,
-    missingPeers === 0 ? redialMs : isolatedPauseMs * missingPeers,
+    missingPeers === 0 ? redialMs : isolatedPausePerMemberMs * missingPeers,
   );
 }
 
@@ -129,18 +132,18 @@ const reconnectDelayMs = 200;
 /** Of two members, the one with the higher id waits this much longer, so that they rarely both dial. */
 const tieBreakDelayMs = 1500;
 /** The limit on concurrent dials. A slow node divides it by its `timeoutFactor`, so that each handshake ends sooner. */
-const maxDials = 8;
+const maxConcurrentDials = 8;
 /** The limit never falls below this, so that one peer that hangs cannot hold up all dials. */
-const minDials = 2;
+const minConcurrentDials = 2;
 /** How soon an on-demand dial is retried while the limit of on-demand connections is reached. */
 const slotRetryDelayMs = 250;
 
 /** Schedules the dials to bootstrap addresses, permanent peers and on-demand targets. */
 export class Redialer {
   readonly #options: RedialOptions;
-  readonly #bootstrap = new Map<string, Target>();
-  #members = new Map<MemberId, Target>();
-  #contacts: readonly Target[] = [];
+  readonly #bootstrap = new Map<string, DialTarget>();
+  #members = new Map<MemberId, DialTarget>();
+  #contacts: readonly DialTarget[] = [];
   #missing: ReadonlySet<MemberId | undefined> = new Set();
   /** Members that this node dials only because it has a message for them. */
   readonly #onDemand = new OnDemandTargets();
@@ -169,7 +172,7 @@ export class Redialer {
    */
   addBootstrap(address: string, member: MemberId | undefined, isFallback = false): void {
     if (this.#bootstrap.has(address)) return;
-    const target = newTarget(member, [address], 0, isFallback);
+    const target = newDialTarget(member, [address], 0, isFallback);
     this.#bootstrap.set(address, { ...target, isKnownToExist: true });
     this.#scheduleDials();
   }
@@ -183,12 +186,12 @@ export class Redialer {
     departed: ReadonlySet<MemberId> = new Set(),
   ): void {
     this.#departed = departed;
-    const next = new Map<MemberId, Target>();
+    const next = new Map<MemberId, DialTarget>();
     for (const [member, addresses] of members) {
       if (member === this.#options.self || addresses.length === 0) continue;
       const known = this.#members.get(member);
       if (known !== undefined) updateAddresses(known, addresses);
-      next.set(member, known ?? newTarget(member, addresses, this.#dialDelayMs(member)));
+      next.set(member, known ?? newDialTarget(member, addresses, this.#dialDelayMs(member)));
     }
     this.#members = next;
     this.#scheduleDials();
@@ -207,7 +210,7 @@ export class Redialer {
     this.#contacts = [...contacts].map(([address, member]) => {
       const known = before.get(address);
       const isSame = known !== undefined && (member === undefined || member === known.member);
-      return isSame ? known : newTarget(member, [address], 0);
+      return isSame ? known : newDialTarget(member, [address], 0);
     });
     this.#scheduleDials();
   }
@@ -270,7 +273,7 @@ export class Redialer {
 
   /** Dials this address once, now, in the same way as a bootstrap address. */
   attempt(address: string): Promise<DialResult> {
-    const target = this.#bootstrap.get(address) ?? newTarget(undefined, [address], 0);
+    const target = this.#bootstrap.get(address) ?? newDialTarget(undefined, [address], 0);
     return this.#dial(target);
   }
 
@@ -291,7 +294,7 @@ export class Redialer {
     );
   }
 
-  #targets(): readonly Target[] {
+  #targets(): readonly DialTarget[] {
     const known = this.#bootstrapTargets().filter(
       ({ member }) => member === undefined || !this.#members.has(member),
     );
@@ -307,7 +310,7 @@ export class Redialer {
    * Returns the contacts that can lead to a missing member. While any member is connected, each is reached only once,
    * or all nodes of a large cluster would keep dialling the few members that a token names.
    */
-  #usefulContacts(): readonly Target[] {
+  #usefulContacts(): readonly DialTarget[] {
     const unconnected = this.#contacts.filter(
       (target) => !this.#isConnected(target) && !this.#departed.has(target.member ?? ''),
     );
@@ -323,7 +326,7 @@ export class Redialer {
    * Returns the configured addresses to dial and, while no member is connected, the addresses from a token. Omits those
    * of departed members.
    */
-  #bootstrapTargets(): readonly Target[] {
+  #bootstrapTargets(): readonly DialTarget[] {
     const hasPeer = this.#hasPeer();
     return [...this.#bootstrap.values()].filter(
       ({ member, isFallback }) =>
@@ -335,15 +338,15 @@ export class Redialer {
     return [...this.#members.keys()].some((member) => this.#options.isConnected(member));
   }
 
-  #targetsOf(member: MemberId): readonly Target[] {
-    const direct = [this.#members.get(member) ?? this.#onDemand.get(member)];
-    const named = [...this.#bootstrap.values(), ...this.#contacts].filter(
+  #targetsOf(member: MemberId): readonly DialTarget[] {
+    const memberTargets = [this.#members.get(member) ?? this.#onDemand.get(member)];
+    const addressTargets = [...this.#bootstrap.values(), ...this.#contacts].filter(
       (target) => target.member === member,
     );
-    return [...named, ...direct.filter((target) => target !== undefined)];
+    return [...addressTargets, ...memberTargets.filter((target) => target !== undefined)];
   }
 
-  #isConnected(target: Target): boolean {
+  #isConnected(target: DialTarget): boolean {
     return target.member !== undefined && this.#options.isConnected(target.member);
   }
 
@@ -359,7 +362,7 @@ export class Redialer {
     clearTimeout(this.#timer);
     if (!this.#running) return;
     const targets = this.#targets();
-    const limit = Math.max(minDials, Math.floor(maxDials / timeoutFactor()));
+    const limit = Math.max(minConcurrentDials, Math.floor(maxConcurrentDials / timeoutFactor()));
     let freeSlots = limit - targets.filter(isDialling).length;
     const unconnected = targets.filter(
       (target) => !isDialling(target) && !this.#isConnected(target),
@@ -387,7 +390,7 @@ export class Redialer {
    * Starts a dial and returns 0, or returns how many milliseconds the target must wait. Only on-demand targets wait for
    * a free connection slot.
    */
-  #startDial(target: Target): number {
+  #startDial(target: DialTarget): number {
     const waitMs = this.#dialLimiter.waitMs(target);
     if (waitMs > 0) return waitMs;
     const isOnDemand = this.#onDemand.get(target.member ?? '') === target;
@@ -400,7 +403,7 @@ export class Redialer {
     return 0;
   }
 
-  #dial(target: Target): Promise<DialResult> {
+  #dial(target: DialTarget): Promise<DialResult> {
     const { addresses } = target;
     target.activeDial ??= this.#options.dial(addresses).then((dialled) => {
       target.activeDial = undefined;
@@ -418,7 +421,7 @@ export class Redialer {
     return target.activeDial;
   }
 
-  #recordFailure(target: Target, refusal: Refusal<DialFault>): void {
+  #recordFailure(target: DialTarget, refusal: Refusal<DialFault>): void {
     const isNewFault = target.refusal?.code !== refusal.code;
     target.failures += 1;
     target.refusal = refusal;

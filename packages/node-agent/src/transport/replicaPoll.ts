@@ -7,7 +7,7 @@ import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { createKey } from '../identity/keys/index.ts';
 import { parseAgentAddress } from './agentAddress.ts';
-import { explainDial, explainListen } from './failures.ts';
+import { explainDialFailure, explainListenFailure } from './failures.ts';
 import { roundTripsTimeoutMs } from './protocols.ts';
 import type { PollKeys, PollService } from './types.ts';
 
@@ -40,7 +40,7 @@ export async function listenForPolls(
     return ok(async () => node.stop());
   } catch (error) {
     await node.stop();
-    return explainListen(error, listen);
+    return explainListenFailure(error, listen);
   }
 }
 
@@ -61,7 +61,7 @@ export async function pollReplica(
     await frames.write(question);
     return ok(await frames.read());
   } catch (error) {
-    const { code, message } = explainDial(error, address);
+    const { code, message } = explainDialFailure(error, address);
     return refuse(code, message);
   } finally {
     await node.stop();
@@ -69,10 +69,10 @@ export async function pollReplica(
 }
 
 async function createPollNode({ psk }: PollKeys, listen: readonly string[]): Promise<Libp2p> {
-  const { createBareNode, defaultLimits } = await import('./node.ts');
+  const { createNodeWithoutGossip, defaultLimits } = await import('./node.ts');
   // Without a cluster's key, the listener hangs up on members that dial it. They would take a wrong key for another cluster.
   const keys = listen.length > 0 ? { keys: () => [], pollKey: psk } : { keys: () => [psk] };
-  return createBareNode({
+  return createNodeWithoutGossip({
     ...keys,
     key: createKey(),
     listen,

@@ -2,7 +2,7 @@
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
-import { explainDial } from './failures.ts';
+import { explainDialFailure } from './failures.ts';
 import { sendJoinRequest, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';
 import { joinProtocol, joinWithLevelProtocol } from './protocols.ts';
@@ -44,8 +44,8 @@ type JoinOutcome =
 export async function requestJoin(
   options: RequestJoinOptions,
 ): Promise<Result<Welcome, Refusal & { readonly isUnheard: boolean }>> {
-  const { createBareNode, defaultLimits } = await import('./node.ts');
-  const node = await createBareNode({
+  const { createNodeWithoutGossip, defaultLimits } = await import('./node.ts');
+  const node = await createNodeWithoutGossip({
     key: options.key,
     keys: () => [options.psk],
     listen: [],
@@ -165,6 +165,6 @@ async function requestAtAddress(
     const { code, message } = answer.value;
     return { refusal: { code, message, address }, isDefinite: true };
   } catch (error) {
-    return { refusal: explainDial(error, address), isDefinite: false };
+    return { refusal: explainDialFailure(error, address), isDefinite: false };
   }
 }

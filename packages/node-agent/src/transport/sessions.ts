@@ -11,16 +11,16 @@ import type { Libp2p } from 'libp2p';
 import { reportBug } from '../support/bugs.ts';
 import { setAdaptiveTimeout, withAdaptiveTimeout } from './adaptiveTimeout.ts';
 import type { Compressor } from './compression.ts';
-import type { DirectVersion, DirectVersions } from './directVersions.ts';
-import { explainDial, otherVersionText } from './failures.ts';
+import type { DirectProtocolVersion, DirectProtocolVersions } from './directVersions.ts';
+import { explainDialFailure, otherVersionText } from './failures.ts';
 import { createFramer, type Framer } from './framer.ts';
 import { readMessages } from './inbox.ts';
 import { sendJoinRequest } from './joinExchange.ts';
 import { type MembershipCheck, nonMemberTimeoutMs } from './membershipCheck.ts';
-import { createOutbox, type Outbox } from './outbox.ts';
+import { createSendQueue, type SendQueue } from './outbox.ts';
 import { PeerThrottle } from './peerThrottle.ts';
 import { directProtocol, joinProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
-import type { Traffic } from './traffic.ts';
+import type { TrafficCounters } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
 import { hadPingTimeout } from './watchedMuxer.ts';
 
@@ -45,7 +45,7 @@ const rejectionGraceMs = 1000;
 /** How long queued messages may delay a stop. */
 const flushTimeoutMs = 500;
 /** The limit on a peer's streams in each direction. It is two, so that a new stream can replace an old one. */
-const maxStreams = 2;
+const maxStreamsPerDirection = 2;
 
 /**
  * The messages accepted from a guest: a non-member that stays connected to exchange a checkpoint. Its other messages
@@ -74,11 +74,11 @@ interface SessionHandlers {
 interface SessionOptions {
   readonly node: Libp2p;
   readonly network: NetworkId;
-  readonly versions: DirectVersions;
+  readonly versions: DirectProtocolVersions;
   readonly maxQueuedBytes: number;
   readonly log: Log;
   readonly membership: MembershipCheck;
-  readonly traffic: Traffic;
+  readonly traffic: TrafficCounters;
   readonly compressor: Compressor;
 }
 
@@ -96,17 +96,17 @@ type OpenResult = Result<Stream, Refusal<DialFault>>;
 
 interface Session {
   readonly established: Promise<OpenResult>;
-  outbox: Outbox | undefined;
+  outbox: SendQueue | undefined;
   /** The protocol version of this node's outgoing stream, once that is open. */
-  codec?: DirectVersion;
+  codec?: DirectProtocolVersion;
   stream?: Stream;
   roundTripMs?: number;
 }
 
 /** An outgoing stream on a connection that the session does not use. */
 interface SideStream {
-  readonly outbox: Outbox;
-  readonly codec: DirectVersion;
+  readonly outbox: SendQueue;
+  readonly codec: DirectProtocolVersion;
 }
 
 /** Keeps one session per connected peer, and sends and receives the reducer's messages over it. */
@@ -115,7 +115,7 @@ export class Sessions {
   readonly #handlers: SessionHandlers;
   readonly #sessions = new Map<MemberId, Session>();
   /** The supported versions by protocol name. They are offered in this order, newest first. */
-  readonly #versions: ReadonlyMap<string, DirectVersion>;
+  readonly #versions: ReadonlyMap<string, DirectProtocolVersion>;
   readonly #encodeFrame: Framer;
   readonly #sideStreams = new WeakMap<Connection, Promise<SideStream | undefined>>();
   readonly #throttle = new PeerThrottle();
@@ -133,7 +133,7 @@ export class Sessions {
     await this.#options.node.handle(
       [...this.#versions.keys()],
       (stream, connection) => this.#accept(stream, connection),
-      { maxInboundStreams: maxStreams, maxOutboundStreams: maxStreams },
+      { maxInboundStreams: maxStreamsPerDirection, maxOutboundStreams: maxStreamsPerDirection },
     );
     this.#options.node.addEventListener('peer:connect', ({ detail }) => void this.#open(detail, 0));
     this.#options.node.addEventListener('connection:open', ({ detail }) =>
@@ -185,13 +185,16 @@ export class Sessions {
     const stream = await this.#newStream(connection).catch(() => undefined);
     if (stream?.status !== 'open') return dropStream();
     stream.addEventListener('close', dropStream);
-    const outbox = createOutbox(stream, this.#options.maxQueuedBytes);
+    const outbox = createSendQueue(stream, this.#options.maxQueuedBytes);
     return { outbox, codec: this.#codecOf(stream) };
   }
 
   #newStream(connection: Connection): Promise<Stream> {
     return withAdaptiveTimeout(openTimeoutMs, (signal) =>
-      connection.newStream([...this.#versions.keys()], { signal, maxOutboundStreams: maxStreams }),
+      connection.newStream([...this.#versions.keys()], {
+        signal,
+        maxOutboundStreams: maxStreamsPerDirection,
+      }),
     );
   }
 
@@ -214,7 +217,7 @@ export class Sessions {
     return this.#sessions.get(peer)?.roundTripMs ?? 0;
   }
 
-  #codecOf({ protocol }: Stream): DirectVersion {
+  #codecOf({ protocol }: Stream): DirectProtocolVersion {
     const codec = this.#versions.get(protocol);
     if (codec === undefined) throw new Error(`a stream of ${protocol}, which was not offered`);
     return codec;
@@ -261,7 +264,7 @@ export class Sessions {
     const member = peer.toString();
     session.stream = stream;
     session.codec = this.#codecOf(stream);
-    session.outbox = createOutbox(stream, this.#options.maxQueuedBytes);
+    session.outbox = createSendQueue(stream, this.#options.maxQueuedBytes);
     stream.addEventListener('close', () => {
       session.outbox = undefined;
       this.#sessions.delete(member);
@@ -295,7 +298,7 @@ export class Sessions {
     } catch (error) {
       const isUnsupported = (error as Error).name === 'UnsupportedProtocolError';
       if (isUnsupported) return this.#diagnoseMismatch(connection);
-      return { ok: false, error: explainDial(error, connection.remoteAddr.toString()) };
+      return { ok: false, error: explainDialFailure(error, connection.remoteAddr.toString()) };
     }
   }
 

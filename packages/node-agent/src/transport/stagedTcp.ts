@@ -22,7 +22,7 @@ const socketOptions: { readonly dialOpts: object; readonly listenOpts: object } 
 };
 
 /** Creates the TCP transport for libp2p's `transports` option. */
-export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
+export function tcpWithStageTimeouts(maxConnections: number): ReturnType<typeof tcp> {
   return (components) => {
     const transport = tcp({ maxConnections, ...socketOptions })(components);
     const dial = transport.dial.bind(transport);
@@ -30,7 +30,10 @@ export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
     transport.dial = (address, options: DialTransportOptions) =>
       withAdaptiveTimeout(handshakeTimeoutMs, (timeout) => {
         const signal = AbortSignal.any([options.signal, timeout]);
-        return dialInStages((stageOptions) => dial(address, stageOptions), { ...options, signal });
+        return dialWithConnectTimeout((stageOptions) => dial(address, stageOptions), {
+          ...options,
+          signal,
+        });
       });
     transport.createListener = (options) =>
       createListener({ ...options, upgrader: withInboundTimeout(options.upgrader) });
@@ -38,7 +41,7 @@ export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
   };
 }
 
-function dialInStages(
+function dialWithConnectTimeout(
   dial: (options: DialTransportOptions) => Promise<Connection>,
   options: DialTransportOptions,
 ): Promise<Connection> {

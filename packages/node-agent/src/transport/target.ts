@@ -7,7 +7,7 @@ import type { DialFault } from './types.ts';
 export type DialResult = Result<MemberId, Refusal<DialFault>>;
 
 /** An address or a member that is dialled until it answers. */
-export interface Target {
+export interface DialTarget {
   member: MemberId | undefined;
   /** The addresses in their announced order. `addresses` may be rotated after failures. */
   announced: readonly string[];
@@ -26,22 +26,22 @@ export interface Target {
 }
 
 /** True while a dial to the target is in progress. */
-export function isDialling(target: Target): boolean {
+export function isDialling(target: DialTarget): boolean {
   return target.activeDial !== undefined;
 }
 
 /** True if the target will always lead to this node. A DNS name may do so only while its record is stale. */
-export function isSelf({ refusal, addresses }: Target): boolean {
+export function isSelf({ refusal, addresses }: DialTarget): boolean {
   return refusal?.code === 'self' && !addresses.some((address) => address.startsWith('/dns'));
 }
 
 /** Creates a target whose first dial is due in `waitMs`. */
-export function newTarget(
+export function newDialTarget(
   member: MemberId | undefined,
   addresses: readonly string[],
   waitMs: number,
   isFallback = false,
-): Target {
+): DialTarget {
   const dueMs = performance.now() + waitMs;
   const initialState = {
     isKnownToExist: false,
@@ -56,7 +56,7 @@ export function newTarget(
 /**
  * Updates a target to a member's announced addresses. If they changed, the backoff is reset and it is dialled at once.
  */
-export function updateAddresses(target: Target, addresses: readonly string[]): void {
+export function updateAddresses(target: DialTarget, addresses: readonly string[]): void {
   if (target.announced === addresses) return;
   target.announced = addresses;
   const known = new Set(target.addresses);
@@ -74,7 +74,7 @@ export function rotateAddresses(addresses: readonly string[]): readonly string[]
 }
 
 /** Clears the target's failures and backoff, so that the next dial is due at once. */
-export function resetBackoff(target: Target): void {
+export function resetBackoff(target: DialTarget): void {
   target.failures = 0;
   target.refusal = undefined;
   target.dueMs = 0;

@@ -3,7 +3,12 @@ import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
-import { createTransport, type Transport, type TransportOptions, type Verdict } from './index.ts';
+import {
+  createTransport,
+  type GossipVerdict,
+  type Transport,
+  type TransportOptions,
+} from './index.ts';
 
 export const genesis: Uint8Array = new TextEncoder().encode('the genesis of these tests');
 export const network: string = networkOf(genesis);
@@ -54,7 +59,7 @@ export async function peer(
     psk: key = psk,
     ...options
   }: Partial<TransportOptions> & Genesis = {},
-  verdict: (update: string) => Verdict = () => 'accept',
+  verdict: (update: string) => GossipVerdict = () => 'accept',
 ): Promise<Peer> {
   const messages: Peer['messages'] = [];
   const gossip: string[] = [];

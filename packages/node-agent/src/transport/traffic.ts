@@ -1,9 +1,9 @@
 /** Counts sent and received messages, and records each peer's last activity. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { TransportStats, Verdict } from './types.ts';
+import type { GossipVerdict, TransportStats } from './types.ts';
 
 /** Counts the messages, bytes and gossiped updates of one transport. */
-export class Traffic {
+export class TrafficCounters {
   readonly #count = {
     sent: 0,
     received: 0,
@@ -39,7 +39,7 @@ export class Traffic {
     this.#count.bytesSent += bytes;
   }
 
-  gossiped(bytes: number, verdict: Verdict): void {
+  gossiped(bytes: number, verdict: GossipVerdict): void {
     this.#count.bytesReceived += bytes;
     if (verdict === 'accept') this.#count.gossiped += 1;
     if (verdict === 'reject') this.#count.rejected += 1;

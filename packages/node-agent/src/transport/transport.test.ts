@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { afterEach, describe, expect, it } from 'vitest';
-import { maxGossipBytes, type Verdict } from './index.ts';
+import { type GossipVerdict, maxGossipBytes } from './index.ts';
 import { bytes, closeAll, connect, resend, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
@@ -144,7 +144,7 @@ describe('gossip', () => {
   });
 
   it('is not passed on when the validator refuses it', async () => {
-    const check = (words: string): Verdict => (words.startsWith('bad') ? 'reject' : 'accept');
+    const check = (words: string): GossipVerdict => (words.startsWith('bad') ? 'reject' : 'accept');
     const a = await startPeer(1, {}, check);
     const b = await startPeer(2);
     const c = await startPeer(3);

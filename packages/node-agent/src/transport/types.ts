@@ -2,10 +2,10 @@ import type { Refusal, Result } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { AgentKey } from '../identity/keys/index.ts';
-import type { DirectVersions } from './directVersions.ts';
+import type { DirectProtocolVersions } from './directVersions.ts';
 
 /** What to do with a gossiped update: forward it, drop it, or drop it and penalize the sender. */
-export type Verdict = 'accept' | 'ignore' | 'reject';
+export type GossipVerdict = 'accept' | 'ignore' | 'reject';
 
 /** Severity of a log line. */
 type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -120,11 +120,11 @@ interface TransportHandlers {
    * Processes a gossiped update, and says whether to forward it. The handler must be quick. `from` is the peer that
    * forwarded the update, which need not be its writer.
    */
-  checkGossip(from: MemberId, update: Uint8Array): Verdict;
+  checkGossip(from: MemberId, update: Uint8Array): GossipVerdict;
 }
 
 /** Bounds of a transport, all with defaults in `defaultLimits`. */
-export interface Limits {
+export interface TransportLimits {
   /** The limit on inbound connections. Beyond it, only members that this node stays connected to are accepted. */
   readonly maxConnections: number;
   /**
@@ -182,9 +182,9 @@ export interface TransportOptions {
    * dropped.
    */
   readonly lookUpAddresses?: (member: MemberId) => readonly string[] | undefined;
-  /** Versions of the direct protocol to speak. Default: `directVersions`. */
-  readonly versions?: DirectVersions;
-  readonly limits?: Partial<Limits>;
+  /** Versions of the direct protocol to speak. Default: `directProtocolVersions`. */
+  readonly versions?: DirectProtocolVersions;
+  readonly limits?: Partial<TransportLimits>;
   readonly log?: Log;
 }
 

@@ -1,10 +1,10 @@
 import { multiaddrConnectionPair } from '@libp2p/utils';
 import { expect, test, vi } from 'vitest';
-import { watchedMuxer } from './watchedMuxer.ts';
+import { muxerWithPingTimeout } from './watchedMuxer.ts';
 
 test('a connection ends when its peer does not answer any more, and not before', async () => {
   const [here, there] = multiaddrConnectionPair();
-  const { createStreamMuxer } = watchedMuxer(40)();
+  const { createStreamMuxer } = muxerWithPingTimeout(40)();
   createStreamMuxer(here);
   createStreamMuxer(there);
   const ended = vi.fn();
@@ -19,7 +19,7 @@ test('a connection ends when its peer does not answer any more, and not before',
 // @libp2p/yamux answers each frame with a window update.
 test('the multiplexer sends far fewer window updates than it receives frames, and a transfer may exceed one window', async () => {
   const [here, there] = multiaddrConnectionPair();
-  const { createStreamMuxer } = watchedMuxer()();
+  const { createStreamMuxer } = muxerWithPingTimeout()();
   const muxer = createStreamMuxer(here);
   let received = 0;
   createStreamMuxer(there).addEventListener('stream', ({ detail }) => {

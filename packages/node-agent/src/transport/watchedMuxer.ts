@@ -15,7 +15,7 @@ import { batchWrites } from './batchedWrites.ts';
 const pingIntervalMs = 10_000;
 
 /** The private flow-control state of a `@libp2p/yamux` stream: how many bytes its peer may send. */
-interface Window {
+interface YamuxStreamWindow {
   readonly recvWindow: number;
   readonly recvWindowCapacity: number;
   readonly state: number;
@@ -23,9 +23,9 @@ interface Window {
 }
 
 /** The private methods in which a `@libp2p/yamux` muxer creates streams. */
-interface Streams {
-  onCreateStream(): Window;
-  onRemoteStream(stream: Window): void;
+interface YamuxStreamHooks {
+  onCreateStream(): YamuxStreamWindow;
+  onRemoteStream(stream: YamuxStreamWindow): void;
 }
 
 /** `StreamState.OpenResult` of `@libp2p/yamux`. */
@@ -36,7 +36,7 @@ const establishedState = 3;
  * frame, which doubles the number of frames.
  */
 function withLazyWindowUpdates<M extends StreamMuxer>(muxer: M): M {
-  const patchStream = (stream: Window): Window => {
+  const patchStream = (stream: YamuxStreamWindow): YamuxStreamWindow => {
     const { sendWindowUpdate } = stream;
     stream.sendWindowUpdate = () => {
       const isHalfUsed = 2 * stream.recvWindowCapacity <= stream.recvWindow;
@@ -44,7 +44,7 @@ function withLazyWindowUpdates<M extends StreamMuxer>(muxer: M): M {
     };
     return stream;
   };
-  const streams = muxer as unknown as Streams;
+  const streams = muxer as unknown as YamuxStreamHooks;
   const { onCreateStream, onRemoteStream } = streams;
   streams.onCreateStream = () => patchStream(onCreateStream.call(muxer));
   streams.onRemoteStream = (stream) => onRemoteStream.call(muxer, patchStream(stream));
@@ -63,7 +63,9 @@ export function hadPingTimeout(stream: object): boolean {
 }
 
 /** Creates the multiplexer for libp2p's `streamMuxers` option. */
-export function watchedMuxer(intervalMs: number = pingIntervalMs): () => StreamMuxerFactory {
+export function muxerWithPingTimeout(
+  intervalMs: number = pingIntervalMs,
+): () => StreamMuxerFactory {
   // Turn off yamux's own keep-alive, which sends pings but does nothing when they go unanswered.
   const create = yamux({ enableKeepAlive: false });
   return () => {

@@ -2,12 +2,12 @@
 import {
   adviceFor,
   causesAndEffects,
-  effectText,
+  hiddenEntrySummary,
   riskOf,
 } from '@hedgerow/core/internal/diagnostics';
 import type { NodeAlarm, Status } from '../contract/status.ts';
 import { printable } from '../support/text.ts';
-import { type Host, withHostLines } from './unansweredHosts.ts';
+import { type Host, rewordUnansweredDials } from './unansweredHosts.ts';
 
 /** The waiting entries that no other condition explains, and short sentences on what follows from them, or ''. */
 export function explainWaiting(
@@ -15,8 +15,8 @@ export function explainWaiting(
   hosts: readonly Host[],
 ): { readonly causes: Status['waiting']; readonly effect: string } {
   const { causes, effects } = causesAndEffects(status);
-  const sentences = new Set(effects.map(effectText));
-  return { causes: withHostLines(causes, hosts), effect: [...sentences].join(' ') };
+  const sentences = new Set(effects.map(hiddenEntrySummary));
+  return { causes: rewordUnansweredDials(causes, hosts), effect: [...sentences].join(' ') };
 }
 
 /** The message of a waiting entry, after the name of its pool. */

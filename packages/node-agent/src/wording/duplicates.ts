@@ -28,11 +28,13 @@ export function conflictsAmong<Each extends Holder>(
       a.node.localeCompare(b.node),
   );
   if (keep === undefined) return [];
-  return others.filter((other) => !isSameUser(keep, other)).map((stop) => ({ keep, stop }));
+  return others
+    .filter((other) => !isSameVmOrDurableName(keep, other))
+    .map((stop) => ({ keep, stop }));
 }
 
 /** True for the two pods of a migrating VM, and for a durable address that another node has inherited. */
-function isSameUser(one: Holder, other: Holder): boolean {
+function isSameVmOrDurableName(one: Holder, other: Holder): boolean {
   if (one.isDurable && other.isDurable) return one.name === other.name;
   const vm = isVmLauncher(one.name) ? stickyNameOf(one.name) : undefined;
   return vm !== undefined && vm === stickyNameOf(other.name);

@@ -3,7 +3,7 @@ import { riskOf } from '@hedgerow/core/internal/diagnostics';
 import type { NodeAlarm, Status } from '../contract/status.ts';
 import { waitingText } from './conditions.ts';
 
-type Entry = Status['waiting'][number];
+type WaitingEntry = Status['waiting'][number];
 
 /** The waiting codes that keep a node from opening a block. */
 const blockingCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
@@ -43,7 +43,10 @@ export function outagesOf(
   });
 }
 
-function whyNoAddress(status: Status, servesUnconfirmed: boolean): Entry | string | undefined {
+function whyNoAddress(
+  status: Status,
+  servesUnconfirmed: boolean,
+): WaitingEntry | string | undefined {
   const { state, waiting, pools, hasOpenBlock, areBlocksExpired } = status;
   const blocker = waiting.find(({ code }) => blockingCodes.has(code));
   const isServing = state === 'ready' || state === 'isolated' || servesUnconfirmed;

@@ -5,13 +5,13 @@
 import type { RemovalStep } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { isAddressReassigned, isUnanswered } from '../support/outage.ts';
+import { isAddressReassigned, isUnansweredDial } from '../support/outage.ts';
 import { formatList, printable } from '../support/text.ts';
 import {
   commandOf,
   keyLostText,
   maxAdvisedHosts,
-  type Roster,
+  type OutageMembers,
   sameNameNotes,
   uniqueNameOrId,
 } from './removals.ts';
@@ -38,14 +38,14 @@ export const outageActions: ReadonlySet<string> = new Set([
  * `isVerbose`, or if several hosts need a force-forget, the agent's whole plan stays, and gains the removal if it has none.
  */
 export function outageSteps(
-  roster: Roster,
+  roster: OutageMembers,
   removals: readonly RemovalStep[],
   options: DisplayOptions,
 ): readonly RecoveryStatus[] {
   const { recovery: plan = [] } = roster.status;
   const removal = removalStep(roster, removals, options);
   if (removal === undefined) return plan;
-  const start = startStep(roster);
+  const start = startHostsStep(roster);
   // A host that misses several others is likely to be the one that is cut off, so it needs the plan's checks.
   const needsChecks = removal.action === 'force-forget' && removal.members.length > 1;
   if (needsChecks && plan.length === 0) return [start];
@@ -59,32 +59,38 @@ export function outageSteps(
 }
 
 /** The former member of a restored host is missing too, although its successor answers at its address. */
-function isMissing(entry: Status['waiting'][number]): boolean {
-  return isUnanswered(entry) || isAddressReassigned(entry);
+function indicatesMissingMember(entry: Status['waiting'][number]): boolean {
+  return isUnansweredDial(entry) || isAddressReassigned(entry);
 }
 
 /** True if some hosts do not answer, and this host has no other fault. */
 export function isOutage({ alarms, waiting, recovery = [] }: Status): boolean {
   const failed = waiting.filter(({ code }) => code === 'connection');
-  if (alarms.length > 0 || failed.length === 0 || !failed.every(isMissing)) return false;
+  if (alarms.length > 0 || failed.length === 0 || !failed.every(indicatesMissingMember))
+    return false;
   return recovery.every(({ action }) => outageActions.has(action));
 }
 
 /** The members, and those that do not answer. Undefined if all answer, or if this host has another fault. */
-export function outageRoster(status: Status, all: readonly MemberReport[]): Roster | undefined {
+export function outageMembersOf(
+  status: Status,
+  all: readonly MemberReport[],
+): OutageMembers | undefined {
   if (!isOutage(status)) return undefined;
   const members = printable(all).filter(({ isGone }) => !isGone);
-  const targets = new Set(status.waiting.filter(isMissing).map(({ args }) => args?.['target']));
+  const targets = new Set(
+    status.waiting.filter(indicatesMissingMember).map(({ args }) => args?.['target']),
+  );
   const unreachable = members.filter(({ member }) => targets.has(member));
   if (unreachable.length === 0 || unreachable.length > maxAdvisedHosts) return undefined;
   return { status, members, unreachable };
 }
 
-function unreachableHostsText({ members, unreachable }: Roster): string {
+function unreachableHostsText({ members, unreachable }: OutageMembers): string {
   return formatList(unreachable.map(({ member }) => uniqueNameOrId(members, member)));
 }
 
-function startStep(roster: Roster): RecoveryStatus {
+function startHostsStep(roster: OutageMembers): RecoveryStatus {
   const notes = sameNameNotes(roster);
   const start = notes.length === 0 ? 'Start' : `${notes.join(' ')} Otherwise start`;
   return {
@@ -99,7 +105,7 @@ const keyFileHint = ' FILE is your saved copy of authority.key, from the first h
 
 /** The step that removes the missing hosts. Undefined unless one kind of `forget` removes exactly those. */
 function removalStep(
-  roster: Roster,
+  roster: OutageMembers,
   removals: readonly RemovalStep[],
   { isKeyStored, locate }: DisplayOptions,
 ): RecoveryStatus | undefined {
@@ -153,7 +159,7 @@ export function adaptStepsToEnv(
   );
 }
 
-/** Follows the steps that `harmlessSteps` returns. */
+/** Follows the steps that `safeStepsIfCutOff` returns. */
 export const furtherStepsHint =
   'If that fails, read all recovery steps and their risks: hedgerow status --verbose';
 
@@ -161,7 +167,7 @@ export const furtherStepsHint =
  * The steps to show instead of the plan if this host may be the one that is cut off, and otherwise undefined. Removing
  * members is then safe only as part of the whole plan.
  */
-export function harmlessSteps(
+export function safeStepsIfCutOff(
   plan: readonly RecoveryStatus[],
 ): readonly RecoveryStatus[] | undefined {
   if (!plan.some(({ action }) => action === 'check-others')) return undefined;

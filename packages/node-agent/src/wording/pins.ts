@@ -3,7 +3,7 @@ import type { PinStatus } from '../contract/status.ts';
 import { formatList, shortId } from '../support/text.ts';
 
 /** The most blocks to list for one member. */
-const maxListed = 4;
+const maxListedBlocks = 4;
 
 /** Says which blocks the member pins, how to get them back, and the risk of that. */
 export function pinAdvice({
@@ -17,7 +17,7 @@ export function pinAdvice({
     ? `An earlier host named ${name} (${shortId(member)})`
     : `The host ${shortId(member)}`;
   return {
-    cause: `${hostText} was forgotten, and these addresses stay unused in case it boots again: ${formatList(prefixes, maxListed)}`,
+    cause: `${hostText} was forgotten, and these addresses stay unused in case it boots again: ${formatList(prefixes, maxListedBlocks)}`,
     remedy: 'If its disk will never boot again, reuse them with:',
     risk: 'If it boots after that, two containers can get the same address.',
   };

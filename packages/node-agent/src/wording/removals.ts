@@ -5,7 +5,7 @@ import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
 
 /** This is the cluster as the local agent sees it. */
-export interface Roster {
+export interface OutageMembers {
   readonly status: Status;
   /** These members, including this node, have neither left nor been forgotten. */
   readonly members: readonly MemberReport[];
@@ -60,7 +60,7 @@ export function uniqueNameOrId(members: readonly MemberReport[], member: string)
 }
 
 /** Explains each unreachable member whose name a running one has, so that the operator does not try to start it. */
-export function sameNameNotes({ members, unreachable }: Roster): readonly string[] {
+export function sameNameNotes({ members, unreachable }: OutageMembers): readonly string[] {
   const running = members.filter((each) => !unreachable.includes(each));
   return unreachable
     .filter(({ name }) => name !== '' && running.some((each) => each.name === name))

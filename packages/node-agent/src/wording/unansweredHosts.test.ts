@@ -1,6 +1,6 @@
 import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, test } from 'vitest';
-import { withHostLines } from './unansweredHosts.ts';
+import { rewordUnansweredDials } from './unansweredHosts.ts';
 
 const address = '/ip4/192.0.2.1/tcp/4710';
 const nodes = [{ member: 'K1', name: 'h1', dial: [address] }];
@@ -14,12 +14,12 @@ test('all failed connections to a host that is off are reported in one line, wit
     failed('K1', 'refused'),
     failed('K1'),
   ];
-  expect(withHostLines(entries, nodes)).toMatchObject([
+  expect(rewordUnansweredDials(entries, nodes)).toMatchObject([
     { message: expect.stringContaining('no connection to h1 (192.0.2.1): it does not answer') },
   ]);
 });
 
 test('a rejected connection and an unknown address keep their messages', () => {
   const entries = [failed('K1', 'wrong-key'), failed('/ip4/192.0.2.9/tcp/4710')];
-  expect(withHostLines(entries, nodes)).toEqual(entries);
+  expect(rewordUnansweredDials(entries, nodes)).toEqual(entries);
 });

@@ -1,27 +1,32 @@
 /** Shortens the failed connections of a status to one line for each host that does not answer. */
 import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
-import { hostText, isUnanswered } from '../support/outage.ts';
+import { hostText, isUnansweredDial } from '../support/outage.ts';
 import { nameOrId } from '../support/text.ts';
 
-type Entry = Status['waiting'][number];
+type WaitingEntry = Status['waiting'][number];
 
 /** A member, with the addresses that it advertises. */
 export type Host = Pick<MemberReport, 'member' | 'name' | 'dial'>;
 
 /** Rewords the unanswered dials of known hosts, and omits the entries that repeat them. Other entries are unchanged. */
-export function withHostLines(entries: readonly Entry[], nodes: readonly Host[]): readonly Entry[] {
-  const targets = new Set(entries.filter(isUnanswered).map(targetOf));
+export function rewordUnansweredDials(
+  entries: readonly WaitingEntry[],
+  nodes: readonly Host[],
+): readonly WaitingEntry[] {
+  const targets = new Set(entries.filter(isUnansweredDial).map(targetOf));
   const hosts = nodes.filter(({ member }) => targets.has(member));
   const addresses = new Set(hosts.flatMap(({ dial = [] }) => dial.map(withoutPeerId)));
   return entries.flatMap((entry) => {
-    if (!isUnanswered(entry)) return entry;
+    if (!isUnansweredDial(entry)) return entry;
     // With a single missing host, it is far more likely that the host is off than that all addresses have changed.
     if (entry.cause === 'all-moved') return hosts.length === 1 ? [] : entry;
     const host = hosts.find(({ member }) => member === targetOf(entry));
     if (host === undefined) return addresses.has(targetOf(entry)) ? [] : entry;
     // Keep one entry, because several dials to one host can fail with different details.
-    if (entry !== entries.findLast((each) => isUnanswered(each) && targetOf(each) === host.member))
+    if (
+      entry !== entries.findLast((each) => isUnansweredDial(each) && targetOf(each) === host.member)
+    )
       return [];
     const why =
       entry.args?.['fault'] === 'refused'
@@ -31,20 +36,20 @@ export function withHostLines(entries: readonly Entry[], nodes: readonly Host[])
   });
 }
 
-/** Like `withHostLines`, for the agent, which can look up a member by its id. */
+/** Like `rewordUnansweredDials`, for the agent, which can look up a member by its id. */
 export function withKnownHosts(
-  entries: readonly Entry[],
+  entries: readonly WaitingEntry[],
   members: ReadonlyMap<string, Omit<Host, 'member'>>,
-): readonly Entry[] {
-  const targets = new Set(entries.filter(isUnanswered).map(targetOf));
+): readonly WaitingEntry[] {
+  const targets = new Set(entries.filter(isUnansweredDial).map(targetOf));
   const hosts = [...targets].flatMap((member) => {
     const known = members.get(member);
     return known === undefined ? [] : { ...known, member };
   });
-  return withHostLines(entries, hosts);
+  return rewordUnansweredDials(entries, hosts);
 }
 
-function targetOf({ args }: Entry): string {
+function targetOf({ args }: WaitingEntry): string {
   return String(args?.['target']);
 }
 

@@ -5,7 +5,7 @@
 
 import { formatAddress, formatPrefix, prefixOf } from '../../address/index.ts';
 import type { DurableBinding } from '../../estate/changes.ts';
-import { claimOne } from '../allocation/claim.ts';
+import { claimFirstFreeCandidate } from '../allocation/claim.ts';
 import { undoClaim } from '../allocation/undo.ts';
 import { ignoreExists, namesIn } from '../layout/access.ts';
 import { claimId, removeAttachment, writeAnsweredMarker } from '../layout/addOutcome.ts';
@@ -24,7 +24,7 @@ import { holderAt, listAttachment } from '../layout/list.ts';
 import { addressName, type RunPlace } from '../layout/paths.ts';
 import { podOf, storePodName } from '../layout/podName.ts';
 import { formatRecord } from '../layout/record.ts';
-import { openNetwork } from '../layout/records.ts';
+import { createNetworkDirectory } from '../layout/records.ts';
 import type { FileError, Files } from '../types.ts';
 
 interface RunDirContext {
@@ -90,7 +90,7 @@ function addIdOf(binding: DurableBinding): string {
 /**
  * Finishes restoring the claim of a durable allocation: stores its display name, marks it as successful, and logs it.
  */
-function completeClaim(
+function finishRestoringClaim(
   { files, place }: RunDirContext,
   binding: DurableBinding,
   label: string | undefined,
@@ -125,12 +125,12 @@ export function prepareClaim(
   const record = formatRecord({ pool, block, candidates: [address], netns: '' });
   const entry = `${directory}/${addressName(address)}`;
   const error =
-    openNetwork(files, place, durableNetwork) ??
+    createNetworkDirectory(files, place, durableNetwork) ??
     ignoreExists(files.mkdir(attachmentPath(place, attachment))) ??
     ignoreExists(files.symlink(record, recordPath(place, attachment, claim))) ??
     ignoreExists(files.mkdir(entry)) ??
     ignoreExists(files.symlink(ownerText(attachment), `${entry}/${claim}`));
-  if (error === undefined) completeClaim({ files, place }, binding, label);
+  if (error === undefined) finishRestoringClaim({ files, place }, binding, label);
   return error;
 }
 
@@ -157,14 +157,14 @@ export function ensureClaim(
   undoClaim(files, place, attachment, claim);
   const area = state === 'open' ? 'blocks' : 'draining';
   const context = { files, place, attachment, area, netns: '', newClaim: () => claim } as const;
-  const { kind } = claimOne(
+  const { kind } = claimFirstFreeCandidate(
     context,
     location.pool,
     location.block,
     [location.address],
     () => false,
   );
-  if (kind === 'held') completeClaim({ files, place }, binding, label);
+  if (kind === 'held') finishRestoringClaim({ files, place }, binding, label);
   return kind === 'held' || kind === 'withdrawn';
 }
 

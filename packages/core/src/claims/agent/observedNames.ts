@@ -19,7 +19,7 @@ import { podOf } from '../layout/podName.ts';
 import type { Files } from '../types.ts';
 
 /** A single-address block that a container uses, or that a name has released. Times are wall-clock milliseconds. */
-export interface SeenName {
+export interface ObservedBinding {
   readonly pool: string;
   readonly prefix: Cidr;
   /** The hash of the name; empty for a container without one. */
@@ -37,7 +37,7 @@ export function listObservedNames(
   files: Files,
   place: RunPlace,
   pool: string,
-): readonly SeenName[] {
+): readonly ObservedBinding[] {
   const names = new Set(blockAreas.flatMap((area) => namesIn(files, areaPath(place, pool, area))));
   return [...names].sort().flatMap((name) => {
     const block = parseBlockName(name);
@@ -50,7 +50,7 @@ function readBlockBinding(
   place: RunPlace,
   pool: string,
   block: Prefix,
-): SeenName | undefined {
+): ObservedBinding | undefined {
   const address = { family: block.family, value: block.value };
   const holder = holderAt(files, place, { pool, block, address });
   // Read the ADD's outcome before the link in `kept/`. An ADD writes that link before it is marked as answered, so the
@@ -76,7 +76,11 @@ function readBlockBinding(
     : { ...binding, releasedAtMs: wholeMs(marker.mtimeMs) };
 }
 
-function launcherOf(files: Files, place: RunPlace, attachment: Attachment): SeenName['launcher'] {
+function launcherOf(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+): ObservedBinding['launcher'] {
   const pod = podOf(files, place, attachment) ?? '';
   const vm = isVmLauncher(pod) ? stickyNameOf(pod) : undefined;
   return vm === undefined

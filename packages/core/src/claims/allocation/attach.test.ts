@@ -7,9 +7,9 @@ import { listAttachment } from '../layout/list.ts';
 import { blockUsage } from '../layout/usage.ts';
 import {
   addressTexts,
-  code,
   createTestbed,
-  pod,
+  podAttachment,
+  refusalCode,
   smallPool,
   smallPool6,
   type Testbed,
@@ -21,16 +21,16 @@ const block = '10.244.0.4/30';
 describe.each([true, false])('on a file system that counts directory links: %s', (countsLinks) => {
   test('ADD allocates each address of a block once, and then fails with no-space', () => {
     const bed = createTestbed({ pools: [smallPool(block)], countsLinks });
-    const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(pod(id))));
+    const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(podAttachment(id))));
     expect(given.flat()).toEqual(['10.244.0.4', '10.244.0.5', '10.244.0.6', '10.244.0.7']);
-    expect(code(bed.add(pod('e')))).toBe('no-space');
+    expect(refusalCode(bed.add(podAttachment('e')))).toBe('no-space');
     const usage = blockUsage(bed.files, bed.place, 'default');
     expect(usage).toEqual([{ block: prefixOf(block), area: 'blocks', used: 4, isMarked: true }]);
   });
 
   test('another block is used when the first is full', () => {
     const bed = createTestbed({ pools: [smallPool(block, '10.244.0.8/30')], countsLinks });
-    const given = ['a', 'b', 'c', 'd', 'e'].map((id) => addressTexts(bed.add(pod(id))));
+    const given = ['a', 'b', 'c', 'd', 'e'].map((id) => addressTexts(bed.add(podAttachment(id))));
     expect(given.at(-1)).toEqual(['10.244.0.8']);
   });
 
@@ -42,7 +42,7 @@ describe.each([true, false])('on a file system that counts directory links: %s',
     const files = bed.withHook(({ name, path }) => {
       if (name === 'readdir' && path.endsWith('/blocks')) listings += 1;
     });
-    const add = (id: string): string => `${addressTexts(bed.add(pod(id), { files }))}/32`;
+    const add = (id: string): string => `${addressTexts(bed.add(podAttachment(id), { files }))}/32`;
     expect(['a', 'b', 'c', 'd'].map(add)).toEqual(blocks);
     // The first ADD has no cursor, and the last block is far from it.
     expect(listings).toBe(2);
@@ -50,54 +50,56 @@ describe.each([true, false])('on a file system that counts directory links: %s',
 
   test('ADD reuses an address in cooldown only as a last resort, oldest release first', () => {
     const bed = createTestbed({ pools: [smallPool(block)], restMs: 30_000, countsLinks });
-    for (const id of ['a', 'b', 'c', 'd']) bed.add(pod(id));
+    for (const id of ['a', 'b', 'c', 'd']) bed.add(podAttachment(id));
     for (const id of ['c', 'a', 'b']) {
-      expect(bed.del(pod(id))).toBeUndefined();
+      expect(bed.del(podAttachment(id))).toBeUndefined();
       bed.advanceClock(1_000);
     }
     const asked: string[] = [];
     const wait = (pool: string): boolean => asked.push(pool) < 3;
-    expect(addressTexts(bed.add(pod('e'), { wait }))).toEqual(['10.244.0.6']);
+    expect(addressTexts(bed.add(podAttachment('e'), { wait }))).toEqual(['10.244.0.6']);
     expect(asked).toHaveLength(3);
-    expect(addressTexts(bed.add(pod('f')))).toEqual(['10.244.0.4']);
+    expect(addressTexts(bed.add(podAttachment('f')))).toEqual(['10.244.0.4']);
     bed.advanceClock(30_000);
-    expect(addressTexts(bed.add(pod('g'), { wait: () => false }))).toEqual(['10.244.0.5']);
-    expect(code(bed.add(pod('h')))).toBe('no-space');
+    expect(addressTexts(bed.add(podAttachment('g'), { wait: () => false }))).toEqual([
+      '10.244.0.5',
+    ]);
+    expect(refusalCode(bed.add(podAttachment('h')))).toBe('no-space');
   });
 
   test('ADD fails and reports the remaining cooldown if the caller refuses addresses in cooldown', () => {
     const bed = createTestbed({ pools: [smallPool(block)], restMs: 30_000, countsLinks });
-    for (const id of ['a', 'b', 'c', 'd']) bed.add(pod(id));
-    bed.del(pod('b'));
-    const refused = bed.add(pod('e'), { takesResting: false });
+    for (const id of ['a', 'b', 'c', 'd']) bed.add(podAttachment(id));
+    bed.del(podAttachment('b'));
+    const refused = bed.add(podAttachment('e'), { takesResting: false });
     expect(refused.ok ? undefined : refused.error.shortage).toEqual({ resting: 1, leftMs: 30_000 });
   });
 
   test('a container gets its own released address back without waiting for the cooldown', () => {
     const bed = createTestbed({ pools: [smallPool(block)], restMs: 30_000, countsLinks });
-    for (const id of ['a', 'b', 'c', 'd']) bed.add(pod(id));
-    bed.del(pod('a'));
-    bed.del(pod('b'));
+    for (const id of ['a', 'b', 'c', 'd']) bed.add(podAttachment(id));
+    bed.del(podAttachment('a'));
+    bed.del(podAttachment('b'));
     const wait = (): boolean => {
       throw new Error('it waits');
     };
-    expect(addressTexts(bed.add(pod('b'), { wait }))).toEqual(['10.244.0.5']);
+    expect(addressTexts(bed.add(podAttachment('b'), { wait }))).toEqual(['10.244.0.5']);
   });
 });
 
 test('reserved addresses of the pool are never allocated', () => {
   const bed = createTestbed({ pools: [smallPool('10.244.0.0/30', '10.244.255.252/30')] });
-  const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(pod(id))));
+  const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(podAttachment(id))));
   const usable = ['10.244.0.2', '10.244.0.3', '10.244.255.252', '10.244.255.253'];
   expect(given.flat()).toEqual(usable);
-  expect(code(bed.add(pod('f')))).toBe('no-space');
+  expect(refusalCode(bed.add(podAttachment('f')))).toBe('no-space');
 });
 
 test('ADD continues after the last allocated address instead of taking the lowest free one', () => {
   const bed = createTestbed({ pools: [smallPool(block)], restMs: 0 });
-  expect(addressTexts(bed.add(pod('a')))).toEqual(['10.244.0.4']);
-  bed.del(pod('a'));
-  expect(addressTexts(bed.add(pod('a')))).toEqual(['10.244.0.5']);
+  expect(addressTexts(bed.add(podAttachment('a')))).toEqual(['10.244.0.4']);
+  bed.del(podAttachment('a'));
+  expect(addressTexts(bed.add(podAttachment('a')))).toEqual(['10.244.0.5']);
 });
 
 describe('a repeated ADD', () => {
@@ -106,7 +108,7 @@ describe('a repeated ADD', () => {
 
   function bedWithBoth(): Testbed {
     const bed = createTestbed({ pools: [smallPool(block), six] });
-    expect(addressTexts(bed.add(pod('a')))).toEqual(both);
+    expect(addressTexts(bed.add(podAttachment('a')))).toEqual(both);
     return bed;
   }
 
@@ -120,7 +122,7 @@ describe('a repeated ADD', () => {
       { requested: [must(parseAddress('10.244.0.6'))] },
       { excluded: [prefixOf('10.244.0.4/32')] },
     ]) {
-      const refused = bed.add(pod('a'), options);
+      const refused = bed.add(podAttachment('a'), options);
       expect(refused.ok ? undefined : refused.error).toEqual({
         code: 'held',
         message: 'pods/a:eth0 already has 10.244.0.4 of pool default and fd00::4 of pool six',
@@ -128,16 +130,16 @@ describe('a repeated ADD', () => {
       expect(bed.leftoverPaths()).toEqual(before);
     }
     drainBlock(bed.files, bed.place, 'default', prefixOf(block));
-    expect(code(bed.add(pod('a')))).toBe('held');
-    expect(bed.del(pod('a'))).toBeUndefined();
+    expect(refusalCode(bed.add(podAttachment('a')))).toBe('held');
+    expect(bed.del(podAttachment('a'))).toBeUndefined();
     expect(bed.leftoverPaths()).toEqual([]);
   });
 
   test('of a container that lost one of its two addresses is refused, and keeps the other allocated', () => {
     const bed = bedWithBoth();
-    const [held] = listAttachment(bed.files, bed.place, pod('a'))?.claims ?? [];
-    undoClaim(bed.files, bed.place, pod('a'), held?.claim ?? '');
-    const refused = bed.add(pod('a'));
+    const [held] = listAttachment(bed.files, bed.place, podAttachment('a'))?.claims ?? [];
+    undoClaim(bed.files, bed.place, podAttachment('a'), held?.claim ?? '');
+    const refused = bed.add(podAttachment('a'));
     expect(refused.ok ? undefined : refused.error).toEqual({
       code: 'held',
       message: 'pods/a:eth0 already has fd00::4 of pool six',
@@ -147,21 +149,23 @@ describe('a repeated ADD', () => {
 
   test('with an additional pool is refused, and releases nothing', () => {
     const bed = createTestbed({ pools: [smallPool(block), six] });
-    bed.add(pod('a'), { pools: ['default'] });
+    bed.add(podAttachment('a'), { pools: ['default'] });
     const before = bed.leftoverPaths();
-    expect(code(bed.add(pod('a')))).toBe('held');
+    expect(refusalCode(bed.add(podAttachment('a')))).toBe('held');
     expect(bed.leftoverPaths()).toEqual(before);
   });
 
   test('with repeat=answer returns the same addresses, unless it requests a different one', () => {
     const bed = bedWithBoth();
     const repeat = 'answer' as const;
-    expect(addressTexts(bed.add(pod('a'), { repeat }))).toEqual(both);
-    expect(addressTexts(bed.add(pod('a'), { repeat, pools: ['six'] }))).toEqual(['fd00::4']);
+    expect(addressTexts(bed.add(podAttachment('a'), { repeat }))).toEqual(both);
+    expect(addressTexts(bed.add(podAttachment('a'), { repeat, pools: ['six'] }))).toEqual([
+      'fd00::4',
+    ]);
     const requested = [must(parseAddress('10.244.0.6'))];
-    expect(code(bed.add(pod('a'), { repeat, requested }))).toBe('held');
+    expect(refusalCode(bed.add(podAttachment('a'), { repeat, requested }))).toBe('held');
     drainBlock(bed.files, bed.place, 'default', prefixOf(block));
-    expect(addressTexts(bed.add(pod('a'), { repeat }))).toEqual(both);
+    expect(addressTexts(bed.add(podAttachment('a'), { repeat }))).toEqual(both);
   });
 
   test('starts over if the first ADD was killed halfway, and leaves none of its files behind', () => {
@@ -170,17 +174,17 @@ describe('a repeated ADD', () => {
     const files = bed.withHook(({ name }) => {
       if (name === 'rename' && renames++ === 1) throw new Error('killed');
     });
-    expect(() => bed.add(pod('a'), { files })).toThrow('killed');
+    expect(() => bed.add(podAttachment('a'), { files })).toThrow('killed');
     expect(bed.leftoverPaths().filter((path) => path.endsWith('pods/a:eth0'))).not.toEqual([]);
-    expect(addressTexts(bed.add(pod('a')))).toHaveLength(2);
-    expect(bed.del(pod('a'))).toBeUndefined();
+    expect(addressTexts(bed.add(podAttachment('a')))).toHaveLength(2);
+    expect(bed.del(podAttachment('a'))).toBeUndefined();
     expect(bed.leftoverPaths()).toEqual([]);
   });
 });
 
 test('an ADD releases its address in the first pool if the second pool is full', () => {
   const bed = createTestbed({ pools: [smallPool(block), smallPool6()] });
-  const refused = bed.add(pod('a'));
+  const refused = bed.add(podAttachment('a'));
   expect(refused.ok ? undefined : refused.error).toMatchObject({ code: 'no-space', pool: 'six' });
   expect(bed.leftoverPaths()).toEqual([]);
   // An address that was never returned to a caller needs no cooldown.
@@ -192,17 +196,21 @@ describe('a requested address', () => {
 
   test('is allocated even during its cooldown', () => {
     const bed = createTestbed({ pools: [smallPool(block)] });
-    expect(addressTexts(bed.add(pod('a'), { requested: [wanted] }))).toEqual(['10.244.0.6']);
-    bed.del(pod('a'));
-    expect(addressTexts(bed.add(pod('b'), { requested: [wanted] }))).toEqual(['10.244.0.6']);
+    expect(addressTexts(bed.add(podAttachment('a'), { requested: [wanted] }))).toEqual([
+      '10.244.0.6',
+    ]);
+    bed.del(podAttachment('a'));
+    expect(addressTexts(bed.add(podAttachment('b'), { requested: [wanted] }))).toEqual([
+      '10.244.0.6',
+    ]);
   });
 
   test('is refused with "taken" if it is in use, and with "no-space" if its block is not open here', () => {
     const bed = createTestbed({ pools: [smallPool(block)] });
-    bed.add(pod('a'), { requested: [wanted] });
-    expect(code(bed.add(pod('b'), { requested: [wanted] }))).toBe('taken');
+    bed.add(podAttachment('a'), { requested: [wanted] });
+    expect(refusalCode(bed.add(podAttachment('b'), { requested: [wanted] }))).toBe('taken');
     const away = must(parseAddress('10.244.9.9'));
-    expect(code(bed.add(pod('b'), { requested: [away] }))).toBe('no-space');
+    expect(refusalCode(bed.add(podAttachment('b'), { requested: [away] }))).toBe('no-space');
     expect(bed.leftoverPaths().filter((path) => path.includes('b:eth0'))).toEqual([]);
   });
 });
@@ -211,29 +219,33 @@ test('a waiting ADD allocates from a block that is published meanwhile', () => {
   const bed = createTestbed({ pools: [smallPool()] });
   const wait = (): boolean =>
     publishBlock(bed.files, bed.place, 'default', prefixOf(block)) === undefined;
-  expect(addressTexts(bed.add(pod('a'), { wait }))).toEqual(['10.244.0.4']);
+  expect(addressTexts(bed.add(podAttachment('a'), { wait }))).toEqual(['10.244.0.4']);
 });
 
 test('ADD does not allocate from a closing block', () => {
   const bed = createTestbed({ pools: [smallPool(block, '10.244.0.8/30')] });
-  bed.add(pod('a'));
+  bed.add(podAttachment('a'));
   drainBlock(bed.files, bed.place, 'default', prefixOf(block));
-  expect(addressTexts(bed.add(pod('b')))).toEqual(['10.244.0.8']);
+  expect(addressTexts(bed.add(podAttachment('b')))).toEqual(['10.244.0.8']);
 });
 
 test('each interface and each network of a container is a separate attachment', () => {
   const bed = createTestbed({ pools: [smallPool(block)] });
-  const all = [pod('a'), { ...pod('a'), ifname: 'eth1' }, { ...pod('a'), network: 'other' }];
+  const all = [
+    podAttachment('a'),
+    { ...podAttachment('a'), ifname: 'eth1' },
+    { ...podAttachment('a'), network: 'other' },
+  ];
   expect(new Set(all.flatMap((one) => addressTexts(bed.add(one)))).size).toBe(3);
   bed.del(all[1] as Attachment);
-  expect(code(bed.add(pod('a')))).toBe('held');
+  expect(refusalCode(bed.add(podAttachment('a')))).toBe('held');
 });
 
 test('DEL of an unknown attachment succeeds, even without a run directory', () => {
   const bed = createTestbed({ pools: [] });
-  expect(bed.del(pod('never'))).toBeUndefined();
+  expect(bed.del(podAttachment('never'))).toBeUndefined();
   const elsewhere = { root: '/none', boot: '/none/b00701d0' };
-  expect(detach(bed.files, elsewhere, pod('never'))).toBeUndefined();
+  expect(detach(bed.files, elsewhere, podAttachment('never'))).toBeUndefined();
 });
 
 test('a disk that fills up fails the ADD and leaves nothing', () => {
@@ -241,9 +253,9 @@ test('a disk that fills up fails the ADD and leaves nothing', () => {
   const used = bed.files.tree().length;
   for (let room = 0; room < 6; room++) {
     const files = bed.files.with({ capacity: used + room });
-    const result = bed.add(pod('a'), { files });
+    const result = bed.add(podAttachment('a'), { files });
     if (result.ok) {
-      expect(bed.del(pod('a'))).toBeUndefined();
+      expect(bed.del(podAttachment('a'))).toBeUndefined();
     } else {
       expect(result.error.code).toBe('io');
       expect(result.error.message).toContain('ENOSPC');

@@ -19,7 +19,7 @@ import { identifyNamespace } from '../layout/record.ts';
 import type { PoolWish } from '../messages/blockRequests.ts';
 import type { FileErrorCode } from '../types.ts';
 import { type ChosenAddress, chooseAddress, requestChain } from './choose.ts';
-import { type ClaimContext, stillHolds } from './claim.ts';
+import { type ClaimContext, isClaimIntact } from './claim.ts';
 import type { PoolClaimContext } from './claimInPool.ts';
 import { rememberAddress } from './previous.ts';
 import {
@@ -30,8 +30,8 @@ import {
   refuseIo,
 } from './refused.ts';
 import { bindSticky, nameKey } from './stickyLinks.ts';
-import { undoAll, undoUnused } from './undo.ts';
-import { type Guest, refuseIfMissing, requiredAddresses } from './vmAddresses.ts';
+import { undoAllClaims, undoUnusedClaims } from './undo.ts';
+import { refuseIfMissing, requiredAddresses, type VmLocation } from './vmAddresses.ts';
 
 /** The dependencies and options of an ADD. */
 export interface AttachContext
@@ -55,7 +55,7 @@ export interface AttachContext
   /** @internal The name, within its network, by which the container gets its previous address on this node. */
   readonly previousName?: string | undefined;
   /** @internal Where the pod's VM runs. */
-  readonly guest?: Guest | undefined;
+  readonly guest?: VmLocation | undefined;
 }
 
 /** The context of one attempt at an ADD. `addId` is the attempt's unique id. */
@@ -66,7 +66,7 @@ export function attach(
   context: AttachContext,
   requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  const attempt = () => tryOnce(context, requests);
+  const attempt = () => tryAttachOnce(context, requests);
   // Try three times. The second attempt may undo a concurrent ADD, and still collide with the link that marks that ADD
   // as answered.
   return attempt() ?? attempt() ?? attempt() ?? refuseCancelled();
@@ -77,17 +77,18 @@ export function attach(
  * retry. Either a concurrent ADD won, and the retry counts as a repeat; or a killed DEL left the link, and this attempt
  * has removed it along with its own claims.
  */
-function tryOnce(
+function tryAttachOnce(
   context: AttachContext,
   requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const { files, place, attachment } = context;
   const claims = claimsOf(files, place, attachment);
   if (typeof claims === 'string') return refuseIo(claims, 'read the attachment');
-  const former = settleEarlierAdds(context, claims);
-  if (typeof former === 'string') return refuseIo(former, 'finish an interrupted ADD');
-  if (former.length > 0) return answerRepeatedAdd(context, former, requests);
-  const error = undoAll(files, place, attachment, claims);
+  const earlierAddresses = settleEarlierAdds(context, claims);
+  if (typeof earlierAddresses === 'string')
+    return refuseIo(earlierAddresses, 'finish an interrupted ADD');
+  if (earlierAddresses.length > 0) return answerRepeatedAdd(context, earlierAddresses, requests);
+  const error = undoAllClaims(files, place, attachment, claims);
   if (error !== undefined) return refuseIo(error, 'undo an interrupted ADD');
   const addId = context.newAdd();
   let count = 0;
@@ -101,7 +102,7 @@ function tryOnce(
       : previousName && nameKey(attachment, previousName);
   const identity = identifyNamespace(files, context.netns);
   const netnsFields = identity === undefined ? {} : { sight: identity };
-  return claimAll(
+  return claimAllAddresses(
     { ...context, ...stickyFields, ...netnsFields, previousKey, addId, newClaim },
     requests,
   );
@@ -125,7 +126,7 @@ function answerRepeatedAdd(
   return heldAlready(attachment, pod, former);
 }
 
-function claimAll(
+function claimAllAddresses(
   context: AttemptContext,
   requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
@@ -157,7 +158,7 @@ function claimAll(
     writeAnsweredMarker(files, place, attachment, key) ??
     recordOutcome(files, place, attachment, addId, 'answered');
   if (addOutcome === 'EEXIST') return void rollBack(context, held, refuseCancelled());
-  if (addOutcome === 'answered' && held.every((one) => stillHolds(context, one))) {
+  if (addOutcome === 'answered' && held.every((one) => isClaimIntact(context, one))) {
     for (const [at, { held: one, isNameInUse }] of chosen.entries()) {
       // A requested address is not remembered, because its block must stay free to follow the next request.
       const isRequested = requestChain(requests[at] as PoolWish).some(({ requested }) => requested);
@@ -196,15 +197,15 @@ function rollBack(
   held: readonly HeldAddress[],
   refused: Refused,
 ): Refused {
-  undoUnused(context.files, context.place, context.attachment, held);
+  undoUnusedClaims(context.files, context.place, context.attachment, held);
   return refused;
 }
 
-type Place = Pick<ClaimContext, 'files' | 'place' | 'attachment'>;
+type AttachmentContext = Pick<ClaimContext, 'files' | 'place' | 'attachment'>;
 
 /** The addresses that these claims of the attachment hold. */
 export function heldBy(
-  { files, place, attachment }: Place,
+  { files, place, attachment }: AttachmentContext,
   claims: readonly string[],
 ): readonly HeldAddress[] {
   return claims.flatMap((claim) => listClaim(files, place, attachment, claim).held ?? []);
@@ -215,7 +216,7 @@ export function heldBy(
  * be answered and their claims are safe to remove.
  */
 function settleEarlierAdds(
-  context: Place,
+  context: AttachmentContext,
   claims: readonly string[],
 ): readonly HeldAddress[] | FileErrorCode {
   const { files, place, attachment } = context;

@@ -12,11 +12,15 @@
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import type { PoolWish } from '../messages/blockRequests.ts';
-import { claimAny, claimRequested, type PoolClaimContext } from './claimInPool.ts';
-import { confineToBlocks, refuseOutside, refuseUnpinned } from './pinnedBlocks.ts';
+import { claimAnyAddress, claimRequested, type PoolClaimContext } from './claimInPool.ts';
+import {
+  confineToBlocks,
+  refuseAddressOutsidePins,
+  refuseRequestOutsidePins,
+} from './pinnedBlocks.ts';
 import { type AttachRefusal, refuseInPool } from './refused.ts';
-import { claimSticky, nameUsesOtherAddress } from './stickyClaim.ts';
-import { undoUnused } from './undo.ts';
+import { claimStickyAddress, nameUsesOtherAddress } from './stickyClaim.ts';
+import { undoUnusedClaims } from './undo.ts';
 
 /** A claimed address. */
 export interface ChosenAddress {
@@ -38,11 +42,11 @@ export function chooseAddress(
   const { files, place, attachment, onlyBlocks } = context;
   if (onlyBlocks === undefined) return chooseInAnyBlock(context, first);
   const outcome =
-    refuseUnpinned(requestChain(first), onlyBlocks) ??
+    refuseRequestOutsidePins(requestChain(first), onlyBlocks) ??
     chooseInAnyBlock(context, confineToBlocks(first, onlyBlocks));
   if (!outcome.ok) return outcome;
-  const refused = refuseOutside(outcome.value.held, onlyBlocks);
-  if (refused !== undefined) undoUnused(files, place, attachment, [outcome.value.held]);
+  const refused = refuseAddressOutsidePins(outcome.value.held, onlyBlocks);
+  if (refused !== undefined) undoUnusedClaims(files, place, attachment, [outcome.value.held]);
   return refused ?? outcome;
 }
 
@@ -65,22 +69,26 @@ function chooseInAnyBlock(
     const isNameInUse = nameUsesOtherAddress(context, chain, requested);
     return toChosenAddress(claimRequested(context, { ...request, requested }), isNameInUse);
   }
-  const sticky = claimSticky(context, chain);
+  const sticky = claimStickyAddress(context, chain);
   if (typeof sticky === 'object') return toChosenAddress(sticky, false);
-  if (chain.length === 1) return toChosenAddress(claimAny(context, first), sticky === 'second');
+  if (chain.length === 1)
+    return toChosenAddress(claimAnyAddress(context, first), sticky === 'second');
   // Try the free addresses of all pools before any that is kept for another name. A single pool needs no extra round,
-  // because `claimAny` already prefers free addresses.
+  // because `claimAnyAddress` already prefers free addresses.
   const freeOnly = chain.map((each) => ({ ...each, isFreeOnly: true }));
   const enabled = chain.filter(({ pool }) => pool.isDisabled !== true);
-  return toChosenAddress(claimFirst(context, [...freeOnly, ...enabled]), sticky === 'second');
+  return toChosenAddress(
+    claimInFirstFreePool(context, [...freeOnly, ...enabled]),
+    sticky === 'second',
+  );
 }
 
-function claimFirst(
+function claimInFirstFreePool(
   context: PoolClaimContext,
   requests: readonly PoolWish[],
 ): Result<HeldAddress, AttachRefusal> {
   for (let at = 0; ; at++) {
-    const claimed = claimAny(context, requests[at] as PoolWish);
+    const claimed = claimAnyAddress(context, requests[at] as PoolWish);
     const isFull = !claimed.ok && claimed.error.code === 'no-space';
     if (!isFull || at === requests.length - 1 || context.isPausing?.()) return claimed;
   }

@@ -8,14 +8,14 @@ import {
   type Attachment,
   attachmentPath,
   ownerText,
-  preparedPath,
+  preparedClaimPath,
   recordPath,
 } from '../layout/attachment.ts';
 import { isMarked } from '../layout/blockMarkers.ts';
 import { type HeldAddress, isAbsent, isHeld, isNotEmptyError } from '../layout/entry.ts';
 import { type Area, addressPath, type RunPlace } from '../layout/paths.ts';
 import { type ClaimRecord, formatRecord, type NamespaceSight } from '../layout/record.ts';
-import { openNetwork } from '../layout/records.ts';
+import { createNetworkDirectory } from '../layout/records.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 import { undoClaim } from './undo.ts';
 
@@ -53,7 +53,7 @@ export type ClaimOutcome =
   | { readonly kind: 'failed'; readonly error: FileErrorCode; readonly action: string };
 
 /** Claims the first free candidate. Calls `skip` just before it tries each one. */
-export function claimOne(
+export function claimFirstFreeCandidate(
   context: ClaimContext,
   pool: string,
   block: Prefix,
@@ -65,7 +65,7 @@ export function claimOne(
   const { netns, sight } = context;
   const record = { pool, block, candidates, netns, ...(sight === undefined ? {} : { sight }) };
   const failure = prepareClaim(context, claim, record);
-  const outcome = failure ?? place(context, claim, record, skip);
+  const outcome = failure ?? moveClaimToAddress(context, claim, record, skip);
   if (outcome.kind === 'held') return outcome;
   const { files, place: runDir, attachment } = context;
   const error = undoClaim(files, runDir, attachment, claim, { unplaced: true });
@@ -85,7 +85,7 @@ function prepareClaim(
   const { files, place, attachment } = context;
   const failed = writeRecord(context, claim, record);
   if (failed !== undefined) return { kind: 'failed', error: failed, action: 'write a claim' };
-  const path = preparedPath(place, attachment, claim);
+  const path = preparedClaimPath(place, attachment, claim);
   const error = files.mkdir(path) ?? files.symlink(ownerText(attachment), `${path}/${claim}`);
   if (error === undefined) return undefined;
   return isAbsent(error)
@@ -102,28 +102,28 @@ function writeRecord(context: ClaimContext, claim: string, record: ClaimRecord):
   for (let round = 0; round < 4; round++) {
     error = files.symlink(text, path);
     if (error !== 'ENOENT') return error;
-    const directory = makeAttachment(context);
+    const directory = makeAttachmentDirectory(context);
     if (directory !== undefined && directory !== 'EEXIST') return directory;
   }
   return error;
 }
 
 /** Creates the attachment's directory, and for a network's first attachment also that of the network. */
-function makeAttachment({ files, place, attachment }: ClaimContext): FileError {
+function makeAttachmentDirectory({ files, place, attachment }: ClaimContext): FileError {
   const path = attachmentPath(place, attachment);
   const error = files.mkdir(path);
   if (error !== 'ENOENT') return error;
-  return openNetwork(files, place, attachment.network) ?? files.mkdir(path);
+  return createNetworkDirectory(files, place, attachment.network) ?? files.mkdir(path);
 }
 
-function place(
+function moveClaimToAddress(
   context: ClaimContext,
   claim: string,
   { pool, block, candidates }: ClaimRecord,
   skip: (address: Address) => boolean,
 ): ClaimOutcome {
   const { files, place, attachment, area = 'blocks' } = context;
-  const from = preparedPath(place, attachment, claim);
+  const from = preparedClaimPath(place, attachment, claim);
   for (const address of candidates) {
     if (skip(address)) continue;
     const error = files.rename(from, addressPath(place, pool, area, block, address));
@@ -139,7 +139,7 @@ function place(
  * True if the claim's record and its link in the address's directory both still exist. An ADD must check this before it
  * returns the address.
  */
-export function stillHolds(context: ClaimContext, held: HeldAddress): boolean {
+export function isClaimIntact(context: ClaimContext, held: HeldAddress): boolean {
   const { files, place, attachment } = context;
   const record = files.readlink(recordPath(place, attachment, held.claim));
   return typeof record !== 'string' && isHeld(files, place, held);

@@ -15,15 +15,20 @@ import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { forgetHolder, hasPreviousHolder, probeNetwork } from '../layout/previous.ts';
 import type { PoolWish } from '../messages/blockRequests.ts';
-import { type NameLookup, readNames } from '../messages/namesFile.ts';
-import { type ClaimContext, claimOne } from './claim.ts';
+import { type NameLookup, readStickyNames } from '../messages/namesFile.ts';
+import { type ClaimContext, claimFirstFreeCandidate } from './claim.ts';
 import { claimByHandover } from './handover.ts';
-import { claimPrevious, sortForReuse } from './previous.ts';
+import { claimPreviousAddress, sortForReuse } from './previous.ts';
 import { type AttachRefusal, refusalOf, refuseInPool, refuseIo, type Shortage } from './refused.ts';
-import { search, writeCursor } from './search.ts';
+import { searchCandidateBatches, writeCursor } from './search.ts';
 import { clusterStickyLeftMs, keptLeft } from './stickyLinks.ts';
-import { restrictedRefusal } from './whyNoSpace.ts';
-import { blockSource, isClosing, whyBlockNotOpen, whyTaken } from './whyUnavailable.ts';
+import { restrictedPoolRefusal } from './whyNoSpace.ts';
+import {
+  addressInUseMessage,
+  blockSource,
+  isBlockClosing,
+  whyBlockNotOpen,
+} from './whyUnavailable.ts';
 
 /** How long an ADD waits for a new block by default, in milliseconds. */
 export const defaultWaitMs: number = 5_000;
@@ -68,36 +73,36 @@ interface ReuseCandidate {
   readonly isPrevious: boolean;
 }
 
-const noCooldowns: Shortage = { resting: 0, leftMs: 0 };
+const shortageWithoutCooldowns: Shortage = { resting: 0, leftMs: 0 };
 
 /**
  * Claims the container's previous address in one pool, or else any free one. If waiting yields none, claims an address
  * in cooldown, another container's previous address or, as a last resort, one that is kept for another name.
  */
-export function claimAny(
+export function claimAnyAddress(
   context: PoolClaimContext,
   first: PoolWish,
 ): Result<HeldAddress, AttachRefusal> {
   for (let request = first; ; request = refreshPool(context, request)) {
     const { pool } = request;
-    const names = readNames(context.files, context.place, pool);
+    const names = readStickyNames(context.files, context.place, pool);
     // A pool whose addresses follow names between nodes has its own record of who had them.
-    const previous = names === undefined ? claimPrevious(context, request) : undefined;
+    const previous = names === undefined ? claimPreviousAddress(context, request) : undefined;
     if (previous === 'waited') continue;
     if (previous !== undefined) return previous;
-    const found = searchOnce(context, request, names);
+    const found = claimFreeOrListReusable(context, request, names);
     if ('ok' in found) return found;
-    const refusal = restrictedRefusal(pool, false);
+    const refusal = restrictedPoolRefusal(pool, false);
     if (refusal !== undefined) return refusal;
     const inCooldown = found.filter(({ isSticky }) => !isSticky);
     // Do not count kept addresses if they follow names between nodes. The agent then decides when to reuse one, and
     // picks the oldest in the cluster.
     const stickyCount = names === undefined ? found.length - inCooldown.length : 0;
-    const preference = inCooldown[0]?.isPrevious && { isPreference: true };
+    const preferenceField = inCooldown[0]?.isPrevious && { isPreference: true };
     const cooldowns = {
       resting: inCooldown.length,
       leftMs: inCooldown[0]?.leftMs ?? 0,
-      ...preference,
+      ...preferenceField,
     };
     const shortage = stickyCount > 0 ? { ...cooldowns, kept: stickyCount } : cooldowns;
     if (context.waitForSpace(request, shortage)) continue;
@@ -111,7 +116,7 @@ export function claimAny(
       const reused = claimReusable(context, pool, allowed);
       if (reused !== undefined) return reused;
       // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
-      if (context.waitForSpace(request, noCooldowns)) continue;
+      if (context.waitForSpace(request, shortageWithoutCooldowns)) continue;
     }
     const message = `no free address in pool ${pool.name} on this host`;
     return refuseInPool(pool, 'no-space', message, shortage);
@@ -126,14 +131,14 @@ function refreshPool<W extends PoolWish>({ poolNow }: PoolClaimContext, request:
  * Claims a free address. If there is none, returns those in cooldown, oldest first, then the previous addresses of other
  * containers, and then those that are kept for other names.
  */
-function searchOnce(
+function claimFreeOrListReusable(
   context: PoolClaimContext,
   { pool, excluded }: PoolWish,
   names: NameLookup | undefined,
 ): Result<HeldAddress, AttachRefusal> | readonly ReuseCandidate[] {
   const { files, place } = context;
   const reuse = createReuseChecker(context, pool, names);
-  const batches = search({ files, place, pool, excluded });
+  const batches = searchCandidateBatches({ files, place, pool, excluded });
   for (let next = batches.next(); ; next = batches.next()) {
     if (next.done === true) {
       const error = next.value;
@@ -143,7 +148,7 @@ function searchOnce(
     const from = candidates.findIndex((address) => !reuse.check(address));
     if (from < 0) continue;
     const untried = candidates.slice(from);
-    const outcome = claimOne(context, pool.name, block, untried, reuse.check);
+    const outcome = claimFirstFreeCandidate(context, pool.name, block, untried, reuse.check);
     if (outcome.kind === 'held') {
       writeCursor(files, place, pool.name, outcome.held.address);
       return ok(outcome.held);
@@ -203,7 +208,13 @@ function claimReusable(
   candidates: readonly ReuseCandidate[],
 ): Result<HeldAddress, AttachRefusal> | undefined {
   for (const { address } of candidates) {
-    const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
+    const outcome = claimFirstFreeCandidate(
+      context,
+      pool.name,
+      blockOf(pool, address),
+      [address],
+      () => false,
+    );
     if (outcome.kind === 'held') return ok(clearReuseHints(context, pool, outcome.held));
     const refused = refusalOf(outcome);
     if (refused !== undefined) return refused;
@@ -236,7 +247,7 @@ export function claimRequested(
   const block = blockOf(first.pool, requested);
   for (let request = first; ; request = refreshPool(context, request)) {
     const { pool } = request;
-    const refusal = restrictedRefusal(pool, true);
+    const refusal = restrictedPoolRefusal(pool, true);
     if (refusal !== undefined) return refusal;
     const reason = reservedReason(pool, block, requested);
     if (reason !== undefined) {
@@ -247,18 +258,19 @@ export function claimRequested(
     const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
     const isOpen = typeof stat !== 'string' && stat.kind === 'directory';
     if (isOpen) {
-      const outcome = claimOne(context, pool.name, block, [requested], () => false);
+      const outcome = claimFirstFreeCandidate(context, pool.name, block, [requested], () => false);
       if (outcome.kind === 'held') return ok(clearReuseHints(context, pool, outcome.held));
       const refused = refusalOf(outcome);
       if (refused !== undefined) return refused;
       if (outcome.kind === 'taken')
-        return refuseInPool(pool, 'taken', whyTaken(files, place, pool, requested));
+        return refuseInPool(pool, 'taken', addressInUseMessage(files, place, pool, requested));
     }
     const handedOver = isOpen ? undefined : claimByHandover(context, pool, requested);
     if (handedOver !== undefined) return handedOver;
     const source = isOpen ? undefined : blockSource(files, place, pool, requested);
-    const mayArrive = source !== undefined || (!isOpen && isClosing(files, place, pool, requested));
-    if (mayArrive && context.waitForSpace(request, noCooldowns)) continue;
+    const mayArrive =
+      source !== undefined || (!isOpen && isBlockClosing(files, place, pool, requested));
+    if (mayArrive && context.waitForSpace(request, shortageWithoutCooldowns)) continue;
     // Try again if the agent opened or closed the block between the checks above.
     const stateNow = blockState(files, place, pool.name, block);
     if (!mayArrive && typeof stateNow === 'string' && stateNow !== state) continue;

@@ -94,17 +94,18 @@ function cooldownsOf(
   blocks: readonly PublishedBlock[],
   wallMs: number,
 ): ReadonlyMap<bigint, number> {
-  const maxByBlock = new Map(
+  const maxCooldownByBlock = new Map(
     blocks.flatMap(({ block, used }) => (used > 0 ? [] : [[block.value, 0]])),
   );
-  const names = maxByBlock.size === 0 ? [] : files.readdir(`${poolPath(place, pool.name)}/resting`);
+  const names =
+    maxCooldownByBlock.size === 0 ? [] : files.readdir(`${poolPath(place, pool.name)}/resting`);
   for (const name of typeof names === 'string' ? [] : names) {
     const address = parseAddressName(name);
     if (address === undefined) continue;
     const { value } = blockOf(pool, address);
-    const known = maxByBlock.get(value);
+    const known = maxCooldownByBlock.get(value);
     if (known !== undefined)
-      maxByBlock.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
+      maxCooldownByBlock.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
   }
-  return maxByBlock;
+  return maxCooldownByBlock;
 }

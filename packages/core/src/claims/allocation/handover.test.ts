@@ -4,7 +4,7 @@ import { formatAddress, parseAddress, prefixOf } from '../../address/index.ts';
 import { must } from '../../result.ts';
 import { drainBlock, drainedState } from '../agent/publish.ts';
 import { pod } from '../crash.fixture.ts';
-import { writeNames } from '../messages/namesFile.ts';
+import { writeStickyNames } from '../messages/namesFile.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
 import { collectGarbage } from './collect.ts';
 import { setHandoverOffer, takeHandoverRequest, vmInterfaceId } from './handover.ts';
@@ -29,7 +29,7 @@ function target(refusal?: string) {
     state: 'used',
     node: 'birch',
   } as const;
-  writeNames(files, place, pool.name, {
+  writeStickyNames(files, place, pool.name, {
     seenAtMs: 0,
     lines: [{ ...line, ...(refusal && { refusal }) }],
   });

@@ -15,7 +15,7 @@ import { addressName, poolPath, type RunPlace } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { isStickyAcrossNodes } from '../messages/namesFile.ts';
 import type { FileError, Files } from '../types.ts';
-import { type ClaimContext, claimOne } from './claim.ts';
+import { type ClaimContext, claimFirstFreeCandidate } from './claim.ts';
 import { type AttachRefusal, refusalOf, refuseIo } from './refused.ts';
 import { undoClaim } from './undo.ts';
 
@@ -61,16 +61,16 @@ export function vmInterfaceId({ network, ifname }: Attachment, pod: string): str
   return `${network}/${pod.slice(0, -5)}:${ifname}`;
 }
 
-function directoryOf({ place, pool }: AddressLocation): string {
+function handoversDirectory({ place, pool }: AddressLocation): string {
   return `${poolPath(place, pool)}/handovers`;
 }
 
 function offerPath(location: AddressLocation): string {
-  return `${directoryOf(location)}/${addressName(location.address)}`;
+  return `${handoversDirectory(location)}/${addressName(location.address)}`;
 }
 
 function writeVmLink(location: AddressLocation, path: string, vm: string): FileError {
-  location.files.mkdir(directoryOf(location));
+  location.files.mkdir(handoversDirectory(location));
   return ignoreExists(location.files.symlink(vm, path));
 }
 
@@ -119,7 +119,7 @@ export function claimByHandover(
   if (readHandoverOffer(location) !== vm)
     return void writeVmLink(location, requestPath(location), vm);
   const closingContext = { ...context, area: 'draining' } as const;
-  const outcome = claimOne(
+  const outcome = claimFirstFreeCandidate(
     closingContext,
     pool.name,
     blockOf(pool, address),
@@ -133,7 +133,7 @@ export function claimByHandover(
   return error && refuseIo(error, 'undo a claim');
 }
 
-const advice: Readonly<Record<HandoverRefusal, string>> = {
+const adviceByRefusal: Readonly<Record<HandoverRefusal, string>> = {
   'old-agent':
     'a live migration needs this version of the agent on every host: upgrade the others, or forget those that are permanently off',
   'other-workload':
@@ -152,6 +152,6 @@ const advice: Readonly<Record<HandoverRefusal, string>> = {
 export function handoverAdvice(refusal: string | undefined): string {
   const known = handoverRefusals.find((each) => each === refusal);
   return known
-    ? advice[known]
-    : `${advice['not-ready']}, start an agent that is stopped, and upgrade any agent that is older than this plugin`;
+    ? adviceByRefusal[known]
+    : `${adviceByRefusal['not-ready']}, start an agent that is stopped, and upgrade any agent that is older than this plugin`;
 }

@@ -6,7 +6,7 @@ import { bookPool } from '../../book/index.ts';
 import { must } from '../../result.ts';
 import { drainBlock, publishBlock, removeDrained, undrainBlock } from '../agent/publish.ts';
 import { unmarkBlock } from '../layout/blockMarkers.ts';
-import { code, createTestbed, pod, smallPool, type Testbed } from '../testbed.ts';
+import { createTestbed, podAttachment, refusalCode, smallPool, type Testbed } from '../testbed.ts';
 import type { Files } from '../types.ts';
 import { whyNotGiven } from './whyUnavailable.ts';
 
@@ -50,7 +50,7 @@ describe('an ADD gets its requested address', () => {
         if (reopen(bed) !== undefined) open(bed);
         return waits++ < 3;
       };
-      return code(bed.add(pod('a'), { requested: [address], files, wait }));
+      return refusalCode(bed.add(podAttachment('a'), { requested: [address], files, wait }));
     });
     expect(results).toEqual(['ok']);
   });

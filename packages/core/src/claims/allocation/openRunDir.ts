@@ -85,8 +85,8 @@ export function readAgent(
   if (typeof read !== 'string' && (read.ok || isOtherLayout))
     return read.ok ? read : fileProblem(read.error);
   // Do not fall back to the heartbeat link if `agent.json` is a symbolic link (ELOOP), which the agent never creates.
-  const times = read === 'ELOOP' ? undefined : readHeartbeatLink(files, place);
-  if (times !== undefined) return ok(times);
+  const heartbeatTimes = read === 'ELOOP' ? undefined : readHeartbeatLink(files, place);
+  if (heartbeatTimes !== undefined) return ok(heartbeatTimes);
   return typeof read === 'string'
     ? ioProblem(`read ${place.root}/agent.json`, read)
     : fileProblem(read.error);
@@ -94,11 +94,11 @@ export function readAgent(
 
 // The most bytes of `agent.json` that are read to find the layout version.
 
-const maxBytes = 65_536;
+const maxAgentFileBytes = 65_536;
 
 /** Reads the layout version from `agent.json`. Undefined if the file is missing or states no version. */
 export function readLayoutVersion(files: Files, root: string): number | undefined {
-  const read = files.readText(agentPath(root), maxBytes);
+  const read = files.readText(agentPath(root), maxAgentFileBytes);
   if (typeof read === 'string') return undefined;
   try {
     const layout: unknown = JSON.parse(read.text)?.layout;

@@ -13,7 +13,7 @@ export function confineToBlocks(request: PoolWish, blocks: readonly Prefix[]): P
 }
 
 /** Refuses a request with its fallbacks that no pinned block can serve, so that the ADD does not wait. */
-export function refuseUnpinned(
+export function refuseRequestOutsidePins(
   chain: readonly PoolWish[],
   blocks: readonly Prefix[],
 ): Refused | undefined {
@@ -26,7 +26,7 @@ export function refuseUnpinned(
 }
 
 /** Refuses a claim outside the pinned blocks. A name's or a VM's own address is claimed whatever the exclusions. */
-export function refuseOutside(
+export function refuseAddressOutsidePins(
   { address, pool }: HeldAddress,
   blocks: readonly Prefix[],
 ): Refused | undefined {

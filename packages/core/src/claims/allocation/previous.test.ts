@@ -7,7 +7,7 @@ import { formatReuseOrder, probeNetwork, reuseOrderPath } from '../layout/previo
 import {
   addressTexts,
   createTestbed,
-  pod,
+  podAttachment,
   smallPool,
   smallPool6,
   type Testbed,
@@ -26,13 +26,13 @@ type Options = Parameters<Testbed['add']>[1];
 /** Starts a container with a new id, and returns its first address. */
 function start(bed: Testbed, previousName?: string, options?: Options): string | undefined {
   const named = previousName === undefined ? {} : { previousName };
-  return addressTexts(bed.add(pod(`c${++ids}`), { ...named, ...options }))[0];
+  return addressTexts(bed.add(podAttachment(`c${++ids}`), { ...named, ...options }))[0];
 }
 
 /** Starts and stops a container, and returns the address that it had. */
 function run(bed: Testbed, previousName?: string, options?: Options): string | undefined {
   const address = start(bed, previousName, options);
-  bed.del(pod(`c${ids}`));
+  bed.del(podAttachment(`c${ids}`));
   return address;
 }
 
@@ -40,13 +40,13 @@ describe('a container', () => {
   test('gets its previous addresses back when it restarts, both during and after their cooldown', () => {
     const pools = [smallPool('10.244.0.4/30'), smallPool6('fd00::4/126')];
     const bed = createTestbed({ pools, restMs });
-    const first = addressTexts(bed.add(pod('a'), { previousName: 'web' }));
-    bed.del(pod('a'));
-    expect(addressTexts(bed.add(pod('b'), { previousName: 'web' }))).toEqual(first);
-    bed.del(pod('b'));
+    const first = addressTexts(bed.add(podAttachment('a'), { previousName: 'web' }));
+    bed.del(podAttachment('a'));
+    expect(addressTexts(bed.add(podAttachment('b'), { previousName: 'web' }))).toEqual(first);
+    bed.del(podAttachment('b'));
     bed.advanceClock(10 * restMs);
     bed.sweep();
-    expect(addressTexts(bed.add(pod('c'), { previousName: 'web' }))).toEqual(first);
+    expect(addressTexts(bed.add(podAttachment('c'), { previousName: 'web' }))).toEqual(first);
   });
 
   test('gets another address while its own is in use, or excluded', () => {
@@ -117,7 +117,7 @@ describe('a new container', () => {
 
 describe('the test allocation of `hedgerow doctor`', () => {
   function probe(bed: Testbed): void {
-    const attachment = { ...pod(`c${++ids}`), network: probeNetwork };
+    const attachment = { ...podAttachment(`c${++ids}`), network: probeNetwork };
     expect(addressTexts(bed.add(attachment, { previousName: `probe${ids}` }))).toHaveLength(1);
     bed.del(attachment);
     bed.advanceClock(restMs);

@@ -19,12 +19,12 @@ import {
 } from '../layout/previous.ts';
 import type { PoolWish } from '../messages/blockRequests.ts';
 import type { Files } from '../types.ts';
-import { type ClaimContext, claimOne } from './claim.ts';
+import { type ClaimContext, claimFirstFreeCandidate } from './claim.ts';
 import { type AttachRefusal, refusalOf, refuseInPool, type Shortage } from './refused.ts';
 import { blockSource } from './whyUnavailable.ts';
 
 /** The part of an ADD's `PoolClaimContext` that this module needs. */
-interface PreviousContext extends ClaimContext {
+interface PreviousAddressContext extends ClaimContext {
   readonly previousKey?: string | undefined;
   readonly waitForSpace: (request: PoolWish, shortage: Shortage) => boolean;
   readonly isPausing?: () => boolean;
@@ -34,8 +34,8 @@ interface PreviousContext extends ClaimContext {
  * Claims the container's previous address in a pool. Returns undefined if it has none that it can get, and `waited`
  * after a wait for the address's block. The caller must then try again.
  */
-export function claimPrevious(
-  context: PreviousContext,
+export function claimPreviousAddress(
+  context: PreviousAddressContext,
   request: PoolWish,
 ): Result<HeldAddress, AttachRefusal> | 'waited' | undefined {
   const { files, place, previousKey } = context;
@@ -45,7 +45,7 @@ export function claimPrevious(
   if (address === undefined || !contains(pool.prefix, address)) return undefined;
   const block = blockOf(pool, address);
   if (isWithheld(pool, address) || reservedReason(pool, block, address, excluded)) return undefined;
-  const outcome = claimOne(context, pool.name, block, [address], () => false);
+  const outcome = claimFirstFreeCandidate(context, pool.name, block, [address], () => false);
   if (outcome.kind === 'held') {
     if (!pool.stickyMs) endCooldown(files, place, pool.name, address);
     return ok(outcome.held);
@@ -61,7 +61,10 @@ export function claimPrevious(
 }
 
 /** Remembers the address of a successful ADD for the container's next start. */
-export function rememberAddress(context: PreviousContext, { pool, address }: HeldAddress): void {
+export function rememberAddress(
+  context: PreviousAddressContext,
+  { pool, address }: HeldAddress,
+): void {
   const { files, place, previousKey } = context;
   if (previousKey === undefined || context.attachment.network === probeNetwork) return;
   // Keep a link that is right, because it may have further keys of this container.
@@ -70,7 +73,11 @@ export function rememberAddress(context: PreviousContext, { pool, address }: Hel
 }
 
 /** True if the node has reserve, and the request may use most of the pool. A new block will then probably serve it. */
-export function expectsBlock(files: Files, place: RunPlace, { pool, excluded }: PoolWish): boolean {
+export function isNewBlockLikelyToServe(
+  files: Files,
+  place: RunPlace,
+  { pool, excluded }: PoolWish,
+): boolean {
   const excludedCount = [...(pool.excluded ?? []), ...excluded]
     .filter((prefix) => overlaps(prefix, pool.prefix))
     .reduce((sum, prefix) => sum + sizeOf(prefix), 0n);
@@ -83,7 +90,7 @@ export function expectsBlock(files: Files, place: RunPlace, { pool, excluded }: 
  * or that are in cooldown, and last those that were in use before this boot.
  */
 export function sortForReuse<T extends { readonly address: Address; readonly leftMs: number }>(
-  { files, place }: PreviousContext,
+  { files, place }: PreviousAddressContext,
   pool: string,
   remembered: readonly T[],
 ): readonly T[] {

@@ -37,7 +37,7 @@ export interface Shortage {
  * - `not-here`: the requested address is in no open block of this node.
  * - `taken`: the requested address is in use or reserved.
  * - `held`: the attachment already has addresses.
- * - `refuseCancelled`: a concurrent DEL removed the attachment.
+ * - `cancelled`: a concurrent DEL removed the attachment.
  * - `tidied`: links were deleted from the run directory.
  * - `io`: a file operation failed.
  *

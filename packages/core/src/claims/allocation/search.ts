@@ -34,13 +34,15 @@ const maxFastPathTries = 3;
 const lookaheadAddresses = 32n;
 
 /** Some addresses of one block, in the order in which to try them. */
-export interface Batch {
+export interface CandidateBatch {
   readonly block: Prefix;
   readonly candidates: readonly Address[];
 }
 
 /** Yields batches of candidates lazily. Returns an errno if the blocks cannot be listed. */
-export function* search(area: SearchArea): Generator<Batch, FileErrorCode | undefined> {
+export function* searchCandidateBatches(
+  area: SearchArea,
+): Generator<CandidateBatch, FileErrorCode | undefined> {
   const { files, place, pool } = area;
   let cursor = readCursor(files, place, pool);
   for (let tries = 0; cursor && tries < maxFastPathTries; tries++) {
@@ -78,7 +80,11 @@ function usedCountUnlessFull(area: SearchArea, block: Prefix): number | 'unknown
   return isFull(area, block, stat.nlink - 2) ? undefined : stat.nlink - 2;
 }
 
-function fastPathBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Address): Batch {
+function fastPathBatch(
+  { pool, excluded }: SearchArea,
+  block: Prefix,
+  cursor?: Address,
+): CandidateBatch {
   const first: Address[] = [];
   for (const address of candidates(pool, block, excluded, cursor))
     if (first.push(address) === fastPathCandidates) break;
@@ -89,7 +95,11 @@ function fastPathBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: A
  * Yields the block's free addresses in batches, from a listing of its directory. The first batch of an empty block
  * needs no listing.
  */
-function* searchBlock(area: SearchArea, block: Prefix, cursor?: Address): Generator<Batch, void> {
+function* searchBlock(
+  area: SearchArea,
+  block: Prefix,
+  cursor?: Address,
+): Generator<CandidateBatch, void> {
   const { files, place, pool, excluded } = area;
   const count = usedCountUnlessFull(area, block);
   if (count === undefined) return;

@@ -4,7 +4,7 @@ import { formatAddress, parseAddress, prefixOf } from '../../address/index.ts';
 import { must } from '../../result.ts';
 import { listObservedNames } from '../agent/observedNames.ts';
 import { pod } from '../crash.fixture.ts';
-import { type NameLine, writeNames } from '../messages/namesFile.ts';
+import { type StickyNameLine, writeStickyNames } from '../messages/namesFile.ts';
 import { type AddResult, createTestbed, smallPool } from '../testbed.ts';
 import { nameKey } from './stickyLinks.ts';
 
@@ -13,7 +13,7 @@ const vm = { stickyName: 'vm', isVm: true };
 const key = nameKey(pod('any'), 'vm');
 
 /** This node has .4 and .5 open. */
-function node(line?: Partial<Omit<NameLine, 'address'>> & { readonly at: string }) {
+function node(line?: Partial<Omit<StickyNameLine, 'address'>> & { readonly at: string }) {
   const { pool, blocks } = smallPool('10.244.0.4/32', '10.244.0.5/32');
   const bed = createTestbed({
     pools: [{ pool: { ...pool, blockLength: 32, stickyMs }, blocks }],
@@ -21,7 +21,7 @@ function node(line?: Partial<Omit<NameLine, 'address'>> & { readonly at: string 
   });
   const usual = { key, untilMs: 0, state: 'used', node: 'birch' } as const;
   const lines = line ? [{ ...usual, ...line, address: must(parseAddress(line.at)) }] : [];
-  writeNames(bed.files, bed.place, pool.name, { seenAtMs: 0, lines });
+  writeStickyNames(bed.files, bed.place, pool.name, { seenAtMs: 0, lines });
   return { bed, seen: () => listObservedNames(bed.files, bed.place, pool.name) };
 }
 

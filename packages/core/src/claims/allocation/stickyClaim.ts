@@ -17,20 +17,25 @@ import { holderAt } from '../layout/list.ts';
 import { cooldownPath, type RunPlace, stickyPath, wantedPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { PoolWish } from '../messages/blockRequests.ts';
-import { type NameLine, type NameLookup, readNames } from '../messages/namesFile.ts';
+import { type NameLookup, readStickyNames, type StickyNameLine } from '../messages/namesFile.ts';
 import { findOwnerLine } from '../messages/owners.ts';
 import type { Files } from '../types.ts';
-import { claimOne } from './claim.ts';
+import { claimFirstFreeCandidate } from './claim.ts';
 import type { PoolClaimContext } from './claimInPool.ts';
 import { claimByHandover, handoverAdvice } from './handover.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
-import { bindingLeftMs, isNewerThanList, readStickyAddress, readStickyKey } from './stickyLinks.ts';
+import {
+  bindingLeftMs,
+  isNewerThanNameList,
+  readStickyAddress,
+  readStickyKey,
+} from './stickyLinks.ts';
 import { obstacleText, takenBy } from './whyUnavailable.ts';
 
 /** The address that a sticky name has in one pool. */
 interface StickyAddress {
   readonly request: PoolWish;
-  readonly line: NameLine;
+  readonly line: StickyNameLine;
   /** True if the pool's sticky addresses move between nodes with their names. */
   readonly isClusterWide: boolean;
   readonly isOpen: boolean;
@@ -44,7 +49,7 @@ interface StickyAddress {
  * Claims the address that the sticky name last had in any of these pools. Returns undefined if the name has no address
  * that this network may use, and `second` if a running container of the same name uses it.
  */
-export function claimSticky(
+export function claimStickyAddress(
   context: PoolClaimContext,
   first: readonly PoolWish[],
 ): Result<HeldAddress, AttachRefusal> | 'second' | undefined {
@@ -57,7 +62,7 @@ export function claimSticky(
     const sticky = findLatestSticky(context, chain);
     if (!sticky) return undefined;
     const { request, line, isClusterWide, usedOn } = sticky;
-    const claimed = claimLocally(context, sticky);
+    const claimed = claimStickyLocally(context, sticky);
     if (claimed) return claimed;
     if (!isClusterWide) return usedOn && 'second';
     const mayUseAnother = usedOn !== undefined && !context.isVm;
@@ -90,7 +95,7 @@ export function nameUsesOtherAddress(
   return sticky?.usedOn !== undefined && sticky.line.address.value !== address.value;
 }
 
-function claimLocally(
+function claimStickyLocally(
   context: PoolClaimContext,
   sticky: StickyAddress,
 ): Result<HeldAddress, AttachRefusal> | undefined {
@@ -100,12 +105,21 @@ function claimLocally(
   } = sticky;
   if (!sticky.isOpen)
     return sticky.usedOn === 'here' ? undefined : claimByHandover(context, pool, address);
-  if (!isAllowed(sticky)) return undefined;
-  const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
+  if (!isStickyAddressAllowed(sticky)) return undefined;
+  const outcome = claimFirstFreeCandidate(
+    context,
+    pool.name,
+    blockOf(pool, address),
+    [address],
+    () => false,
+  );
   return outcome.kind === 'held' ? ok(outcome.held) : refusalOf(outcome);
 }
 
-function isAllowed({ request: { pool, excluded }, line: { address } }: StickyAddress): boolean {
+function isStickyAddressAllowed({
+  request: { pool, excluded },
+  line: { address },
+}: StickyAddress): boolean {
   if (isWithheld(pool, address)) return false;
   return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
 }
@@ -128,7 +142,7 @@ function findLatestSticky(
     if (
       sticky.usedOn === undefined &&
       !mayVmRun &&
-      !(isAllowed(sticky) && (sticky.isClusterWide || sticky.isOpen))
+      !(isStickyAddressAllowed(sticky) && (sticky.isClusterWide || sticky.isOpen))
     )
       continue;
     if (!latest || releasedAtMs(sticky) > releasedAtMs(latest)) latest = sticky;
@@ -144,7 +158,7 @@ function findStickyInPool(context: PoolClaimContext, request: PoolWish): StickyA
   const { files, place, nameKey: key } = context;
   const { pool } = request;
   if (key === undefined || !pool.stickyMs) return undefined;
-  const names = readNames(files, place, pool);
+  const names = readStickyNames(files, place, pool);
   const line = readLocalBinding(context, pool, key, names) ?? names?.findByKey(key);
   if (!line || !contains(pool.prefix, line.address)) return undefined;
   const { address } = line;
@@ -172,8 +186,9 @@ function readLocalBinding(
   pool: OpenPool,
   key: string,
   names: NameLookup | undefined,
-): NameLine | undefined {
-  if (names && !isNewerThanList(files, stickyPath(place, pool.name, key), names)) return undefined;
+): StickyNameLine | undefined {
+  if (names && !isNewerThanNameList(files, stickyPath(place, pool.name, key), names))
+    return undefined;
   const address = readStickyAddress(files, place, pool, key);
   if (address === undefined) return undefined;
   if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
@@ -186,7 +201,7 @@ function readLocalBinding(
 function refuseSticky(
   { files, place, isVm }: PoolClaimContext,
   pool: OpenPool,
-  line: NameLine,
+  line: StickyNameLine,
 ): Refused {
   const address = formatAddress(line.address);
   const { node, state } = line;
@@ -254,14 +269,15 @@ export function announceName(
   key: string,
   allocated: readonly { readonly pool: OpenPool; readonly address: Address }[],
 ): () => boolean {
-  const bound = allocated.filter(
+  const boundAddresses = allocated.filter(
     ({ pool, address }) =>
-      readNames(files, place, pool) !== undefined &&
+      readStickyNames(files, place, pool) !== undefined &&
       readStickyKey(files, place, pool.name, address) === key,
   );
-  if (bound.length > 0) files.mkdir(namesChangedPath(place));
+  if (boundAddresses.length > 0) files.mkdir(namesChangedPath(place));
   return () =>
-    bound.every(
-      ({ pool, address }) => readNames(files, place, pool)?.findByAddress(address)?.key === key,
+    boundAddresses.every(
+      ({ pool, address }) =>
+        readStickyNames(files, place, pool)?.findByAddress(address)?.key === key,
     );
 }

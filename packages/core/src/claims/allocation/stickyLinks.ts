@@ -21,7 +21,7 @@ import {
   stickyPath,
 } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import type { NameLine, NameLookup } from '../messages/namesFile.ts';
+import type { NameLookup, StickyNameLine } from '../messages/namesFile.ts';
 import type { Files } from '../types.ts';
 
 /** The hash, in hex digits, that identifies a sticky name within its network. */
@@ -90,14 +90,14 @@ interface NameContext {
 }
 
 /** True if the file at `path` changed after the agent last scanned `kept/` for its list of names. */
-export function isNewerThanList(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
+export function isNewerThanNameList(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
   const stat = files.lstat(path);
   return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
 }
 
 /** How many more milliseconds the address in this line of the agent's list is kept for its name. */
 export function bindingLeftMs(
-  { untilMs }: NameLine,
+  { untilMs }: StickyNameLine,
   { stickyMs = 0 }: OpenPool,
   wallMs: number,
 ): number {
@@ -113,7 +113,7 @@ export function clusterStickyLeftMs(
   address: Address,
   names: NameLookup,
 ): number {
-  if (isNewerThanList(files, cooldownPath(place, pool.name, address), names))
+  if (isNewerThanNameList(files, cooldownPath(place, pool.name, address), names))
     return keptLeft(files, place, pool, address, wallMs(), nameKey);
   const line = names.findByAddress(address);
   return line === undefined || line.key === nameKey ? 0 : bindingLeftMs(line, pool, wallMs());

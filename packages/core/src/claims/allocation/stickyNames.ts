@@ -63,7 +63,7 @@ export function* bindRunningContainers(
     const owner = ownerOf(files, place, entry);
     const answered = owner && readAnsweredMarker(files, place, owner);
     if (owner === undefined || answered === undefined) continue;
-    const key = answered.key ?? derivedKey(owner, podOf(files, place, owner));
+    const key = answered.key ?? stickyKeyFromPodName(owner, podOf(files, place, owner));
     if (key !== '' && readStickyAddress(files, place, pool, key) === undefined)
       bindSticky(files, place, pool.name, entry.address, key);
   }
@@ -72,7 +72,7 @@ export function* bindRunningContainers(
 /**
  * Derives the sticky key from the display name, as the plugin and the Docker driver do. Release 0.1.2 stored no key.
  */
-function derivedKey(owner: Attachment, pod: string | undefined): string {
+function stickyKeyFromPodName(owner: Attachment, pod: string | undefined): string {
   if (pod === undefined || owner.ifname === onlyInterface) return '';
   if (owner.network === 'docker') return nameKey(owner, withoutTaskId(pod));
   const name = stickyNameOf(pod);

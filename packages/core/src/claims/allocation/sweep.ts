@@ -17,10 +17,10 @@ import {
   attachmentPath,
   durableNetwork,
   parseOwnerText,
-  preparedPath,
+  preparedClaimPath,
   recordPath,
 } from '../layout/attachment.ts';
-import { endCooldown, removeOrphanedOwner, restLeft } from '../layout/cooldown.ts';
+import { endCooldown, removeOrphanedOwnerLink, restLeft } from '../layout/cooldown.ts';
 import { isAbsent, removeEmptyEntry, removeEntry } from '../layout/entry.ts';
 import { listEntries, ownerOf } from '../layout/list.ts';
 import {
@@ -127,7 +127,7 @@ function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment):
   for (const name of namesIn(files, path)) {
     const claim = name.endsWith('.new') ? name.slice(0, -4) : '';
     if (!isClaimId(claim) || !isAbsent(files.lstat(recordPath(place, attachment, claim)))) continue;
-    const prepared = preparedPath(place, attachment, claim);
+    const prepared = preparedClaimPath(place, attachment, claim);
     files.unlink(`${prepared}/${claim}`);
     if (files.rmdir(prepared) === undefined) removed++;
   }
@@ -149,7 +149,7 @@ function* sweepCooldowns(
     for (const marker of markers) {
       yield;
       const address = parseAddressName(marker);
-      if (address === undefined) removeOrphanedOwner(files, place, name, marker);
+      if (address === undefined) removeOrphanedOwnerLink(files, place, name, marker);
       else if (isMarkerExpired(files, place, pool.value, address, wallMs()))
         endCooldown(files, place, name, address);
     }

@@ -4,7 +4,12 @@
  */
 
 import { addIdOf, outcomePath, removeAttachment, removeOutcomes } from '../layout/addOutcome.ts';
-import { type Attachment, attachmentPath, preparedPath, recordPath } from '../layout/attachment.ts';
+import {
+  type Attachment,
+  attachmentPath,
+  preparedClaimPath,
+  recordPath,
+} from '../layout/attachment.ts';
 import {
   findHeld,
   type HeldAddress,
@@ -19,13 +24,13 @@ import { type ClaimRecord, parseRecord } from '../layout/record.ts';
 import type { FileError, Files } from '../types.ts';
 
 /** The pool, the block and the candidate addresses of a claim. */
-type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'> & Partial<ClaimRecord>;
+type ClaimCandidates = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'> & Partial<ClaimRecord>;
 
 export interface UndoOptions {
   /** False skips the cooldown, for an address that no container received. Default: true. */
   readonly rest?: boolean;
   /** The content of the claim's record. An ADD that undoes its own claim passes it, because the record may be gone. */
-  readonly record?: Places;
+  readonly record?: ClaimCandidates;
   /** True if the caller knows that the claim got no address, so that the undo need not search for one. */
   readonly unplaced?: boolean;
 }
@@ -38,7 +43,7 @@ export function undoClaim(
   claim: string,
   { rest = true, record, unplaced = false }: UndoOptions = {},
 ): FileError {
-  const error = removePreparedDir(files, preparedPath(place, attachment, claim), claim);
+  const error = removePreparedDir(files, preparedClaimPath(place, attachment, claim), claim);
   if (error !== undefined) return error;
   const path = recordPath(place, attachment, claim);
   if (!unplaced) {
@@ -71,7 +76,7 @@ function freeCandidates(
   files: Files,
   place: RunPlace,
   claim: string,
-  record: Places,
+  record: ClaimCandidates,
   owner: Attachment | undefined,
 ): FileError {
   const held = findHeld(files, place, claim, record);
@@ -98,7 +103,7 @@ export function detach(files: Files, place: RunPlace, attachment: Attachment): F
   }
   // Remove the `answered` links first: if this DEL is killed, the next ADD then undoes the remaining claims.
   removeOutcomes(files, place, attachment, names);
-  const undoError = undoAll(files, place, attachment, parseClaimIds(names));
+  const undoError = undoAllClaims(files, place, attachment, parseClaimIds(names));
   const error = files.rmdir(attachmentPath(place, attachment));
   return undoError ?? (isAbsent(error) || isNotEmptyError(error) ? undefined : error);
 }
@@ -115,11 +120,11 @@ export function takeBack(
 ): void {
   for (const add of new Set(held.map(({ claim }) => addIdOf(claim))))
     files.unlink(outcomePath(place, attachment, add));
-  undoUnused(files, place, attachment, held);
+  undoUnusedClaims(files, place, attachment, held);
 }
 
 /** Undoes claims whose addresses need no cooldown, because no container had them. */
-export function undoUnused(
+export function undoUnusedClaims(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
@@ -133,7 +138,7 @@ export function undoUnused(
 }
 
 /** Undoes these claims. Continues after errors, and returns the last. */
-export function undoAll(
+export function undoAllClaims(
   files: Files,
   place: RunPlace,
   attachment: Attachment,

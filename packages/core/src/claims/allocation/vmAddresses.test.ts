@@ -4,10 +4,10 @@ import { parseAddress, prefixOf } from '../../address/index.ts';
 import { bookPool } from '../../book/index.ts';
 import { must } from '../../result.ts';
 import { publishPool } from '../agent/publish.ts';
-import { writeNames } from '../messages/namesFile.ts';
+import { writeStickyNames } from '../messages/namesFile.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
 import { nameKey } from './stickyLinks.ts';
-import type { Guest } from './vmAddresses.ts';
+import type { VmLocation } from './vmAddresses.ts';
 
 const net1 = { network: 'lan', containerId: 'c1', ifname: 'net1' };
 const running = { ...net1, pool: 'default', prefix: '10.244.0.9/32', node: 'birch' };
@@ -16,9 +16,9 @@ const pool = { ...small.pool, blockLength: 32, stickyMs: 600_000 };
 
 function node() {
   const bed = createTestbed({ pools: [{ ...small, pool }] });
-  writeNames(bed.files, bed.place, pool.name, { seenAtMs: 0, lines: [] });
+  writeStickyNames(bed.files, bed.place, pool.name, { seenAtMs: 0, lines: [] });
   bed.advanceClock(1);
-  const add = (guest: Partial<Guest>, attachment = net1, more = {}) =>
+  const add = (guest: Partial<VmLocation>, attachment = net1, more = {}) =>
     bed.add(attachment, {
       stickyName: attachment.ifname,
       isVm: true,
@@ -50,12 +50,15 @@ test.each([
   [{ network: 'old', pool: 'other' }, 'interface net1 of network old'],
   [{ ifname: 'net7' }, 'interface net7 of network lan'],
   [{ pool: 'other' }, 'no longer uses that pool'],
-])("a second pod of a running VM is refused if it cannot take over the VM's address: %j", (change, why) => {
-  const guest = { addresses: [{ ...running, ...change }] };
-  const requested = [must(parseAddress('10.244.0.4'))];
-  expect(node().add(guest)).toMatchObject(refusal(why));
-  expect(node().add(guest, net1, { requested })).toMatchObject(refusal(why));
-});
+])(
+  "a second pod of a running VM is refused if it cannot take over the VM's address: %j",
+  (change, why) => {
+    const guest = { addresses: [{ ...running, ...change }] };
+    const requested = [must(parseAddress('10.244.0.4'))];
+    expect(node().add(guest)).toMatchObject(refusal(why));
+    expect(node().add(guest, net1, { requested })).toMatchObject(refusal(why));
+  },
+);
 
 test('a running VM gets an address for an additional interface, from the same pool or another', () => {
   const { add } = node();
@@ -73,7 +76,7 @@ test('a VM gets an address in another zone only once it has stopped', () => {
   const line = { address: prefixOf('10.9.0.7/32'), key: nameKey(net1, 'net1'), node: 'birch' };
   const addWith = (untilMs: number) => {
     const lines = [{ ...line, untilMs, state: 'unreachable' as const }];
-    writeNames(bed.files, bed.place, 'rack', { seenAtMs: 0, lines });
+    writeStickyNames(bed.files, bed.place, 'rack', { seenAtMs: 0, lines });
     return add({ skipped });
   };
   expect(addWith(0)).toMatchObject(refusal('serves only zone z1'));

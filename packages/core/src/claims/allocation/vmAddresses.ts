@@ -11,7 +11,7 @@ import { ok, type Result } from '../../result.ts';
 import { holderAt } from '../layout/list.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { PoolWish } from '../messages/blockRequests.ts';
-import { isStickyAcrossNodes, readNames } from '../messages/namesFile.ts';
+import { isStickyAcrossNodes, readStickyNames } from '../messages/namesFile.ts';
 import type { VmAddress, VmReport } from '../messages/vmLookups.ts';
 import { requestChain } from './choose.ts';
 import type { PoolClaimContext } from './claimInPool.ts';
@@ -20,14 +20,14 @@ import { stickyAddressOf } from './stickyClaim.ts';
 import { outsideZoneText } from './zones.ts';
 
 /** The agent's report on where a pod's VM runs, with the pools that the pod's ADD skips. */
-export interface Guest extends VmReport {
+export interface VmLocation extends VmReport {
   /** The network's pools that do not serve this node. */
   readonly skipped: readonly OpenPool[];
 }
 
 type UsedAddress = VmReport['addresses'][number];
 
-const doubtMessages = {
+const unknownVmLocationMessages = {
   'no-agent': {
     why: 'the agent is stopped or still starting',
     advice: 'start the agent, or wait until `hedgerow status` shows it as ready',
@@ -42,12 +42,12 @@ const doubtMessages = {
 /** Returns the addresses that a VM's new pod must take over, or refuses the ADD. It claims nothing. */
 export function requiredAddresses(
   context: PoolClaimContext,
-  guest: Guest | undefined,
+  guest: VmLocation | undefined,
   requests: readonly PoolWish[],
 ): Result<readonly Address[], AttachRefusal> {
   if (guest === undefined) return ok([]);
   const chains = requests.map(requestChain);
-  const planned = chains
+  const plannedAddresses = chains
     .filter(
       (chain) =>
         guest.skipped.some(isStickyAcrossNodes) ||
@@ -57,20 +57,22 @@ export function requiredAddresses(
       (chain) =>
         chain.find((request) => request.requested)?.requested ?? stickyAddressOf(context, chain),
     );
-  const known = planned.filter((address) => address !== undefined);
+  const known = plannedAddresses.filter((address) => address !== undefined);
   const pools = [...chains.flat().map(({ pool }) => pool), ...guest.skipped];
   const inherited = inheritedAddresses(
     context,
     [...guest.addresses, ...addressesInOtherZones(context, guest)],
     pools,
   );
-  const lost = inherited.find(
+  const unavailableAddress = inherited.find(
     (used) => !isSameInterface(context, used) || !includesAddress(known, prefixOf(used.prefix)),
   );
-  if (lost !== undefined) return refuseTakeover(context, lost, pools);
+  if (unavailableAddress !== undefined)
+    return refuseVmAddressTakeover(context, unavailableAddress, pools);
   if (guest.doubt === undefined) return ok(inherited.map(({ prefix }) => prefixOf(prefix)));
-  if (known.length === planned.length) return ok(known);
-  const { why, advice } = doubtMessages[guest.doubt] ?? doubtMessages['no-agent'];
+  if (known.length === plannedAddresses.length) return ok(known);
+  const { why, advice } =
+    unknownVmLocationMessages[guest.doubt] ?? unknownVmLocationMessages['no-agent'];
   return refuseVm(`cannot tell whether this VM already runs on another host: ${why}`, advice);
 }
 
@@ -107,11 +109,11 @@ function isSameInterface(
  */
 function addressesInOtherZones(
   context: PoolClaimContext,
-  { skipped }: Guest,
+  { skipped }: VmLocation,
 ): readonly UsedAddress[] {
   const { files, place, attachment, nameKey = '' } = context;
   return skipped.flatMap((pool) => {
-    const line = readNames(files, place, pool)?.findByKey(nameKey);
+    const line = readStickyNames(files, place, pool)?.findByKey(nameKey);
     if (line?.untilMs !== 0) return [];
     const prefix = `${formatAddress(line.address)}/${pool.blockLength}`;
     return [{ ...attachment, pool: pool.name, prefix, node: line.node }];
@@ -146,7 +148,7 @@ function isInThisPod(
   return holder?.attachment.containerId === attachment.containerId;
 }
 
-function refuseTakeover(
+function refuseVmAddressTakeover(
   context: PoolClaimContext,
   used: UsedAddress,
   pools: readonly OpenPool[],

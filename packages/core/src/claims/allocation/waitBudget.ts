@@ -11,9 +11,9 @@ import type { AgentFile } from '../messages/agentFile.ts';
 import { isRunning } from '../messages/agentLiveness.ts';
 import { newBlockMs, type PoolWish } from '../messages/blockRequests.ts';
 import type { Host } from '../messages/host.ts';
-import type { BlockRequester, Ticket } from '../messages/tickets.ts';
+import type { BlockRequester, WakeupTicket } from '../messages/tickets.ts';
 import { readAgent } from './openRunDir.ts';
-import { expectsBlock } from './previous.ts';
+import { isNewBlockLikelyToServe } from './previous.ts';
 import type { Shortage } from './refused.ts';
 import { isPermanentShortage, readShortage } from './whyNoSpace.ts';
 
@@ -36,7 +36,7 @@ const releaseWaitMs = 3_000;
 const preferenceWaitMs = 3_000;
 
 /** The state of an ADD's wait for one kind of address in one pool. */
-interface WaitStep {
+interface PoolWaitState {
   readonly atMs: number;
   readonly wallMs: number;
   readonly wakesBefore: number;
@@ -45,7 +45,7 @@ interface WaitStep {
 }
 
 /** How to sleep before the next search. */
-export interface Pause<T> {
+export interface SearchPause<T> {
   /** The ticket to sleep on. If it is undefined, nothing will wake the caller, which must poll. */
   readonly ticket: T | undefined;
   /** Milliseconds until the request for a block must be repeated. */
@@ -55,14 +55,14 @@ export interface Pause<T> {
 }
 
 /** Decides how long one ADD waits for addresses. The time limit starts when this object is created. */
-export class WaitBudget<T extends Ticket> {
+export class WaitBudget<T extends WakeupTicket> {
   /** Requests blocks from the agent. The caller must call its `end()` after the ADD. */
   readonly requester: BlockRequester<T>;
   /** How long the ADD may wait in all pools together, in milliseconds. */
   waitMs: number;
   readonly #host: Host;
   readonly #nowMs: () => number;
-  readonly #steps = new Map<string, WaitStep>();
+  readonly #steps = new Map<string, PoolWaitState>();
   readonly #startedAtMs: number;
   #lastWakeMs: number;
   #wakeCount = 0;
@@ -86,7 +86,7 @@ export class WaitBudget<T extends Ticket> {
     agent: AgentFile | undefined,
     request: PoolWish,
     shortage: Shortage,
-  ): Pause<T> | undefined {
+  ): SearchPause<T> | undefined {
     const key = shortage.isPreference ? `${keyOf(request)} preference` : keyOf(request);
     const hasNextChoice = request.isFreeOnly || shortage.isPreference;
     const step = this.#steps.get(key) ?? {
@@ -136,7 +136,7 @@ export class WaitBudget<T extends Ticket> {
     const agent = read.ok ? read.value : undefined;
     if (!isRunning(this.#host, agent)) return 0;
     const canOpenBlocks = agent?.ready && !agent.pools[request.pool.name]?.isBlocked;
-    return canOpenBlocks && expectsBlock(this.#host.files, place, request)
+    return canOpenBlocks && isNewBlockLikelyToServe(this.#host.files, place, request)
       ? preferenceWaitMs
       : noAgentWaitMs;
   }

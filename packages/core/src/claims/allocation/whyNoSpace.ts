@@ -3,8 +3,8 @@
 import { overlaps, sizeOf, subtract } from '../../address/index.ts';
 import { prefixesOf } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
-import { automaticSpans, withheldSpans } from '../../book/automatic.ts';
-import { isRestricted } from '../../book/candidates.ts';
+import { autoAllocatableSpans, withheldSpans } from '../../book/automatic.ts';
+import { isPoolRestricted } from '../../book/candidates.ts';
 import { blockOf, reservedReason } from '../../book/index.ts';
 import { unmarkedBlocks, unmarkedText } from '../layout/blockMarkers.ts';
 import type { RunPlace } from '../layout/paths.ts';
@@ -122,11 +122,11 @@ export function isPermanentShortage(shortage: string | undefined): boolean {
 }
 
 /** The most addresses of a block that no container can get: its network, gateway and broadcast addresses. */
-const maxReserved = 3n;
+const maxReservedPerBlock = 3n;
 
-function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
+function hasUsableAddress(pool: OpenPool, prefix: Prefix): boolean {
   const size = sizeOf(prefix);
-  if (size > maxReserved) return true;
+  if (size > maxReservedPerBlock) return true;
   return Array.from({ length: Number(size) }, (_, at) => prefix.value + BigInt(at)).some(
     (value) => {
       const address = { family: prefix.family, value };
@@ -139,7 +139,7 @@ function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
 export function isAllExcluded(pool: OpenPool, excluded: readonly Prefix[]): boolean {
   const withheld = withheldSpans(pool).flatMap(prefixesOf);
   const remaining = subtract(pool.prefix, [...withheld, ...(pool.excluded ?? []), ...excluded]);
-  return !remaining.some((each) => hasUsable(pool, each));
+  return !remaining.some((each) => hasUsableAddress(pool, each));
 }
 
 function whyExcluded(
@@ -165,11 +165,11 @@ function whyExcluded(
 
 /** True for a pool that is disabled, or whose ranges and static area leave nothing to allocate automatically. */
 export function allocatesNothing(pool: OpenPool): boolean {
-  return isRestricted(pool) && automaticSpans(pool, pool.prefix).length === 0;
+  return isPoolRestricted(pool) && autoAllocatableSpans(pool, pool.prefix).length === 0;
 }
 
 /** The refusal of an ADD that no block of the pool can serve, or undefined. Such an ADD fails without waiting. */
-export function restrictedRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
+export function restrictedPoolRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
   if (pool.outsideZone !== undefined)
     return refuseInPool(pool, 'no-space', outsideZoneText([pool]));
   if (pool.isDisabled === true)

@@ -11,11 +11,16 @@ import { findOwnerLine, type OwnerLine, ownerHint } from '../messages/owners.ts'
 import type { Files } from '../types.ts';
 
 /** The message for an address that another attachment on this node uses. */
-export function whyTaken(files: Files, place: RunPlace, pool: OpenPool, address: Address): string {
+export function addressInUseMessage(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): string {
   const owner = takenBy(files, place, pool, address);
   const holderText =
     owner === undefined ? 'by an attachment that is being added or deleted' : `by ${owner}`;
-  return `${describe(pool, address)} is in use ${holderText}`;
+  return `${describeAddress(pool, address)} is in use ${holderText}`;
 }
 
 /** Describes, for a message, the attachment on this node that has the address. */
@@ -38,7 +43,7 @@ export function whyNotGiven(
   address: Address,
 ): string | undefined {
   if (takenBy(files, place, pool, address) !== undefined)
-    return whyTaken(files, place, pool, address);
+    return addressInUseMessage(files, place, pool, address);
   const state = blockState(files, place, pool.name, blockOf(pool, address));
   const isAvailable = state === 'open' || state === 'absent';
   return isAvailable ? undefined : whyBlockNotOpen(files, place, pool, address);
@@ -59,7 +64,7 @@ export function blockSource(
 }
 
 /** True for a free address in a closing block. The agent can open that block again once it is withdrawn. */
-export function isClosing(
+export function isBlockClosing(
   files: Files,
   place: RunPlace,
   pool: OpenPool,
@@ -91,7 +96,7 @@ export function whyBlockNotOpen(
   address: Address,
 ): string {
   const block = blockOf(pool, address);
-  const text = describe(pool, address);
+  const text = describeAddress(pool, address);
   const lacksMarker = unmarkedBlocks(files, place, pool.name).some(
     ({ value }) => value === block.value,
   );
@@ -141,6 +146,6 @@ export function obstacleText(
   }
 }
 
-function describe(pool: OpenPool, address: Address): string {
+function describeAddress(pool: OpenPool, address: Address): string {
   return `${formatAddress(address)} of pool ${pool.name}`;
 }

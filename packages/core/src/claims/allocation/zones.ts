@@ -8,11 +8,11 @@ import { ok, type Refusal, type Result, refuse } from '../../result.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 
 /** One list of pools for each address that an ADD allocates: the preferred pool, followed by its fallbacks. */
-type Chains = readonly (readonly OpenPool[])[];
+type PoolFallbackChains = readonly (readonly OpenPool[])[];
 
 /** The pools and requested addresses that remain once the pools of other zones are skipped. */
 export interface ZoneChoice {
-  readonly chains: Chains;
+  readonly chains: PoolFallbackChains;
   readonly requested: readonly string[];
   readonly skipped: readonly OpenPool[];
 }
@@ -45,10 +45,10 @@ export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outside
  * address is skipped and no other of its family was requested.
  */
 export function chooseInZone(
-  all: Chains,
+  all: PoolFallbackChains,
   allRequested: readonly string[],
 ): Result<ZoneChoice, Refusal<'outside'>> {
-  const skipped = all.flat().filter(isSkipped);
+  const skipped = all.flat().filter(isPoolOutsideZone);
   if (skipped.length === 0) return ok({ chains: all, requested: allRequested, skipped });
   const chains = chainsInZone(all);
   if (chains.length === 0) return refuse('outside', outsideZoneText(skipped));
@@ -66,11 +66,11 @@ export function chooseInZone(
  * Removes the pools of other zones. The fallbacks of a removed pool go behind the first remaining pool of their address
  * family, or replace the removed pool if there is none.
  */
-function chainsInZone(all: Chains): Chains {
+function chainsInZone(all: PoolFallbackChains): PoolFallbackChains {
   const poolsInZone = (chain: readonly OpenPool[]): OpenPool[] =>
-    chain.filter((pool) => !isSkipped(pool));
-  const chains = all.filter(([first]) => !isSkipped(first)).map(poolsInZone);
-  for (const pool of all.filter(([first]) => isSkipped(first)).flatMap(poolsInZone)) {
+    chain.filter((pool) => !isPoolOutsideZone(pool));
+  const chains = all.filter(([first]) => !isPoolOutsideZone(first)).map(poolsInZone);
+  for (const pool of all.filter(([first]) => isPoolOutsideZone(first)).flatMap(poolsInZone)) {
     if (chains.flat().some(({ name }) => name === pool.name)) continue;
     const chain = chains.find(([first]) => first?.prefix.family === pool.prefix.family);
     if (chain === undefined) chains.push([pool]);
@@ -82,7 +82,7 @@ function chainsInZone(all: Chains): Chains {
   return chains.sort((one, other) => rank(one) - rank(other));
 }
 
-function isSkipped(pool: OpenPool | undefined): boolean {
+function isPoolOutsideZone(pool: OpenPool | undefined): boolean {
   return pool?.outsideZone !== undefined;
 }
 

@@ -18,23 +18,23 @@ import { isClaimId, type RunPlace } from './paths.ts';
  */
 export type AddOutcome = 'answered' | 'undone';
 
-const suffix = '.end';
+const outcomeLinkSuffix = '.end';
 /** Hex digits that number the claims of one ADD. */
-const countDigits = 4;
+const claimNumberDigits = 4;
 
 /** The id of one of the claims of an ADD. `addId`: 16 to 60 hex digits that no ADD had before. */
 export function claimId(addId: string, count: number): string {
-  return addId + count.toString(16).padStart(countDigits, '0');
+  return addId + count.toString(16).padStart(claimNumberDigits, '0');
 }
 
 /** The ADD that a claim belongs to. */
 export function addIdOf(claim: string): string {
-  return claim.slice(0, -countDigits);
+  return claim.slice(0, -claimNumberDigits);
 }
 
 /** The path of the link that records an ADD's outcome. */
 export function outcomePath(place: RunPlace, attachment: Attachment, addId: string): string {
-  return `${attachmentPath(place, attachment)}/${addId}${suffix}`;
+  return `${attachmentPath(place, attachment)}/${addId}${outcomeLinkSuffix}`;
 }
 
 /** Records an ADD's outcome unless it already has one. Returns the outcome that counts, or an errno. */
@@ -111,5 +111,5 @@ export function removeAttachment(files: Files, place: RunPlace, attachment: Atta
 
 /** True for the file name of a link that records an ADD's outcome. */
 export function isOutcomeLink(name: string): boolean {
-  return name.endsWith(suffix) && isClaimId(name.slice(0, -suffix.length));
+  return name.endsWith(outcomeLinkSuffix) && isClaimId(name.slice(0, -outcomeLinkSuffix.length));
 }

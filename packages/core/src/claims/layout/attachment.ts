@@ -134,6 +134,6 @@ export function recordPath(place: RunPlace, attachment: Attachment, claim: strin
 }
 
 /** The temporary directory that a claim prepares, and then renames to the address's path to allocate it. */
-export function preparedPath(place: RunPlace, attachment: Attachment, claim: string): string {
+export function preparedClaimPath(place: RunPlace, attachment: Attachment, claim: string): string {
   return `${attachmentPath(place, attachment)}/${claim}.new`;
 }

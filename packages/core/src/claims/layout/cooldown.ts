@@ -57,7 +57,7 @@ export function endCooldown(files: Files, place: RunPlace, pool: string, address
  * Removes the link that names an address's last attachment, if the address has no cooldown marker. A race between
  * `startCooldown` and `endCooldown` can leave such a link.
  */
-export function removeOrphanedOwner(
+export function removeOrphanedOwnerLink(
   files: Files,
   place: RunPlace,
   pool: string,

@@ -28,7 +28,7 @@ export function storePodName(
 }
 
 /** The link that lists a container's DNS aliases is named like the outcome of an ADD with this made-up id. */
-const aliasesId = 'a'.repeat(16);
+const aliasesAddId = 'a'.repeat(16);
 
 /** Stores a container's network aliases, which must contain no spaces. If that fails, only its name resolves. */
 export function storeAliases(
@@ -37,7 +37,7 @@ export function storeAliases(
   attachment: Attachment,
   aliases: readonly string[],
 ): void {
-  files.symlink(aliases.join(' '), outcomePath(place, attachment, aliasesId));
+  files.symlink(aliases.join(' '), outcomePath(place, attachment, aliasesAddId));
 }
 
 /** Reads the network aliases that the runtime passed for an attachment. */
@@ -46,7 +46,7 @@ export function aliasesOf(
   place: RunPlace,
   attachment: Attachment,
 ): readonly string[] {
-  const read = files.readlink(outcomePath(place, attachment, aliasesId));
+  const read = files.readlink(outcomePath(place, attachment, aliasesAddId));
   return typeof read === 'string' ? [] : read.target.split(' ');
 }
 

@@ -15,10 +15,10 @@ import {
   parseCidr,
   quote,
 } from '../../address/index.ts';
-import { coarsen } from '../../address/sets.ts';
+import { coarsenPrefixes } from '../../address/sets.ts';
 import { parseSpan, prefixesOf, type Span } from '../../address/spans.ts';
 import { withheldSpans } from '../../book/automatic.ts';
-import { isRestricted } from '../../book/candidates.ts';
+import { isPoolRestricted } from '../../book/candidates.ts';
 import { bookPool } from '../../book/subnet.ts';
 import type { BookPool } from '../../book/types.ts';
 import { memoized } from '../../memoized.ts';
@@ -63,17 +63,17 @@ export const maxPoolFileBytes = 32_768;
 export function formatPoolFile(pool: Pool, restMs: number): string {
   const file: PoolFile = { layout: layoutVersion, restMs, ...pool };
   const parsed = bookPool(pool);
-  if (!isRestricted(parsed)) return textOf(file);
+  if (!isPoolRestricted(parsed)) return poolFileText(file);
   const formatWithExclusions = (list: readonly Prefix[]): string =>
-    textOf({
+    poolFileText({
       ...file,
       exclude: [...list.map(formatPrefix), ...(pool.exclude ?? [])],
       withheld: list.length,
     });
   const fits = (list: readonly Prefix[]): boolean =>
-    list.length <= maxWithheld && formatWithExclusions(list).length <= maxPoolFileBytes;
+    list.length <= maxWithheldPrefixes && formatWithExclusions(list).length <= maxPoolFileBytes;
   return formatWithExclusions(
-    coarsen(parsed.prefix, mergePrefixes(withheldSpans(parsed).flatMap(prefixesOf)), fits),
+    coarsenPrefixes(parsed.prefix, mergePrefixes(withheldSpans(parsed).flatMap(prefixesOf)), fits),
   );
 }
 
@@ -81,18 +81,18 @@ export function formatPoolFile(pool: Pool, restMs: number): string {
  * Older plugins ignore a pool's ranges and static area, so `pool.json` expresses those as at most this many excluded
  * prefixes. A longer list is merged into larger prefixes, which exclude more than necessary.
  */
-const maxWithheld = 128;
+const maxWithheldPrefixes = 128;
 
-function textOf(file: PoolFile): string {
+function poolFileText(file: PoolFile): string {
   return `${JSON.stringify(file)}\n`;
 }
 
 /** Reads and checks the text of a `pool.json`. */
 export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
-  return parseCached(text);
+  return parsePoolFileCached(text);
 }
 
-const parseCached = memoized(16, readPoolFile);
+const parsePoolFileCached = memoized(16, readPoolFile);
 
 function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   const object = parseLayoutFile('pool.json', text);
@@ -124,7 +124,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (router === undefined) return refuseField('gateway');
   const excluded = readExclude(exclude, object.value);
   if (excluded === undefined) return refuseField('exclude');
-  const limits = object.value.withheld === undefined ? {} : readLimits(object.value);
+  const limits = object.value.withheld === undefined ? {} : readPoolRestrictions(object.value);
   return limits === undefined
     ? refuseField('range')
     : ok({ ...pool, ...router, ...excluded, ...limits });
@@ -149,7 +149,7 @@ function readZones({
   return { outsideZone: { node: nodeZone, pool: zone.map(String) } };
 }
 
-function readLimits(
+function readPoolRestrictions(
   file: Readonly<Record<string, unknown>>,
 ): Pick<OpenPool, 'ranges' | 'statics' | 'isDisabled'> | undefined {
   const [ranges, statics] = [readSpans(file.range), readSpans(file.static)];

@@ -12,7 +12,7 @@ import { readLinkTarget } from './access.ts';
 import { addressName, parseAddressName, poolPath, type RunPlace } from './paths.ts';
 
 /** The path of a pool's `previous/`, or of one link in it. */
-export function previousPath(place: RunPlace, pool: string, name: string = ''): string {
+export function previousAddressPath(place: RunPlace, pool: string, name: string = ''): string {
   const path = `${place.boot}/pools/${pool}/previous`;
   return name === '' ? path : `${path}/${name}`;
 }
@@ -21,11 +21,11 @@ export function previousPath(place: RunPlace, pool: string, name: string = ''): 
 export const probeNetwork: string = 'hedgerow-probe';
 
 /** The target of the link of an address whose holder had no known name. */
-export const noKey = '-';
+export const unnamedHolderKey = '-';
 
 /** Splits the target of an address's link into keys. */
 export function splitKeys(target: string | undefined): readonly string[] {
-  return target === undefined || target === noKey ? [] : target.split(' ');
+  return target === undefined || target === unnamedHolderKey ? [] : target.split(' ');
 }
 
 /** Records that the container with these keys has the address. Its earlier address stays remembered, for no key. */
@@ -37,8 +37,8 @@ export function rememberHolder(
   keys: readonly string[],
 ): void {
   const name = addressName(address);
-  relink(files, keys.join(' '), previousPath(place, pool, name));
-  for (const key of keys) relink(files, name, previousPath(place, pool, key));
+  relink(files, keys.join(' '), previousAddressPath(place, pool, name));
+  for (const key of keys) relink(files, name, previousAddressPath(place, pool, key));
 }
 
 function relink(files: Files, target: string, path: string): void {
@@ -49,7 +49,7 @@ function relink(files: Files, target: string, path: string): void {
 
 /** Forgets who had the address. */
 export function forgetHolder(files: Files, place: RunPlace, pool: string, address: Address): void {
-  files.unlink(previousPath(place, pool, addressName(address)));
+  files.unlink(previousAddressPath(place, pool, addressName(address)));
 }
 
 /** True if the address should go to another container only when nothing else is free. */
@@ -59,7 +59,7 @@ export function hasPreviousHolder(
   pool: string,
   address: Address,
 ): boolean {
-  return typeof files.lstat(previousPath(place, pool, addressName(address))) !== 'string';
+  return typeof files.lstat(previousAddressPath(place, pool, addressName(address))) !== 'string';
 }
 
 /** The address that the container with this key had last, unless another container has had it since. */
@@ -69,9 +69,9 @@ export function readPreviousAddress(
   pool: string,
   key: string,
 ): Address | undefined {
-  const name = readLinkTarget(files, previousPath(place, pool, key));
+  const name = readLinkTarget(files, previousAddressPath(place, pool, key));
   const address = name === undefined ? undefined : parseAddressName(name);
-  const keys = address && splitKeys(readLinkTarget(files, previousPath(place, pool, name)));
+  const keys = address && splitKeys(readLinkTarget(files, previousAddressPath(place, pool, name)));
   return keys?.includes(key) ? address : undefined;
 }
 
@@ -94,11 +94,11 @@ export function formatReuseOrder({ released, beforeBoot, hasReserve }: ReuseOrde
   return `${released.join(' ')}\n${beforeBoot.join(' ')}\n${hasReserve ? 'reserve' : ''}\n`;
 }
 
-const maxOrderBytes = 4 * 1024 * 1024;
+const maxReuseOrderBytes = 4 * 1024 * 1024;
 
 /** Reads a pool's order. It is empty if the file cannot be read. */
 export function readReuseOrder(files: Files, place: RunPlace, pool: string): ReuseOrder {
-  const read = files.readText(reuseOrderPath(place, pool), maxOrderBytes);
+  const read = files.readText(reuseOrderPath(place, pool), maxReuseOrderBytes);
   const lines = typeof read === 'string' ? [] : read.text.split('\n');
   const [released = [], beforeBoot = []] = lines.map((line) => line.split(' ').filter(Boolean));
   return { released, beforeBoot, hasReserve: lines[2] === 'reserve' };

@@ -35,7 +35,7 @@ export function hasAllRecords(files: Files, place: RunPlace, network: string): b
 }
 
 /** Makes the directory of a network. Safe to repeat. */
-export function openNetwork(files: Files, place: RunPlace, network: string): FileError {
+export function createNetworkDirectory(files: Files, place: RunPlace, network: string): FileError {
   const error = files.mkdir(networkPath(place, network));
   if (error !== undefined) return ignoreExists(error);
   const markerError = files.symlink('published', knownNetworkPath(place, network));
@@ -50,7 +50,7 @@ export function openNetwork(files: Files, place: RunPlace, network: string): Fil
 export function giveUpRecords(files: Files, place: RunPlace): FileError {
   const owners = [...listEntries(files, place)].map((entry) => ownerOf(files, place, entry));
   for (const network of new Set(owners.flatMap((owner) => owner?.network ?? []))) {
-    const error = openNetwork(files, place, network);
+    const error = createNetworkDirectory(files, place, network);
     if (error !== undefined) return error;
   }
   return completeRecords(files, place);

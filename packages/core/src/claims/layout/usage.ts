@@ -5,7 +5,7 @@
 
 import { sizeNumber } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
-import { isRestricted } from '../../book/candidates.ts';
+import { isPoolRestricted } from '../../book/candidates.ts';
 import { candidates, excludedNear, usableCount } from '../../book/index.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 import { markedBlocks } from './blockMarkers.ts';
@@ -80,7 +80,7 @@ const capacityCache = new WeakMap<OpenPool, number>();
 function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]): number {
   if (
     pool.subnet === 'pool' ||
-    isRestricted(pool) ||
+    isPoolRestricted(pool) ||
     excludedNear(pool, block, excluded).length > 0
   )
     return usableCount(pool, block, excluded);
@@ -90,7 +90,7 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
 }
 
 /** The most reserved addresses in a block, exclusions aside: network, gateway, broadcast and a possible router. */
-const maxReserved = 4;
+const maxReservedPerBlock = 4;
 
 /** Estimates from the allocation count alone whether a block is full. Cheap enough for every block in every search. */
 export function estimateFullness(
@@ -100,8 +100,8 @@ export function estimateFullness(
 ): 'free' | 'full' | 'unsure' {
   const size = sizeNumber(block);
   const isUnrestricted =
-    excluded.length === 0 && pool.excluded === undefined && !isRestricted(pool);
-  if (isUnrestricted && taken < size - maxReserved) return 'free';
+    excluded.length === 0 && pool.excluded === undefined && !isPoolRestricted(pool);
+  if (isUnrestricted && taken < size - maxReservedPerBlock) return 'free';
   const capacity = capacityOf(pool, block, excluded);
   if (taken < capacity) return 'free';
   const isCountExact = capacity === size || (isUnrestricted && pool.subnet === 'block');

@@ -11,7 +11,7 @@ const filesPerPool = 3;
  * The target of the links that `tryWriting` creates. It is as long as a typical claim record, because some file systems
  * store short targets without using space.
  */
-const target: string = 'x'.repeat(200);
+const trialLinkTarget: string = 'x'.repeat(200);
 
 /** Creates as many files as an ADD does, and removes them. Returns the errno on failure. Safe to run concurrently. */
 export function tryWriting(files: Files, place: RunPlace, pools: number = 1): FileError {
@@ -26,7 +26,7 @@ export function tryWriting(files: Files, place: RunPlace, pools: number = 1): Fi
   };
   // Clearing first detects a read-only file system even if a killed caller left its files here.
   let error = ignoreRace(clear()) ?? ignoreRace(files.mkdir(path));
-  for (const link of links) error ??= ignoreRace(files.symlink(target, link));
+  for (const link of links) error ??= ignoreRace(files.symlink(trialLinkTarget, link));
   // These directories may be separate mounts. Removing a missing directory changes nothing, but fails on a read-only
   // mount.
   for (const part of [attachmentsPath(place), poolsPath(place)])

@@ -56,11 +56,11 @@ export interface AgentFile {
   /** True if the agent tells the ADD of a VM's pod where that VM runs. */
   readonly findsVms?: boolean;
   /** The state of each pool, by name. `reason` says why no block is free, for example which donors refused. */
-  readonly pools: Readonly<Record<string, PoolNote>>;
+  readonly pools: Readonly<Record<string, AgentFilePool>>;
 }
 
 /** The state of one pool, as the agent reports it in `agent.json`. */
-interface PoolNote {
+interface AgentFilePool {
   readonly reason?: string;
   /** True if the node cannot open a block even though the pool may have space, for example without a quorum. */
   readonly isBlocked?: boolean;
@@ -91,7 +91,7 @@ const maxAgentFileBytes = 65_536;
 const maxReasons = 8;
 const maxReasonChars = 300;
 /** The length limit for the reasons of all pools together. Each may list many donors. */
-const maxPoolChars = 6_000;
+const maxTotalPoolReasonChars = 6_000;
 
 /** Replaces `agent.json`. Keeps only the first reasons and their total count, and shortens long ones. */
 export function writeAgentFile(
@@ -112,9 +112,12 @@ export function writeAgentFile(
 
 function shortenPoolReasons(pools: AgentFile['pools']): AgentFile['pools'] {
   const all = Object.entries(pools);
-  const charsPerPool = Math.max(maxReasonChars, Math.floor(maxPoolChars / Math.max(1, all.length)));
-  let remainingChars = maxPoolChars;
-  const shortened: Record<string, PoolNote> = {};
+  const charsPerPool = Math.max(
+    maxReasonChars,
+    Math.floor(maxTotalPoolReasonChars / Math.max(1, all.length)),
+  );
+  let remainingChars = maxTotalPoolReasonChars;
+  const shortened: Record<string, AgentFilePool> = {};
   for (const [name, { reason, ...flags }] of all) {
     const text = reason === undefined ? '' : shorten(reason, charsPerPool);
     remainingChars -= text.length;
@@ -207,10 +210,10 @@ function reasonsOf(value: unknown, count: number): readonly string[] {
 }
 
 function poolsOf(value: unknown): AgentFile['pools'] {
-  const pools: Record<string, PoolNote> = {};
+  const pools: Record<string, AgentFilePool> = {};
   if (typeof value !== 'object' || value === null) return pools;
   for (const [name, pool] of Object.entries(value)) {
-    const note = pool as Partial<Record<keyof PoolNote, unknown>> | null;
+    const note = pool as Partial<Record<keyof AgentFilePool, unknown>> | null;
     const reason = stringOrEmpty(note?.reason);
     const flags = {
       ...(note?.isBlocked === true ? { isBlocked: true } : {}),
@@ -223,7 +226,7 @@ function poolsOf(value: unknown): AgentFile['pools'] {
   return pools;
 }
 
-function shortageOf(value: unknown): Pick<PoolNote, 'shortage'> {
+function shortageOf(value: unknown): Pick<AgentFilePool, 'shortage'> {
   if (typeof value !== 'object' || value === null) return {};
   const { kind, checkedMs, wish } = value as Partial<Record<keyof PoolShortage, unknown>>;
   return {

@@ -35,7 +35,7 @@ function silentSeconds(
   return seconds < -1 ? undefined : Math.max(0, seconds);
 }
 
-/** Refuses allocation if this node's blocks may now belong to other nodes. Codes: `not-started`, `ageSeconds`. */
+/** Refuses allocation if this node's blocks may now belong to other nodes. Codes: `not-started`, `silent`. */
 export function checkHeard(
   clock: Clock,
   agent: AgentFile | undefined,

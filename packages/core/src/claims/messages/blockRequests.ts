@@ -30,7 +30,7 @@ export interface SpaceWish {
 }
 
 /** A request found in `wanted/`, with the file name to pass to `clearWanted`. */
-export interface FoundWish extends SpaceWish {
+export interface ListedBlockRequest extends SpaceWish {
   readonly name: string;
 }
 
@@ -54,12 +54,12 @@ export function renewIntervalMs({
 export const newBlockMs = 100;
 
 /** The length limit of a link's target. If the exclusions do not fit, the largest prefixes are kept. */
-const maxTargetChars = 3_000;
+const maxLinkTargetChars = 3_000;
 
 const freeOnlySuffix = '-free';
 
 /** The constraints of a block request. Only exclusions that overlap the pool matter. */
-interface AskedFor {
+interface BlockRequestConstraints {
   readonly excluded?: readonly Prefix[];
   readonly requested?: Address | undefined;
   readonly isFreeOnly?: boolean | undefined;
@@ -70,10 +70,10 @@ export function askForBlock(
   files: Files,
   place: RunPlace,
   pool: string,
-  more: AskedFor = {},
+  more: BlockRequestConstraints = {},
 ): FileError {
-  const target = formatTarget(more);
-  const path = `${wantedPath(place)}/${nameOf(pool, target)}`;
+  const target = formatLinkTarget(more);
+  const path = `${wantedPath(place)}/${fileNameForTarget(pool, target)}`;
   if (target === '') {
     const error = files.mkdir(path);
     return error === 'EEXIST' ? files.touch(path) : error;
@@ -85,15 +85,19 @@ export function askForBlock(
 }
 
 /** The file name of a request in `wanted/`. Equal requests have the same name. */
-export function requestFileName(pool: string, constraints: AskedFor): string {
-  return nameOf(pool, formatTarget(constraints));
+export function requestFileName(pool: string, constraints: BlockRequestConstraints): string {
+  return fileNameForTarget(pool, formatLinkTarget(constraints));
 }
 
-function nameOf(pool: string, target: string): string {
+function fileNameForTarget(pool: string, target: string): string {
   return target === '' ? pool : `${pool}:${hashOf(target)}`;
 }
 
-function formatTarget({ excluded = [], requested, isFreeOnly }: AskedFor): string {
+function formatLinkTarget({
+  excluded = [],
+  requested,
+  isFreeOnly,
+}: BlockRequestConstraints): string {
   if (requested !== undefined) return formatRequested(requested);
   return excludedText(excluded) + (isFreeOnly ? freeOnlySuffix : '');
 }
@@ -112,14 +116,17 @@ function excludedText(excluded: readonly Prefix[]): string {
   // Merging adjacent prefixes shortens the list.
   for (const prefix of mergePrefixes(excluded).sort((a, b) => a.length - b.length)) {
     const next = `-${formatPrefix(prefix)}`;
-    if (text.length + next.length > maxTargetChars) break;
+    if (text.length + next.length > maxLinkTargetChars) break;
     text += next;
   }
   return text;
 }
 
 /** Lists the pending block requests. An unreadable one counts as a request for any address of its pool. */
-export function readWanted(files: Files, place: RunPlace): readonly FoundWish[] | FileErrorCode {
+export function readWanted(
+  files: Files,
+  place: RunPlace,
+): readonly ListedBlockRequest[] | FileErrorCode {
   const names = files.readdir(wantedPath(place));
   if (typeof names === 'string') return names;
   return [...names].sort().flatMap((name) => {
@@ -128,11 +135,11 @@ export function readWanted(files: Files, place: RunPlace): readonly FoundWish[] 
     const read = name === pool ? undefined : files.readlink(`${wantedPath(place)}/${name}`);
     const target = read === undefined || typeof read === 'string' ? '' : read.target;
     const flags = target.endsWith(freeOnlySuffix) ? { isFreeOnly: true } : {};
-    return [{ name, pool, ...parseTarget(target), ...flags }];
+    return [{ name, pool, ...parseLinkTarget(target), ...flags }];
   });
 }
 
-function parseTarget(target: string): Omit<SpaceWish, 'pool'> {
+function parseLinkTarget(target: string): Omit<SpaceWish, 'pool'> {
   const texts = target.slice(1).split('-');
   const prefixes = texts.flatMap((text) => {
     const parsed = parsePrefix(text);

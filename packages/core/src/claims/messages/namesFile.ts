@@ -18,17 +18,17 @@ export const maxNames = 4096;
 /** The size limit of a pool's `names` file, at 160 bytes per line. */
 const maxNamesBytes = 160 * (maxNames + 1);
 
-const states = ['used', 'released', 'unreachable', 'hold-down'] as const;
+const bindingStates = ['used', 'released', 'unreachable', 'hold-down'] as const;
 
 /** An address that is kept for a name. */
-export interface NameLine {
+export interface StickyNameLine {
   readonly address: Address;
   /** The hash of the sticky name: see `nameKey`. */
   readonly key: string;
   /** When the name loses the address, by the wall clock. 0 while a container may use it. */
   readonly untilMs: number;
   /** Why the address cannot move to another node, or `released` if it can. */
-  readonly state: (typeof states)[number];
+  readonly state: (typeof bindingStates)[number];
   /** The node that owns the address. */
   readonly node: string;
   /** Why the owner refuses a handover: a `HandoverRefusal`, or another value from a later agent. */
@@ -39,14 +39,14 @@ export interface NameLine {
 export interface NameList {
   /** The list of sticky addresses reflects all allocations and releases on this node before this wall-clock time. */
   readonly seenAtMs: number;
-  readonly lines: readonly NameLine[];
+  readonly lines: readonly StickyNameLine[];
 }
 
 /** A pool's list of sticky addresses, as an ADD reads it from the `names` file. Lines are parsed on demand. */
 export interface NameLookup {
   readonly seenAtMs: number;
-  findByKey(key: string): NameLine | undefined;
-  findByAddress(address: Address): NameLine | undefined;
+  findByKey(key: string): StickyNameLine | undefined;
+  findByAddress(address: Address): StickyNameLine | undefined;
 }
 
 /** True for a pool whose addresses follow names from node to node. */
@@ -61,7 +61,7 @@ function namesPath(place: RunPlace, pool: string): string {
 }
 
 /** Replaces a pool's `names` file if its content differs. Removes the file if `list` is undefined. */
-export function writeNames(
+export function writeStickyNames(
   files: Files,
   place: RunPlace,
   pool: string,
@@ -84,12 +84,16 @@ export function writeNames(
  * Reads the agent's list of sticky names. Undefined if the pool's addresses do not follow names, or if the file is
  * missing, as with an older agent.
  */
-export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLookup | undefined {
+export function readStickyNames(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+): NameLookup | undefined {
   if (!isStickyAcrossNodes(pool)) return undefined;
   const read = files.readText(namesPath(place, pool.name), maxNamesBytes);
   if (typeof read === 'string') return undefined;
   const { text } = read;
-  const lineAt = (at: number): NameLine | undefined =>
+  const lineAt = (at: number): StickyNameLine | undefined =>
     at < 0
       ? undefined
       : parseLine(text.slice(text.lastIndexOf('\n', at) + 1, text.indexOf('\n', at + 1)));
@@ -107,10 +111,10 @@ export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLo
   };
 }
 
-function parseLine(line: string): NameLine | undefined {
+function parseLine(line: string): StickyNameLine | undefined {
   const [name = '', key = '', until = '', stateText, node = '', refusal] = line.split(' ');
   const address = parseAddressName(name);
-  const state = states.find((each) => each === stateText);
+  const state = bindingStates.find((each) => each === stateText);
   const untilMs = Number(until) || 0;
   return address && state && { address, key, untilMs, state, node, ...(refusal && { refusal }) };
 }

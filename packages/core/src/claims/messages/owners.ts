@@ -15,12 +15,12 @@ export interface OwnerHint {
   readonly prefix: Prefix;
   readonly name: string;
   /** Why that node has not granted this block, if a container has just requested an address of it. */
-  readonly obstacle?: Obstacle['kind'];
-  readonly detail?: Obstacle['detail'];
+  readonly obstacle?: BlockObstacle['kind'];
+  readonly detail?: BlockObstacle['detail'];
 }
 
 /** Why the block of a requested address is not open on this node. */
-export interface Obstacle {
+export interface BlockObstacle {
   /**
    * `idle`: the block is unused, but in cooldown. `pending`: the owner is reachable and has not refused. `refused`: the owner has another
    * reason. `requester`: this node cannot receive a block. `own`: the block is this node's.

@@ -16,7 +16,7 @@ import {
 } from './blockRequests.ts';
 
 /** The directory of the tickets. Only agents that wake waiters create it. */
-export function ticketsPath(place: RunPlace): string {
+export function wakeupTicketsPath(place: RunPlace): string {
   return `${place.boot}/waiting`;
 }
 
@@ -38,13 +38,13 @@ export function parseTicketName(name: string): TicketName | undefined {
 }
 
 /** An open ticket. How to sleep on it depends on the runtime. */
-export interface Ticket {
+export interface WakeupTicket {
   /** Releases the ticket's descriptor or watch. The ticket's file stays. */
   close(): void;
 }
 
 /** The functions that a waiting ADD needs from its JavaScript runtime. */
-interface TicketHost<T extends Ticket> {
+interface WakeupTicketHost<T extends WakeupTicket> {
   readonly files: Files;
   /** A monotonic clock in milliseconds. */
   nowMs(): number;
@@ -63,13 +63,13 @@ interface PendingRequest<T> {
 }
 
 /** Manages the block requests and the ticket of one waiting ADD. */
-export class BlockRequester<T extends Ticket> {
-  readonly #host: TicketHost<T>;
+export class BlockRequester<T extends WakeupTicket> {
+  readonly #host: WakeupTicketHost<T>;
   readonly #dueAtMs = new Map<string, number>();
   #id: string | undefined;
   #current: { readonly path: string; readonly ticket: T | undefined } | undefined;
 
-  constructor(host: TicketHost<T>) {
+  constructor(host: WakeupTicketHost<T>) {
     this.#host = host;
   }
 
@@ -85,7 +85,7 @@ export class BlockRequester<T extends Ticket> {
     const name = requestFileName(pool.name, constraints);
     // Create the ticket first, because the request makes the agent count tickets.
     const isNew =
-      sinceMs !== undefined && this.#ensureTicket(`${ticketsPath(place)}/${name}@${sinceMs}`);
+      sinceMs !== undefined && this.#ensureTicket(`${wakeupTicketsPath(place)}/${name}@${sinceMs}`);
     const ticket = this.#current?.ticket;
     const nowMs = host.nowMs();
     let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;

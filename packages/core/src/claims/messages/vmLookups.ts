@@ -38,19 +38,19 @@ const maxReportBytes = 1024 * maxVmAddresses;
 /** The age in milliseconds at which a question or a report counts as left behind by a killed ADD. */
 const abandonedAfterMs = 60_000;
 
-function directoryOf(place: RunPlace): string {
+function vmLookupsDirectory(place: RunPlace): string {
   return `${place.boot}/vms`;
 }
 
 /** For the plugin: asks the agent where a VM runs. Safe to repeat. */
 export function writeVmQuery(files: Files, place: RunPlace, { id, key, vm }: VmQuestion): void {
-  files.mkdir(directoryOf(place));
-  files.symlink(`${key} ${vm}`, `${directoryOf(place)}/${id}`);
+  files.mkdir(vmLookupsDirectory(place));
+  files.symlink(`${key} ${vm}`, `${vmLookupsDirectory(place)}/${id}`);
 }
 
 /** Reads the agent's report on where a VM runs. Undefined until the agent has answered. */
 export function readVmReport(files: Files, place: RunPlace, id: string): VmReport | undefined {
-  const read = files.readText(`${directoryOf(place)}/${id}.json`, maxReportBytes);
+  const read = files.readText(`${vmLookupsDirectory(place)}/${id}.json`, maxReportBytes);
   try {
     return typeof read === 'string' ? undefined : JSON.parse(read.text);
   } catch {
@@ -60,7 +60,7 @@ export function readVmReport(files: Files, place: RunPlace, id: string): VmRepor
 
 /** For the plugin: removes its question about where a VM runs, and the agent's report. */
 export function removeVmQuery(files: Files, place: RunPlace, id: string): void {
-  for (const name of [id, `${id}.json`]) files.unlink(`${directoryOf(place)}/${name}`);
+  for (const name of [id, `${id}.json`]) files.unlink(`${vmLookupsDirectory(place)}/${name}`);
 }
 
 /** For the agent: reads the open questions about where VMs run, and removes abandoned files. */
@@ -69,8 +69,8 @@ export function readVmQueries(
   place: RunPlace,
   wallMs: number,
 ): readonly VmQuestion[] {
-  return [...namesIn(files, directoryOf(place))].sort().flatMap((id) => {
-    const path = `${directoryOf(place)}/${id}`;
+  return [...namesIn(files, vmLookupsDirectory(place))].sort().flatMap((id) => {
+    const path = `${vmLookupsDirectory(place)}/${id}`;
     const stat = files.lstat(path);
     if (typeof stat !== 'string' && wallMs - stat.mtimeMs > abandonedAfterMs) files.unlink(path);
     const [, key, vm] =
@@ -89,7 +89,7 @@ export function writeVmReport(
   id: string,
   report: VmReport,
 ): FileError {
-  const path = `${directoryOf(place)}/${id}`;
+  const path = `${vmLookupsDirectory(place)}/${id}`;
   if (files.lstat(path) === 'ENOENT' || files.lstat(`${path}.json`) !== 'ENOENT') return undefined;
   return files.writeText(`${path}.json`, JSON.stringify(report));
 }

@@ -3,7 +3,7 @@ import { pool } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import type { BlockPhase } from '../state/index.ts';
-import { type CloseCause, closeAllBlocks, closeBlock, isServing } from './close.ts';
+import { type CloseCause, closeAllBlocks, closeBlock, isServingAddresses } from './close.ts';
 import { bringToPhase, phases } from './testBlock.ts';
 
 const prefix = '10.0.9.0/26';
@@ -62,20 +62,20 @@ it('closeAllBlocks closes every block, and the node stops allocating', () => {
   bringToPhase(node.turn(), 'open', prefix);
   bringToPhase(node.turn(), 'found', '10.0.9.64/26');
   const turn = node.turn();
-  expect(isServing(turn.state)).toBe(true);
+  expect(isServingAddresses(turn.state)).toBe(true);
   closeAllBlocks(turn, 'doubt');
   expect(describeEffects(turn.effects)).toEqual([
     `closeBlock ${prefix}`,
     'closeBlock 10.0.9.64/26',
   ]);
-  expect(isServing(turn.state)).toBe(false);
+  expect(isServingAddresses(turn.state)).toBe(false);
 });
 
 it('a node serves containers while its run directory has a block that is not closed', () => {
   const serving = phases.filter((phase) => {
     const node = bootedNode({ member: 'b' });
     bringToPhase(node.turn(), phase, prefix);
-    return isServing(node.turn().state);
+    return isServingAddresses(node.turn().state);
   });
   expect(serving).toEqual(inRunDirectory);
 });

@@ -29,7 +29,7 @@ import { sendBlockEffect } from './requests.ts';
 /** Why allocation from a block stops. The top of this file describes each cause. */
 export type CloseCause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
 
-interface Transition {
+interface CloseTransition {
   /** The block phases in which this cause for stopping allocation applies. Blocks in other phases are left alone. */
   readonly from: readonly BlockPhase[];
   readonly to: BlockPhase;
@@ -38,9 +38,9 @@ interface Transition {
 
 const activePhases: readonly BlockPhase[] = ['found', 'opening', 'late', 'open', 'withdrawing'];
 
-const transitions: Readonly<Record<CloseCause, Transition>> = {
+const transitionsByCause: Readonly<Record<CloseCause, CloseTransition>> = {
   doubt: { from: activePhases, to: 'closed', effects: ['closeBlock'] },
-  // A block that turns out to be another member's may already be `closedPhases`, because it was in doubt. `foreign` covers
+  // A block that turns out to be another member's may already be `closed`, because it was in doubt. `foreign` covers
   // that phase too, so that the block's allocations count as orphaned and the block is not reused.
   foreign: {
     from: [...activePhases, 'closed', 'lent'],
@@ -59,7 +59,7 @@ const transitions: Readonly<Record<CloseCause, Transition>> = {
 /** Closes or withdraws one block, as the cause requires. */
 export function closeBlock(turn: Turn, cause: CloseCause, pool: string, prefix: Cidr): void {
   const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(pool, prefix));
-  const { from, to, effects } = transitions[cause];
+  const { from, to, effects } = transitionsByCause[cause];
   if (block === undefined || !from.includes(block.phase)) return;
   if (to === 'withdrawing' && cause !== 'leaving' && isHeld(turn.state, pool, prefix)) return;
   block.phase = to;
@@ -72,11 +72,11 @@ export function closeBlock(turn: Turn, cause: CloseCause, pool: string, prefix: 
  * only after `openMs`. The last open block stays open, and moves only if another node requests that specific block (see
  * `isClosable`).
  */
-export function withdrawLongestEmpty(turn: Turn, pool: string, openMs: number): void {
+export function withdrawLongestEmptyBlock(turn: Turn, pool: string, openMs: number): void {
   const [first] = emptyOpenBlocks(turn, pool, openMs).sort(
     (a, b) => a.emptySinceMs - b.emptySinceMs,
   );
-  if (first !== undefined && countOpen(turn, pool) > 1)
+  if (first !== undefined && countOpenBlocks(turn, pool) > 1)
     closeBlock(turn, 'spare', pool, first.prefix);
 }
 
@@ -91,7 +91,7 @@ export function withdrawIfEmpty(
   hasReplacement: boolean,
 ): void {
   const isEmpty = emptyOpenBlocks(turn, pool, openMs).some((block) => block.prefix === prefix);
-  if (isEmpty && (hasReplacement || countOpen(turn, pool) > 1))
+  if (isEmpty && (hasReplacement || countOpenBlocks(turn, pool) > 1))
     closeBlock(turn, 'spare', pool, prefix);
 }
 
@@ -117,14 +117,14 @@ export function isClosableOnRequest({ state, env }: Turn, pool: string, prefix: 
   if (isSticky(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
   const openMs = env.nowMs - block.openedAtMs;
   if (openMs < minOpenMs) return false;
-  return openMs >= minDualStackOpenMs || !awaitsLaterPool(state, pool, env.nowMs);
+  return openMs >= minDualStackOpenMs || !awaitsBlockOfLaterPool(state, pool, env.nowMs);
 }
 
 /**
  * True while this node searches in a pool whose name sorts after `pool`, or has just opened a block of one for a waiting
  * container. That order breaks the tie between two nodes whose dual-stack containers would keep swapping their blocks.
  */
-function awaitsLaterPool(
+function awaitsBlockOfLaterPool(
   { searches, blocks }: Turn['state'],
   pool: string,
   nowMs: number,
@@ -135,7 +135,7 @@ function awaitsLaterPool(
   return [...searches.values(), ...justOpened].some((each) => each.pool > pool);
 }
 
-function countOpen({ state }: Turn, pool: string): number {
+function countOpenBlocks({ state }: Turn, pool: string): number {
   let count = 0;
   for (const block of state.blocks.values())
     if (block.pool === pool && block.phase === 'open') count += 1;
@@ -170,7 +170,7 @@ const closedPhases: ReadonlySet<BlockPhase> = new Set([
 ]);
 
 /** True while containers may get addresses on this node. */
-export function isServing({ blocks }: NodeState): boolean {
+export function isServingAddresses({ blocks }: NodeState): boolean {
   return [...blocks.values()].some(({ phase }) => !closedPhases.has(phase));
 }
 

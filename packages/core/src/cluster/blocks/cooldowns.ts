@@ -10,8 +10,8 @@ import type { MemberId } from '../../crypto/types.ts';
 import { overlapping } from '../../estate/index.ts';
 import { type Message, maxCooldowns, type Piece } from '../contract/index.ts';
 import {
+  type BlockCooldown,
   blockKey,
-  type Cooldown,
   estateOf,
   type State,
   send,
@@ -80,11 +80,11 @@ export function cooldownsWakeMs({ cooldowns }: State, onlyPool?: string): number
   return atMs;
 }
 
-function listCooldowns({ cooldowns }: State): readonly Cooldown[] {
+function listCooldowns({ cooldowns }: State): readonly BlockCooldown[] {
   return [...(cooldowns?.values() ?? [])];
 }
 
-function addCooldowns(state: State, added: readonly Cooldown[]): void {
+function addCooldowns(state: State, added: readonly BlockCooldown[]): void {
   const all = new Map(state.cooldowns);
   for (const each of added) {
     const key = blockKey(each.pool, each.prefix);
@@ -93,7 +93,7 @@ function addCooldowns(state: State, added: readonly Cooldown[]): void {
   sliceOf(state, 'blocks').cooldowns = all;
 }
 
-function sendCooldowns(turn: Turn, to: MemberId, cooldowns: readonly Cooldown[]): void {
+function sendCooldowns(turn: Turn, to: MemberId, cooldowns: readonly BlockCooldown[]): void {
   const blocks = cooldowns
     .map(({ pool, prefix, untilMs }) => ({
       pool,

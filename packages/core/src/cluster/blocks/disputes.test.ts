@@ -9,16 +9,21 @@ import { usableEstate } from './usableEstate.ts';
 it.each([
   ['another pool', 'before', '10.0.4.0/26'],
   ['larger blocks', pool.name, '10.0.4.0/24'],
-])("a node opens no space that containers from the machine's earlier membership still use in %s", (_, name, prefix) => {
-  const node = bootedNode();
-  const turn = node.turn();
-  recordFoundBlocks(turn, [{ pool: name, prefix, used: 3 }]);
-  closeUnownedBlocks(turn, node.estate);
-  const { holdings } = usableEstate(turn, 'open', node.estate);
-  const overlapping = holdings.filter((each) => overlaps(prefixOf(each.prefix), prefixOf(prefix)));
-  expect(overlapping).toEqual([]);
-  expect(holdings.length).toBeGreaterThan(1);
-});
+])(
+  "a node opens no space that containers from the machine's earlier membership still use in %s",
+  (_, name, prefix) => {
+    const node = bootedNode();
+    const turn = node.turn();
+    recordFoundBlocks(turn, [{ pool: name, prefix, used: 3 }]);
+    closeUnownedBlocks(turn, node.estate);
+    const { holdings } = usableEstate(turn, 'open', node.estate);
+    const overlapping = holdings.filter((each) =>
+      overlaps(prefixOf(each.prefix), prefixOf(prefix)),
+    );
+    expect(overlapping).toEqual([]);
+    expect(holdings.length).toBeGreaterThan(1);
+  },
+);
 
 it.each([
   ['open', 'closed', ['checkpoint']],

@@ -53,7 +53,11 @@ function clearResolvedAlarms(turn: Turn, disputes: readonly Dispute[]): void {
 // it, because the records' history is gone.
 
 /** True if the holding's record predates the checkpoint, and the view names another owner. */
-export function isContradicted(state: NodeState, view: OwnershipView, holding: Holding): boolean {
+export function isContradictedByView(
+  state: NodeState,
+  view: OwnershipView,
+  holding: Holding,
+): boolean {
   if (view.hasBase !== true) return false;
   if (view.ownerOf?.(holding) === state.member) return false;
   const status = view.status(holding.record);
@@ -67,7 +71,7 @@ export function closeContradictedBlocks(turn: Turn): void {
   const { state, env } = turn;
   if (env.replica.checkpoint === undefined || !state.booted) return;
   const contradicted = estateOf(state).holdings.filter(
-    (each) => each.use === 'committed' && isContradicted(state, env.replica.view, each),
+    (each) => each.use === 'committed' && isContradictedByView(state, env.replica.view, each),
   );
   // Skip withdrawn blocks, which have no containers. The guardians may have decided such a block's release, and then a
   // reclaim, without this node knowing.

@@ -34,7 +34,7 @@ export function hasDurableAddress(state: NodeState, { pool, prefix }: Piece): bo
 }
 
 /** True while a leaving node waits for this block to become empty. */
-export function isVacating(state: NodeState, { pool, prefix }: Piece): boolean {
+export function isWithdrawingForLeave(state: NodeState, { pool, prefix }: Piece): boolean {
   return state.isLeaving && state.blocks.get(blockKey(pool, prefix))?.phase === 'withdrawing';
 }
 

@@ -10,7 +10,7 @@ import { closeBlock } from './close.ts';
 import { setHeldAddresses } from './held.ts';
 
 /** Records which addresses of a pool other machines use, so that they no longer count as free. */
-export function onWithheld(
+export function onWithheldAddresses(
   turn: Turn,
   { pool, prefixes, held = [] }: Extract<Input, { type: 'withheld' }>,
 ): void {
@@ -19,14 +19,14 @@ export function onWithheld(
   else withheld.set(pool, prefixes.map(prefixOf));
   sliceOf(turn.state, 'blocks').withheld = withheld;
   setHeldAddresses(turn, pool, held);
-  recountUsable(turn);
+  recountUsableAddresses(turn);
 }
 
 /**
  * Recounts each block's usable addresses, after exclusions or gateways changed. Closes the blocks of a pool that no
  * longer exists, which happens if a Byzantine member added two overlapping pools.
  */
-export function recountUsable(turn: Turn): void {
+export function recountUsableAddresses(turn: Turn): void {
   const { state } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {
     const pool = state.pools.get(block.pool);

@@ -34,8 +34,9 @@ export function closeForHandover(turn: Turn, { pool, prefix }: Piece, vm?: strin
   const shouldClose = block !== undefined && handoverPhases.includes(block.phase);
   if (block === undefined) trackBlock(turn, { pool, prefix }, 'lent');
   else if (shouldClose) block.phase = 'lent';
-  const check = vm === undefined ? {} : { handover: { role: 'lend', vm } satisfies HandoverRole };
-  const effect = { type: 'closeBlock', pool, prefix, ...check } as const;
+  const handoverCheckField =
+    vm === undefined ? {} : { handover: { role: 'lend', vm } satisfies HandoverRole };
+  const effect = { type: 'closeBlock', pool, prefix, ...handoverCheckField } as const;
   if (shouldClose) sendBlockEffect(turn, effect);
   // The block needs no closing, so this request only checks that the VM has its address. Reuse the number of the
   // block's latest request, so that the answer to a pending withdrawal is not dropped as superseded.

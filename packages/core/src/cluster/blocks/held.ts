@@ -28,7 +28,7 @@ export function setHeldAddresses({ state }: Turn, name: string, addresses: reado
  * Once the estate has more holdings than this, the node stops opening blocks for held addresses, because each one
  * splits the reserve further. Such blocks then stay in reserve, but the node still does not grant them.
  */
-const maxPieces = maxHoldings / 2;
+const maxHoldingsToOpenHeld = maxHoldings / 2;
 
 /**
  * Commits the reserve blocks that have held addresses. It commits one block at a time, so that it can check the
@@ -42,7 +42,7 @@ export function commitHeldBlocks(turn: Turn): void {
     !mayOpenBlocks(state) ||
     state.isLeaving ||
     estate.sealed ||
-    estate.holdings.length > maxPieces
+    estate.holdings.length > maxHoldingsToOpenHeld
   )
     return;
   if (isChangePending(state, 'commit')) return;

@@ -45,7 +45,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
   return handovers?.earmarks.get(blockKey(pool, prefix))?.departedSinceMs !== undefined;
 }
 
-/** Ends the hold-downs that have expired, unless they wait for a hold-down probe (see `onProbed`). */
+/** Ends the hold-downs that have expired, unless they wait for a hold-down probe (see `onHoldDownProbed`). */
 export function endExpiredHoldDowns(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
@@ -116,7 +116,7 @@ function holdDownKeys(state: NodeState, name: string, area?: readonly Prefix[]):
 }
 
 /** True if this node keeps the block unused because another member pins it. */
-export function isHeldForPin(state: NodeState, name: string, block: Prefix): boolean {
+export function isPinnedInHoldDown(state: NodeState, name: string, block: Prefix): boolean {
   return holdDownKeys(state, name, [block]).some((key) =>
     internalState(state).pinnedHoldDowns.has(key),
   );
@@ -167,7 +167,7 @@ export function holdDownLeftMs(
  * For a block that this node inherited during its hold-down, returns when the previous heir would have ended that
  * hold-down. Returns infinity if that time is unknown.
  */
-function inheritedEndMs({ holdDowns }: State, record: string): number {
+function inheritedHoldDownEndMs({ holdDowns }: State, record: string): number {
   for (const { inherited } of holdDowns.values()) {
     const untilMs = inherited?.get(record);
     if (untilMs !== undefined) return untilMs;
@@ -193,10 +193,10 @@ export function updateHoldDownTimers(turn: Turn): void {
     const key = blockKey(pool, prefix);
     keys.add(key);
     if (rests.has(key) || pinnedHoldDowns.has(key)) continue;
-    if (inheritProbedTimer(state, env.nowMs, pool, prefix)) continue;
+    if (copyHoldDownToRemainder(state, env.nowMs, pool, prefix)) continue;
     const holdDownMs = Math.min(
       state.tuning.forgetRestMs,
-      inheritedEndMs(state, record) - env.nowMs,
+      inheritedHoldDownEndMs(state, record) - env.nowMs,
     );
     rests.set(key, env.nowMs + Math.max(holdDownMs, minHoldDownMs(state)));
   }
@@ -210,7 +210,12 @@ export function updateHoldDownTimers(turn: Turn): void {
  * Copies the deadline and cause of an expired or extended hold-down to `prefix`, which remains of a holding after a
  * probe has released other parts. Returns false if no such hold-down covers `prefix`.
  */
-function inheritProbedTimer(state: NodeState, nowMs: number, pool: string, prefix: Cidr): boolean {
+function copyHoldDownToRemainder(
+  state: NodeState,
+  nowMs: number,
+  pool: string,
+  prefix: Cidr,
+): boolean {
   const { rests, holdDownExtensions } = sliceOf(state, 'blocks');
   for (const [key, untilMs] of rests) {
     const extension = holdDownExtensions.get(key);
@@ -233,7 +238,7 @@ function inheritProbedTimer(state: NodeState, nowMs: number, pool: string, prefi
  * If a hold-down probe would split a prefix into more parts than this, the whole prefix stays in hold-down, so that the
  * register stays small.
  */
-const maxParts = 64;
+const maxPartsAfterProbe = 64;
 /** Likewise, the blocks that answer may split this node's hold-downs into at most this many holdings in all. */
 const maxHoldDownHoldings = 256;
 
@@ -252,7 +257,7 @@ export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Hold
  * Ends the hold-down of the probed blocks in which no address answered. The others are probed again after a heartbeat.
  * A result may cover only a part of a holding, whose other parts then stay due.
  */
-export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>): void {
+export function onHoldDownProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>): void {
   const { state, env } = turn;
   const { pool, prefix, answered, failure } = result;
   const inHoldDown = estateOf(state).holdings.filter(({ use }) => use === 'resting');
@@ -278,7 +283,7 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
     return address.ok ? [enclosingPrefix(address.value, blockLength)] : [];
   });
   const silentParts = subtract(prefixOf(prefix), liveBlocks).map(formatPrefix);
-  if (silentParts.length > maxParts) return;
+  if (silentParts.length > maxPartsAfterProbe) return;
   if (liveBlocks.length > 0 && inHoldDown.length + silentParts.length > maxHoldDownHoldings) return;
   for (const part of silentParts) endHoldDown(turn, { pool, prefix: part });
 }

@@ -10,9 +10,9 @@ export {
   isClosable,
   isClosableOnRequest,
   isHeld,
-  isServing,
+  isServingAddresses,
   withdrawIfEmpty,
-  withdrawLongestEmpty,
+  withdrawLongestEmptyBlock,
   yieldStickyBlock,
 } from './close.ts';
 export {
@@ -27,12 +27,12 @@ export { checkDisputes, closeContradictedBlocks } from './disputes.ts';
 export {
   hasDurableAddress,
   hasSelfDeparted,
-  isVacating,
+  isWithdrawingForLeave,
   isWritingDurable,
   mayChangeDurable,
   onDurableChanges,
 } from './durable.ts';
-export { onWithheld, recountUsable } from './excluded.ts';
+export { onWithheldAddresses, recountUsableAddresses } from './excluded.ts';
 export {
   addHandoverBlock,
   closeForHandover,
@@ -45,27 +45,27 @@ export {
   endExpiredHoldDowns,
   extendHoldDowns,
   holdDownLeftMs,
-  isHeldForPin,
   isHoldDownExtended,
+  isPinnedInHoldDown,
   minHoldDownMs,
-  onProbed,
+  onHoldDownProbed,
   overdueHoldDowns,
   startHoldDowns,
   updateHoldDownTimers,
 } from './holdDowns.ts';
-export { isMovable, isStatic, retainedOfflineBlocks } from './movable.ts';
+export { isMovableOfflineBlock, isStaticBlock, retainedOfflineBlocks } from './movable.ts';
 export {
   countFreeAddresses,
-  hasOpenOrOpening,
+  hasOpenOrOpeningBlock,
   markLateBlocks,
   openAllBlocks,
   openBlock,
   openDeadlineMs,
   openMissingBlocks,
-  openUnconfirmed,
-  reopenWithdrawn,
+  openOfflineBlockEarly,
+  reopenWithdrawnBlock,
 } from './open.ts';
-export { applyWaivers, departedPins, pinsOfOthers } from './pinned.ts';
+export { applyHoldDownWaivers, departedPins, pinsOfOthers } from './pinned.ts';
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export { isStaleAnswer } from './requests.ts';
@@ -80,4 +80,10 @@ export {
 } from './unowned.ts';
 export { capacityOf, overlapSize, sharesWithin, usableShares } from './usable.ts';
 export { allowedEstate, usableEstate } from './usableEstate.ts';
-export { noteOpened, noteReleased, noteWiped, noteWithdrawn, recordUsage } from './usage.ts';
+export {
+  recordBlockOpened,
+  recordBlockReleased,
+  recordBlockWiped,
+  recordBlockWithdrawn,
+  recordUsage,
+} from './usage.ts';

@@ -13,18 +13,21 @@ import { capacityOf } from './usable.ts';
  * True for a block in which no address is allocated automatically, as in a pool's `static` range. A node whose program
  * chooses the offline blocks has none, because that program may allocate any address of them.
  */
-export function isStatic({ pools, offline }: NodeState, { pool: name, prefix }: Piece): boolean {
+export function isStaticBlock(
+  { pools, offline }: NodeState,
+  { pool: name, prefix }: Piece,
+): boolean {
   const pool = pools.get(name);
   if (pool === undefined || offline?.chosen) return false;
   return capacityOf(pool).unusable.some((each) => covers(each, prefixOf(prefix)));
 }
 
 /** True if this node releases the offline block when it is empty, and another node requests one of its addresses. */
-export function isMovable(state: NodeState, block: Piece): boolean {
-  if (isStatic(state, block)) return true;
+export function isMovableOfflineBlock(state: NodeState, block: Piece): boolean {
+  if (isStaticBlock(state, block)) return true;
   if (!state.offline?.isFitted) return false;
   const first = recordedOfflineBlocks(state).find(
-    (each) => each.pool === block.pool && !isStatic(state, each),
+    (each) => each.pool === block.pool && !isStaticBlock(state, each),
   );
   return first?.prefix !== block.prefix;
 }
@@ -33,6 +36,6 @@ export function isMovable(state: NodeState, block: Piece): boolean {
 export function retainedOfflineBlocks(state: NodeState): readonly Piece[] {
   return (state.offline?.stored?.blocks ?? []).filter((block) => {
     const { phase } = state.blocks.get(blockKey(block.pool, block.prefix)) ?? {};
-    return phase !== 'withdrawn' || !isMovable(state, block);
+    return phase !== 'withdrawn' || !isMovableOfflineBlock(state, block);
   });
 }

@@ -14,7 +14,7 @@ import {
 } from './open.ts';
 import { quarantine } from './quarantine.ts';
 import { bringToPhase, phases, storedProof } from './testBlock.ts';
-import { noteOpened, noteReleased } from './usage.ts';
+import { recordBlockOpened, recordBlockReleased } from './usage.ts';
 
 const prefix = '10.0.9.0/26';
 
@@ -36,7 +36,9 @@ describe('a block that is being opened', () => {
   it('is published to the run directory, and counts as open once that is confirmed', () => {
     const node = poor();
     expect(does(node, open)).toEqual([`publishBlock ${prefix}`, `${prefix} opening`]);
-    expect(does(node, (turn) => noteOpened(turn, pool.name, prefix))).toEqual([`${prefix} open`]);
+    expect(does(node, (turn) => recordBlockOpened(turn, pool.name, prefix))).toEqual([
+      `${prefix} open`,
+    ]);
   });
 
   it('is not published if a quarantine began during the register write', () => {
@@ -115,7 +117,7 @@ describe('committed blocks', () => {
   it('are published again if they are missing from the run directory', () => {
     const node = bootedNode({ member: 'b', past: { holdings } });
     expect(does(node, missing)).toEqual(['10.0.1.0/26 open']);
-    noteReleased(node.turn(), pool.name, '10.0.1.0/26');
+    recordBlockReleased(node.turn(), pool.name, '10.0.1.0/26');
     expect(does(node, missing)).toEqual(['publishBlock 10.0.1.0/26', '10.0.1.0/26 opening']);
   });
 

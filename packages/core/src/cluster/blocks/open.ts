@@ -11,7 +11,7 @@ import {
   estateOf,
   isSticky,
   type NodeState,
-  type StoredProof,
+  type ProofOfPersist,
   sliceOf,
   type Turn,
   unusablePrefixes,
@@ -31,15 +31,15 @@ export const openTimeoutMs = 2_000;
  * Replaces `openTimeoutMs` for a block that the run directory did not have. It normally waits only for the check of the
  * host's addresses, for which any other block would wait too.
  */
-const createTimeoutMs = 60_000;
+const newBlockOpenTimeoutMs = 60_000;
 
 /** The time at which an opening block becomes `late`. */
 export function openDeadlineMs({ openedAtMs, wasAbsent }: Readonly<BlockState>): number {
-  return openedAtMs + (wasAbsent ? createTimeoutMs : openTimeoutMs);
+  return openedAtMs + (wasAbsent ? newBlockOpenTimeoutMs : openTimeoutMs);
 }
 
 /** True if this node has a block of the pool that is open or opening. */
-export function hasOpenOrOpening({ blocks }: NodeState, { name }: Pool): boolean {
+export function hasOpenOrOpeningBlock({ blocks }: NodeState, { name }: Pool): boolean {
   for (const { pool, phase } of blocks.values())
     if (pool === name && (phase === 'open' || phase === 'opening')) return true;
   return false;
@@ -71,25 +71,25 @@ export function countFreeAddresses(state: NodeState, pool: Pool): number {
  */
 export function openBlock(
   turn: Turn,
-  _: StoredProof,
+  _: ProofOfPersist,
   pool: Pool,
   prefix: Cidr,
   isNew: boolean,
 ): void {
-  open(turn, pool, prefix, isNew);
+  beginOpeningBlock(turn, pool, prefix, isNew);
 }
 
 /** Opens an offline block that was withdrawn empty, and is still committed. */
-export function reopenWithdrawn(turn: Turn, { pool: name, prefix }: Piece): void {
+export function reopenWithdrawnBlock(turn: Turn, { pool: name, prefix }: Piece): void {
   const pool = turn.state.pools.get(name);
-  if (pool !== undefined) open(turn, pool, prefix, true);
+  if (pool !== undefined) beginOpeningBlock(turn, pool, prefix, true);
 }
 
 /**
  * Opens an offline block before this start has booted. Like a block found at startup, it is used until the register has
  * been read.
  */
-export function openUnconfirmed(turn: Turn, { pool: name, prefix }: Piece): void {
+export function openOfflineBlockEarly(turn: Turn, { pool: name, prefix }: Piece): void {
   const { state, env } = turn;
   const pool = state.pools.get(name);
   if (pool === undefined) return;
@@ -107,7 +107,7 @@ export function openUnconfirmed(turn: Turn, { pool: name, prefix }: Piece): void
   sendBlockEffect(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
 }
 
-function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
+function beginOpeningBlock(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   const { state, env } = turn;
   if (state.isInDoubt || isYielding(state, pool.name, prefix)) return;
   const key = blockKey(pool.name, prefix);
@@ -144,7 +144,7 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
  * Opens every committed block after a start. It closes disputed blocks again at once, because the check for disputes
  * otherwise waits for a new record.
  */
-export function openAllBlocks(turn: Turn, durable: StoredProof): void {
+export function openAllBlocks(turn: Turn, durable: ProofOfPersist): void {
   for (const pool of turn.state.pools.values()) {
     for (const { prefix } of ofUse(estateOf(turn.state).holdings, pool.name, 'committed')) {
       openBlock(turn, durable, pool, prefix, false);
@@ -157,7 +157,7 @@ export function openAllBlocks(turn: Turn, durable: StoredProof): void {
  * Opens committed blocks that this start does not remember committing. Example: a write got no quorum in time and
  * seemed lost, but a guardian later built on it, which decided it after all.
  */
-export function openMissingBlocks(turn: Turn, durable: StoredProof): void {
+export function openMissingBlocks(turn: Turn, durable: ProofOfPersist): void {
   const { state } = turn;
   if (!state.booted || state.quarantined) return;
   // A leaving node opens blocks only if it has had durable addresses. It may have inherited a block with such

@@ -17,7 +17,7 @@ type Node = { readonly state: NodeState; readonly env: Pick<Env, 'replica'> };
  * If pins would split a prefix into more parts than this, the whole prefix stays in hold-down, so that the register
  * stays small. An honest member's blocks are mostly adjacent, and never come close.
  */
-const maxParts = 1024;
+const maxPartsAroundPins = 1024;
 
 /** The blocks of a pool that other members pin, apart from the members in `except`. */
 export function pinsOfOthers(
@@ -52,13 +52,13 @@ export function createPinCheck(node: Node): (piece: Piece) => boolean {
 /** Queues the end of a prefix's hold-down, except for its pinned blocks. */
 export function endHoldDown(turn: Turn, { pool, prefix }: Piece): void {
   const parts = subtract(prefixOf(prefix), pinsOfOthers(turn, pool)).map(formatPrefix);
-  if (parts.length > maxParts) return;
+  if (parts.length > maxPartsAroundPins) return;
   for (const part of parts)
     queueIntent(turn, { kind: 'change', change: { kind: 'rested', pool, prefix: part } });
 }
 
 /** Ends the hold-downs that an operator has waived after the `forget`. Called in every step. */
-export function applyWaivers(turn: Turn): void {
+export function applyHoldDownWaivers(turn: Turn): void {
   const { state, env } = turn;
   if (state.rests.size === 0 && state.pinnedHoldDowns.size === 0) return;
   if (!state.booted || state.quarantined) return;

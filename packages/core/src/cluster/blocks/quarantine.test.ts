@@ -4,7 +4,7 @@ import { pool } from '../reducer/testEntries.ts';
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import { raiseAlarm } from '../state/index.ts';
-import { isServing } from './close.ts';
+import { isServingAddresses } from './close.ts';
 import { addHandoverBlock, keepHandoverBlock, withdrawHandoverBlock } from './handover.ts';
 import { quarantine } from './quarantine.ts';
 import { bringToPhase } from './testBlock.ts';
@@ -32,7 +32,7 @@ describe('quarantine', () => {
       `closeBlock ${other}`,
       'alarm rolled-back',
     ]);
-    expect([node.isQuarantined, isServing(node.turn().state)]).toEqual([true, false]);
+    expect([node.isQuarantined, isServingAddresses(node.turn().state)]).toEqual([true, false]);
   });
 
   it('leaves intact blocks open if its cause is a wiped run directory', () => {

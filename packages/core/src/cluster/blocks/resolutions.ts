@@ -27,7 +27,7 @@ export function applyResolutions(turn: Turn): void {
   if (standing.length + waiting.length === 0 || !state.booted || state.quarantined) return;
   yieldPieces(turn, overruledHoldings(turn));
   for (const { body, missing } of waiting) {
-    if (missing.includes(state.member)) yieldAndSign(turn, body);
+    if (missing.includes(state.member)) yieldAndSignResolution(turn, body);
   }
   if (standing.length > 0 && !state.isLeaving) reopenResolvedBlocks(turn);
 }
@@ -39,7 +39,7 @@ function overruledHoldings({ state, env }: Turn): readonly Piece[] {
   );
 }
 
-function yieldAndSign(turn: Turn, body: RulingBody): void {
+function yieldAndSignResolution(turn: Turn, body: RulingBody): void {
   const { state, env } = turn;
   const { holdings, outbox } = estateOf(state);
   const { view } = env.replica;

@@ -1,13 +1,13 @@
 /** Puts a block into a given phase, for the tests of this module. */
 import type { Cidr } from '../../address/types.ts';
-import type { BlockPhase, StoredProof, Turn } from '../state/index.ts';
+import type { BlockPhase, ProofOfPersist, Turn } from '../state/index.ts';
 import { closeBlock } from './close.ts';
 import { markLateBlocks, openBlock, openTimeoutMs } from './open.ts';
 import { recordFoundBlocks } from './unowned.ts';
-import { noteOpened, noteWithdrawn } from './usage.ts';
+import { recordBlockOpened, recordBlockWithdrawn } from './usage.ts';
 
 /** A stand-in for the proof that a write is stored. */
-export const storedProof: StoredProof = {} as StoredProof;
+export const storedProof: ProofOfPersist = {} as ProofOfPersist;
 
 type OrdinaryPhase = Exclude<BlockPhase, 'lent' | 'borrowed'>;
 
@@ -30,7 +30,7 @@ export function bringToPhase(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): vo
   const { name } = pool;
   const open = (): void => {
     openBlock(turn, storedProof, pool, prefix, true);
-    noteOpened(turn, name, prefix);
+    recordBlockOpened(turn, name, prefix);
   };
   const setups: Readonly<Record<OrdinaryPhase, () => void>> = {
     found: () => recordFoundBlocks(turn, [{ pool: name, prefix, used: 0 }]),
@@ -57,7 +57,7 @@ export function bringToPhase(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): vo
     withdrawn: () => {
       open();
       closeBlock(turn, 'spare', name, prefix);
-      noteWithdrawn(turn, name, prefix);
+      recordBlockWithdrawn(turn, name, prefix);
     },
   };
   setups[phase]();

@@ -5,16 +5,16 @@
 import { covers, prefixOf, sizeOf, subtract } from '../../address/index.ts';
 import { countSpans } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
-import { automaticSpans, usableBlocks } from '../../book/automatic.ts';
+import { autoAllocatableSpans, usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 
-type Shares = ReadonlyMap<MemberId, bigint>;
+type PoolSharesByMember = ReadonlyMap<MemberId, bigint>;
 
 /** How much of a pool is allocated automatically. */
-export interface Capacity {
+export interface PoolCapacity {
   /** The blocks that have an automatically allocated address, as merged prefixes. `unusable` has the others. */
   readonly usable: readonly Prefix[];
   readonly unusable: readonly Prefix[];
@@ -23,12 +23,15 @@ export interface Capacity {
 }
 
 /** Caches for results that most steps need. Pools and shares are immutable. */
-const capacities = new WeakMap<Pool, Capacity>();
-const sharesCache = new WeakMap<Shares, { readonly pool: Pool; readonly shares: Shares }>();
+const capacityCache = new WeakMap<Pool, PoolCapacity>();
+const sharesCache = new WeakMap<
+  PoolSharesByMember,
+  { readonly pool: Pool; readonly shares: PoolSharesByMember }
+>();
 
 /** The capacity of a pool. A disabled pool has none. */
-export function capacityOf(pool: Pool): Capacity {
-  const cached = capacities.get(pool);
+export function capacityOf(pool: Pool): PoolCapacity {
+  const cached = capacityCache.get(pool);
   if (cached !== undefined) return cached;
   const poolLayout = bookPool(pool);
   const usable = usableBlocks(poolLayout);
@@ -36,14 +39,14 @@ export function capacityOf(pool: Pool): Capacity {
     usable,
     unusable: subtract(poolLayout.prefix, usable),
     blocks: usable.reduce((sum, { length }) => sum + 2 ** (pool.blockLength - length), 0),
-    addresses: Number(countSpans(automaticSpans(poolLayout, poolLayout.prefix))),
+    addresses: Number(countSpans(autoAllocatableSpans(poolLayout, poolLayout.prefix))),
   };
-  capacities.set(pool, capacity);
+  capacityCache.set(pool, capacity);
   return capacity;
 }
 
 /** How many addresses in usable blocks each member owns, as the view has it. */
-export function usableShares(view: OwnershipView, pool: Pool): Shares {
+export function usableShares(view: OwnershipView, pool: Pool): PoolSharesByMember {
   const all = view.shares(pool.name);
   const { usable, unusable } = capacityOf(pool);
   if (unusable.length === 0) return all;
@@ -55,7 +58,11 @@ export function usableShares(view: OwnershipView, pool: Pool): Shares {
 }
 
 /** How many addresses of these disjoint prefixes each member owns. Members that own none are left out. */
-export function sharesWithin(view: OwnershipView, pool: Pool, area: readonly Prefix[]): Shares {
+export function sharesWithin(
+  view: OwnershipView,
+  pool: Pool,
+  area: readonly Prefix[],
+): PoolSharesByMember {
   const shares = new Map<MemberId, bigint>();
   for (const { owner, prefix } of view.pieces(pool.name)) {
     const size = overlapSize(prefixOf(prefix), area);

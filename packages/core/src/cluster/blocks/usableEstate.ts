@@ -7,7 +7,7 @@ import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, internalState, type NodeState } from '../state/index.ts';
-import { isContradicted } from './disputes.ts';
+import { isContradictedByView } from './disputes.ts';
 import { capacityOf } from './usable.ts';
 
 type Holdings = Estate['holdings'];
@@ -16,10 +16,10 @@ type Holdings = Estate['holdings'];
  * Removes some space from holdings. A filter returns the same array if it removes nothing, so that the caches of later
  * filters still apply.
  */
-type Filter = (holdings: Holdings, state: NodeState, view: OwnershipView) => Holdings;
+type HoldingsFilter = (holdings: Holdings, state: NodeState, view: OwnershipView) => Holdings;
 
 /** Filters out blocks with an address that is live on this host without a claim. */
-const withoutHeld = createFilter(
+const withoutHeldBlocks = createFilter(
   (state) => internalState(state).held,
   (state) =>
     [...internalState(state).held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
@@ -51,7 +51,7 @@ const withoutCooldowns = createFilter(
 );
 
 /** Filters out blocks in which no address is allocated automatically. */
-const withoutUnusable = createFilter(
+const withoutUnusableBlocks = createFilter(
   (state) => state.pools,
   ({ pools }) =>
     [...pools.values()].flatMap((pool) =>
@@ -60,7 +60,7 @@ const withoutUnusable = createFilter(
 );
 
 /** Filters out single-address reserve blocks that are kept for a sticky name. */
-const withoutSticky = createFilter(
+const withoutStickyBlocks = createFilter(
   (state) => state.names?.kept,
   ({ names }, holdings) => {
     const reserve = holdings.filter(({ use }) => use === 'reserve');
@@ -106,7 +106,7 @@ function blocksFilledBy(pool: Pool, fencedPrefixes: readonly Prefix[]): readonly
   return [...wholeBlocks, ...filled.map(({ block }) => block)];
 }
 
-type Purpose =
+type SpacePurpose =
   | 'own'
   | 'openNamed'
   | 'open'
@@ -118,48 +118,60 @@ type Purpose =
   | 'grant';
 
 /** For each purpose, the filters that remove the space which may not be used for it. */
-const filtersByPurpose: Readonly<Record<Purpose, readonly Filter[]>> = {
+const filtersByPurpose: Readonly<Record<SpacePurpose, readonly HoldingsFilter[]>> = {
   /** The space that this node may treat as its own. */
-  own: [withoutUncertain],
+  own: [withoutSpaceInDoubt],
   /** The space that this node may open for a requested address. */
-  openNamed: [withoutUncertain, withoutExcluded],
+  openNamed: [withoutSpaceInDoubt, withoutExcluded],
   /** The space that this node may open for any container. */
-  open: [withoutUncertain, withoutExcluded, withoutUnusable, withoutSticky, withoutCooldowns],
+  open: [
+    withoutSpaceInDoubt,
+    withoutExcluded,
+    withoutUnusableBlocks,
+    withoutStickyBlocks,
+    withoutCooldowns,
+  ],
   /** The space that this node may pass on even if containers cannot use it, as it does when it leaves. */
-  transfer: [withoutHeld, withoutUncertain, withoutUnpublished],
+  transfer: [withoutHeldBlocks, withoutSpaceInDoubt, withoutUnpublished],
   /** The same, for a recipient that cannot be told of cooldowns. */
-  transferCooled: [withoutHeld, withoutUncertain, withoutUnpublished, withoutCooldowns],
+  transferCooled: [withoutHeldBlocks, withoutSpaceInDoubt, withoutUnpublished, withoutCooldowns],
   /** The space that this node may grant to a member that requests a specific block. */
-  grantNamed: [withoutHeld, withoutUncertain, withoutUnpublished, withoutExcluded],
+  grantNamed: [withoutHeldBlocks, withoutSpaceInDoubt, withoutUnpublished, withoutExcluded],
   /** The space that this node counts when it reports its free addresses. This includes sticky addresses. */
-  count: [withoutHeld, withoutUncertain, withoutUnpublished, withoutExcluded, withoutUnusable],
-  /** The space that this node may grant to a member that requests any free space. */
-  grant: [
-    withoutHeld,
-    withoutUncertain,
+  count: [
+    withoutHeldBlocks,
+    withoutSpaceInDoubt,
     withoutUnpublished,
     withoutExcluded,
-    withoutUnusable,
+    withoutUnusableBlocks,
+  ],
+  /** The space that this node may grant to a member that requests any free space. */
+  grant: [
+    withoutHeldBlocks,
+    withoutSpaceInDoubt,
+    withoutUnpublished,
+    withoutExcluded,
+    withoutUnusableBlocks,
     withoutFenced,
-    withoutSticky,
+    withoutStickyBlocks,
     withoutCooldowns,
   ],
   /** The same, once the cooldowns have ended. */
   grantSoon: [
-    withoutHeld,
-    withoutUncertain,
+    withoutHeldBlocks,
+    withoutSpaceInDoubt,
     withoutUnpublished,
     withoutExcluded,
-    withoutUnusable,
+    withoutUnusableBlocks,
     withoutFenced,
-    withoutSticky,
+    withoutStickyBlocks,
   ],
 };
 
 /** The part of an estate that may be used for a purpose. The default is the estate that the register decided last. */
 export function usableEstate(
   { state, env }: { readonly state: NodeState; readonly env: Pick<Env, 'replica'> },
-  purpose: Purpose,
+  purpose: SpacePurpose,
   estate: Estate = estateOf(state),
 ): Estate {
   let { holdings } = estate;
@@ -180,7 +192,7 @@ export function allowedEstate(
   const holdings = withoutExcluded(estate.holdings, state);
   return {
     ...estate,
-    holdings: addresses === 'requested' ? holdings : withoutUnusable(holdings, state),
+    holdings: addresses === 'requested' ? holdings : withoutUnusableBlocks(holdings, state),
   };
 }
 
@@ -188,7 +200,7 @@ export function allowedEstate(
  * Returns the holdings without disputed space, and without space that another member's containers use on this machine,
  * whatever pool and block size that member had.
  */
-function withoutUncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
+function withoutSpaceInDoubt(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
   let holdings = all;
   for (const { phase, prefix } of state.blocks.values()) {
     if (phase !== 'lost') continue;
@@ -199,7 +211,7 @@ function withoutUncertain(all: Holdings, state: NodeState, view: OwnershipView):
   }
   // Space that was lost in a dispute resolution belongs to others, even if this node has not yielded it yet.
   const isLost = (each: Holdings[number]): boolean =>
-    view.status(each.record) === 'fallen' || isContradicted(state, view, each);
+    view.status(each.record) === 'fallen' || isContradictedByView(state, view, each);
   return holdings.some(isLost) ? holdings.filter((each) => !isLost(each)) : holdings;
 }
 

@@ -36,7 +36,7 @@ export function recordUsage(
  * Handles the run directory's report that a block is open. Returns true if the block has just opened, and false if it
  * merely stays open after an attempted withdrawal.
  */
-export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
+export function recordBlockOpened({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.isPublishing) block.isPublishing = false;
   if (block?.phase === 'withdrawing') block.phase = 'open';
@@ -50,7 +50,7 @@ export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): bo
  * A block was wiped from the run directory, so it no longer counts as free space. It stays `withdrawing` until an
  * operator accepts the loss.
  */
-export function noteWiped({ state }: Turn, pool: string, prefix: Cidr): void {
+export function recordBlockWiped({ state }: Turn, pool: string, prefix: Cidr): void {
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.isPublishing) block.isPublishing = false;
   if (block !== undefined && allocatablePhases.has(block.phase)) block.phase = 'withdrawing';
@@ -62,7 +62,7 @@ const allocatablePhases: ReadonlySet<BlockPhase> = new Set(['opening', 'late', '
  * Handles the report that a withdrawn block has left the run directory. Returns true if this node owns the block and
  * may return it to the reserve.
  */
-export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
+export function recordBlockWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   const { blocks, blockRequests } = sliceOf(turn.state, 'blocks');
   const key = blockKey(pool, prefix);
   blockRequests.delete(key);
@@ -82,7 +82,7 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
 }
 
 /** Stops tracking a withdrawn block, which the register has returned to the reserve. */
-export function noteReleased({ state }: Turn, pool: string, prefix: Cidr): void {
+export function recordBlockReleased({ state }: Turn, pool: string, prefix: Cidr): void {
   const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(pool, prefix);
   // Keep tracking a `lost` block, so that it is not granted. It was found open during the write, and may have

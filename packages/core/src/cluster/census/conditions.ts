@@ -9,17 +9,17 @@ import { isBarredByCensus, latestAcceptor } from '../guarding/index.ts';
 import {
   hasRecentlyTimedOut,
   hasSynchronized,
-  isOwnSealed,
+  isOwnRegisterSealed,
   isReachable,
   knownMembers,
-  type Moment,
   mayBeReachable,
   type NodeContext,
+  type NodeWithClock,
   seemsAlive,
 } from '../members/index.ts';
 import { maxBackoffMs } from '../recovery/index.ts';
 import { hasLostQuorum } from '../register/index.ts';
-import { estateOf, mayBeOutdated, type NodeState, type Turn } from '../state/index.ts';
+import { estateOf, hasUnadoptedCheckpoint, type NodeState, type Turn } from '../state/index.ts';
 
 /** Why these members cannot be force-forgotten now, as a message; undefined if they can. */
 export function forceForgetProblem(
@@ -39,23 +39,23 @@ export function censusProblem(turn: Turn, owners: readonly MemberId[]): string |
   const { state, env } = turn;
   if (owners.includes(state.member)) return forgetRefusalText('self', {});
   if (state.quarantined) return forgetRefusalText('quarantined', {});
-  if (isOwnSealed(turn)) return forgetRefusalText('ended', {});
+  if (isOwnRegisterSealed(turn)) return forgetRefusalText('ended', {});
   // A node with an outdated checkpoint would poll only the members that it knows, and inherit space that others own by
   // now.
-  if (mayBeOutdated(state)) return forgetRefusalText('behind', {});
+  if (hasUnadoptedCheckpoint(state)) return forgetRefusalText('behind', {});
   if (!hasSynchronized(turn)) return forgetRefusalText('never-synchronized', {});
   if (state.censuses.taken !== undefined) return forgetRefusalText('census-running', {});
   if (!state.booted && !hasLostQuorum(turn, owners) && !isLastMember(turn, owners)) {
     return forgetRefusalText('starting', {});
   }
   for (const owner of owners) {
-    const isRetiredOwner = isRetired(env.replica, owner) && hasLeftovers(turn, owner);
+    const isRetiredOwner = isRetired(env.replica, owner) && hasLeftoverSpace(turn, owner);
     if (!isRetiredOwner && !env.replica.admissions.wasAdmitted(owner))
       return forgetRefusalText('unknown', { member: owner });
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
       return forgetRefusalText('connected', { member: owner });
     }
-    if (mustForgetFirst(turn, owner, owners)) {
+    if (mustTryPlainForgetFirst(turn, owner, owners)) {
       return forgetRefusalText('quorum-reachable', { member: owner });
     }
   }
@@ -75,7 +75,11 @@ export function isLastMember(turn: Turn, owners: readonly MemberId[]): boolean {
  * It is false on a node that has not booted, which refuses a plain `forget`. It is also false on a node that needs the
  * census to restore its own quorum, unless the owner went silent only a moment ago.
  */
-function mustForgetFirst(turn: Turn, owner: MemberId, owners: readonly MemberId[]): boolean {
+function mustTryPlainForgetFirst(
+  turn: Turn,
+  owner: MemberId,
+  owners: readonly MemberId[],
+): boolean {
   if (!turn.state.booted || !canBeForgotten(turn, owner)) return false;
   return !hasLostQuorum(turn, owners) || hasRecentlyTimedOut(turn, owner);
 }
@@ -84,7 +88,7 @@ function mustForgetFirst(turn: Turn, owner: MemberId, owners: readonly MemberId[
  * True while a quorum of the owner's guardians seems to be left, so that an ordinary forget can seal its register. Some
  * guardians may have stopped voting, or may never have been seeded. Only a failed `forget` reveals that.
  */
-export function canBeForgotten(turn: NodeContext & Moment, owner: MemberId): boolean {
+export function canBeForgotten(turn: NodeContext & NodeWithClock, owner: MemberId): boolean {
   if (hasRecoveryFailed(turn.state, owner) || turn.env.replica.registers.isGone(owner))
     return false;
   return seemsToHaveQuorum(turn, owner);
@@ -94,7 +98,7 @@ export function canBeForgotten(turn: NodeContext & Moment, owner: MemberId): boo
  * True if a departed, unreachable member still owns space in the view, or this node's outbox has a grant to it. A
  * census treats such a member as if its register had never been sealed.
  */
-export function hasLeftovers({ state, env }: NodeContext, member: MemberId): boolean {
+export function hasLeftoverSpace({ state, env }: NodeContext, member: MemberId): boolean {
   const { registers, view } = env.replica;
   if (!registers.isGone(member) || isReachable(state, member)) return false;
   const hasPendingGrant = estateOf(state).outbox.some(({ to }) => to === member);
@@ -102,8 +106,11 @@ export function hasLeftovers({ state, env }: NodeContext, member: MemberId): boo
 }
 
 /** True if a departed member has leftover space that only a census can reclaim. */
-export function hasStrandedSpace(turn: NodeContext & Moment, member: MemberId): boolean {
-  if (!hasLeftovers(turn, member)) return false;
+export function hasSpaceNeedingCensus(
+  turn: NodeContext & NodeWithClock,
+  member: MemberId,
+): boolean {
+  if (!hasLeftoverSpace(turn, member)) return false;
   const { state, env } = turn;
   const { registers } = env.replica;
   // The heir of a force-forgotten member reclaims leftover space automatically, so that space is stranded only if the
@@ -139,7 +146,7 @@ function hasRecoveryFailed(state: NodeState, member: MemberId): boolean {
 
 /** True if the owner's guardians are known, and those that are not absent form a quorum. */
 export function seemsToHaveQuorum(
-  turn: NodeContext & Moment,
+  turn: NodeContext & NodeWithClock,
   owner: MemberId,
   isAbsent: (member: MemberId) => boolean = (member) => !seemsAlive(turn, member),
 ): boolean {
@@ -200,7 +207,7 @@ export function minCensusGapMs(turn: NodeContext): number {
 }
 
 /** True while this node runs a census, or would refuse another because it has just answered one. */
-export function isCensusRunning(turn: NodeContext & Moment): boolean {
+export function isCensusRunning(turn: NodeContext & NodeWithClock): boolean {
   const { taken, answered } = turn.state.censuses;
   if (taken !== undefined) return true;
   return answered !== undefined && turn.env.nowMs - answered.sinceMs < minCensusGapMs(turn);

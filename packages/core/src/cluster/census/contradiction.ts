@@ -21,7 +21,7 @@ export function findContradiction(
     if (ownAnswer === undefined) continue;
     for (const [other, answer] of answers) {
       if (other === member) continue;
-      const problem = findConflict(member, ownAnswer, other, answer);
+      const problem = findConflictBetweenAnswers(member, ownAnswer, other, answer);
       if (problem !== undefined) return { member, problem };
     }
     const lost = findUnreportedPiece(view, member, answers);
@@ -54,7 +54,7 @@ function recoveryAdvice(member: MemberId): string {
   return `its register has lost its quorum and cannot be recovered: stop ${member} and forget it with \`unsafe\` as well`;
 }
 
-function findConflict(
+function findConflictBetweenAnswers(
   member: MemberId,
   ownAnswer: CensusAnswer,
   other: MemberId,
@@ -62,11 +62,11 @@ function findConflict(
 ): string | undefined {
   const peerCounters = answer.dealings.find((each) => each.member === member);
   const ownCounters = ownAnswer.dealings.find((each) => each.member === other);
-  const isAhead =
+  const arePeerCountersAhead =
     (peerCounters?.taken ?? 0) > (ownCounters?.out ?? 0) ||
     (peerCounters?.given ?? 0) > (ownCounters?.taken ?? 0);
   const advice = recoveryAdvice(member);
-  if (isAhead)
+  if (arePeerCountersAhead)
     return `${other} has recorded grants from or to ${member} that are missing from that host's own state; ${advice}`;
   const outgoingGrants = answer.leaving.filter(({ to }) => to !== member);
   const sharedPiece = ownAnswer.held.find((each) =>

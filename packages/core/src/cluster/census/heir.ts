@@ -25,8 +25,8 @@ import {
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { CensusAnswer, CensusScope, Input } from '../contract/index.ts';
 import { countDurableAtRisk, isPublishingProof, publishProof } from '../guarding/index.ts';
-import { isOwnSealed, mayBeReachable } from '../members/index.ts';
-import { emitForgotten, noteConfirmation } from '../recovery/index.ts';
+import { isOwnRegisterSealed, mayBeReachable } from '../members/index.ts';
+import { emitForgotten, recordForgetConfirmation } from '../recovery/index.ts';
 import { waiveConfirmation } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
@@ -43,7 +43,7 @@ import {
   censusParticipants,
   censusTimeoutMs,
   forceForgetProblem,
-  hasLeftovers,
+  hasLeftoverSpace,
   isLastMember,
   orderFor,
 } from './conditions.ts';
@@ -67,24 +67,25 @@ export function onForceForget(
   const { taken } = turn.state.censuses;
   if (taken?.named.join() === named.join() && taken.now === now) return;
   const problem =
-    forceForgetProblem(turn, named, orders) ?? durableProblem(turn, named, releaseDurable);
+    forceForgetProblem(turn, named, orders) ?? durableLossProblem(turn, named, releaseDurable);
   if (problem !== undefined) {
     for (const each of named)
       emitForgotten(turn, each, 'refused', `${problem}; nothing was changed`);
     return;
   }
-  for (const member of named) noteConfirmation(turn, member, now);
+  for (const member of named) recordForgetConfirmation(turn, member, now);
   if (isLastMember(turn, named)) waiveConfirmation(turn);
   // The census need not reclaim from a member that departed without a force-forget and has no space left. An operator
   // may still name such a member, because the census also restores the registers that lost their quorum with it.
   const { registers } = turn.env.replica;
   const owners = named.filter(
-    (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
+    (each) =>
+      !registers.isGone(each) || registers.isOverridden(each) || hasLeftoverSpace(turn, each),
   );
   startCensus(turn, { named, owners, orders, now, allDestroyed });
 }
 
-function durableProblem(
+function durableLossProblem(
   { state, env }: Turn,
   members: readonly MemberId[],
   confirmedCount?: number,
@@ -188,7 +189,7 @@ function evaluateRound(turn: Turn, census: Census, participants: readonly Member
   if (publishPoolAdditions(turn, census)) return startRound(census, census.stuck);
   if (census.stuck.length > 0) return restoreRegisters(turn, census);
   const unbarredAnswers = [...census.answers].filter(([, { isShut }]) => !isShut);
-  if (unbarredAnswers.length > 0) return retryUnbarred(turn, census, unbarredAnswers);
+  if (unbarredAnswers.length > 0) return retryUnbarredMembers(turn, census, unbarredAnswers);
   const answers = [...census.answers.values()];
   census.inherits = new Map(
     census.owners.map((owner) => {
@@ -204,17 +205,17 @@ function evaluateRound(turn: Turn, census: Census, participants: readonly Member
  * Handles members whose census answers show that they could not yet bar the force-forgotten members. If some have lost
  * their quorum, starts a round that makes each of those its own only guardian. Otherwise polls them again.
  */
-function retryUnbarred(
+function retryUnbarredMembers(
   { state, env }: Turn,
   census: Census,
   unbarredAnswers: readonly (readonly [MemberId, CensusAnswer])[],
 ): void {
   const { registers } = env.replica;
-  const stuck = unbarredAnswers.flatMap(([member, { own }]) => {
+  const lostQuorumStatements = unbarredAnswers.flatMap(([member, { own }]) => {
     const isOwn = own?.member === member && isStuckSigned(state.network, env.verify, own);
     return isOwn && (registers.givenBack(member)?.epoch ?? 0) <= own.epoch ? [own] : [];
   });
-  if (stuck.length > 0) return startRound(census, stuck);
+  if (lostQuorumStatements.length > 0) return startRound(census, lostQuorumStatements);
   for (const [member] of unbarredAnswers) census.answers.delete(member);
 }
 
@@ -233,7 +234,7 @@ function restoreRegisters(turn: Turn, census: Census): void {
   const isRestored = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
   const missing = census.stuck.filter((each) => !isRestored(each));
-  const overrides = missing.flatMap((each) => buildConsentedOverride(turn, census, each) ?? []);
+  const overrides = missing.flatMap((each) => buildSoleGuardianOverride(turn, census, each) ?? []);
   // Restart the poll if a member that reported a lost quorum has not consented to becoming its own only guardian. It
   // may have moved to other guardians meanwhile, and would lose the writes that they decided.
   if (overrides.length < missing.length) return startRound(census, []);
@@ -251,7 +252,7 @@ function restoreRegisters(turn: Turn, census: Census): void {
  * Builds the override that makes `stuck`, a running member that has lost its quorum, its own only guardian. Returns
  * undefined unless its answer in this round of the census has a valid consent for the same epoch.
  */
-function buildConsentedOverride(
+function buildSoleGuardianOverride(
   { state, env }: Turn,
   census: Census,
   stuck: Stuck,
@@ -324,10 +325,10 @@ export function censusWakeMs({ censuses }: NodeState): number {
  * Starts a census if force-forgotten members whose heir is this node still own space. Tries once for each such set of
  * pieces.
  */
-export function reclaimLeftovers(turn: Turn): void {
+export function reclaimLeftoverSpace(turn: Turn): void {
   const { state, env } = turn;
   const { registers, view } = env.replica;
-  if (!state.booted || state.quarantined || isOwnSealed(turn)) return;
+  if (!state.booted || state.quarantined || isOwnRegisterSealed(turn)) return;
   if (state.censuses.taken !== undefined || registers.overridden.size === 0) return;
   const orders: GiveUpOrder[] = [];
   const pieces: string[] = [];

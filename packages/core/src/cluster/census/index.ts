@@ -8,7 +8,7 @@
 export {
   canBeForgotten,
   censusProblem,
-  hasStrandedSpace,
+  hasSpaceNeedingCensus,
   isCensusRunning,
   seemsToHaveQuorum,
 } from './conditions.ts';
@@ -18,7 +18,7 @@ export {
   censusWakeMs,
   onCensusAnswer,
   onForceForget,
-  reclaimLeftovers,
+  reclaimLeftoverSpace,
   recordOwnAnswer,
 } from './heir.ts';
 export { onRelayedGrant, relayGrants } from './lostRecords.ts';

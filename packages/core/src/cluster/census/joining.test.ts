@@ -89,9 +89,12 @@ it("an unsynchronized node advises synchronizing first, and its later census tak
 it.each([
   [founder, 'b'],
   ['b', founder],
-])('in a cluster of two, member %s may force-forget member %s after restarting alone', (heir, dead) => {
-  const cluster = new TestCluster([founder, 'b'], tuning);
-  cluster.down(dead);
-  restart(cluster, heir);
-  expect(problemOn(cluster, heir, dead)).toBeUndefined();
-});
+])(
+  'in a cluster of two, member %s may force-forget member %s after restarting alone',
+  (heir, dead) => {
+    const cluster = new TestCluster([founder, 'b'], tuning);
+    cluster.down(dead);
+    restart(cluster, heir);
+    expect(problemOn(cluster, heir, dead)).toBeUndefined();
+  },
+);

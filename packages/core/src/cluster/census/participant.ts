@@ -14,7 +14,7 @@ import { isStuckSigned, signConsent } from '../../register/index.ts';
 import {
   type CensusAnswer,
   type CensusScope,
-  type Dealings,
+  type GrantCounters,
   type Message,
   maxCensusItems,
 } from '../contract/index.ts';
@@ -24,9 +24,9 @@ import {
   dropRecovery,
   ensureInReplica,
   publishedTakeBacks,
-  withOwnVotes,
+  withOwnGuardiansVotes,
 } from '../recovery/index.ts';
-import { hasLostQuorum, signLostQuorum } from '../register/index.ts';
+import { hasLostQuorum, signLostQuorumStatement } from '../register/index.ts';
 import { unprovenReclaims } from '../replication/index.ts';
 import {
   type CensusPoll,
@@ -126,7 +126,7 @@ function lostQuorumFields(
   stuck: CensusScope['stuck'],
 ): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
-  const own = signLostQuorum(turn);
+  const own = signLostQuorumStatement(turn);
   const isListed = stuck.some(({ member, epoch }) => member === own.member && epoch === own.epoch);
   return isListed ? { own, consent: signConsent(state.network, env.signer, own) } : { own };
 }
@@ -166,7 +166,8 @@ function barMembers(turn: Turn, owners: readonly MemberId[]): boolean {
     const isPending = isChangePending(state, 'shut', (change) => change.member === member);
     if (isPending) continue;
     const reclaimsWithoutProof = unprovenReclaims(turn, estate, member);
-    for (const record of reclaimsWithoutProof) ensureInReplica(turn, withOwnVotes(turn, record));
+    for (const record of reclaimsWithoutProof)
+      ensureInReplica(turn, withOwnGuardiansVotes(turn, record));
     if (reclaimsWithoutProof.length > 0) continue;
     for (const change of publishedTakeBacks(turn, estate, member))
       queueIntent(turn, { kind: 'change', change });
@@ -210,7 +211,7 @@ function buildAnswer(turn: Turn, scope: CensusScope, hasBarred: boolean): Census
  * Returns this node's grant counters for the members that have lost their quorum. If this node has lost its own,
  * returns all its counters.
  */
-function grantCounters(state: NodeState, { stuck }: CensusScope): readonly Dealings[] {
+function grantCounters(state: NodeState, { stuck }: CensusScope): readonly GrantCounters[] {
   const estate = estateOf(state);
   const lacksQuorum = (member: MemberId): boolean => stuck.some((each) => each.member === member);
   const all = new Set([...Object.keys(estate.in), ...Object.keys(estate.out)]);

@@ -5,9 +5,9 @@
 import { entryId } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { compareBallots } from '../../register/index.ts';
-import type { CensusScope, KeptAddition } from '../contract/index.ts';
+import type { CensusScope, ReportedPoolAddition } from '../contract/index.ts';
 import { latestAcceptor } from '../guarding/index.ts';
-import { isSigned } from '../replication/index.ts';
+import { isValidlySignedRecord } from '../replication/index.ts';
 import type { Census, NodeState, Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
 
@@ -15,7 +15,7 @@ import { queueIntent } from '../writes/index.ts';
 export function unpublishedPoolAdditions(
   state: NodeState,
   { owners }: CensusScope,
-): readonly KeptAddition[] {
+): readonly ReportedPoolAddition[] {
   return owners.flatMap((owner) => {
     const { accepted, set } = latestAcceptor(state, owner)?.record ?? {};
     const record = accepted?.cell.value.unpublished?.find(({ body }) => body.kind === 'pool');
@@ -57,13 +57,13 @@ function isPublishable(turn: Turn, record: SignedRecord): boolean {
   const { pool, prefix, owner, predecessors, kind } = record.body;
   const { replica } = turn.env;
   if (kind !== 'pool' || record.writer !== owner) return false;
-  if (replica.has(entryId(record)) || !isSigned(turn, record)) return false;
+  if (replica.has(entryId(record)) || !isValidlySignedRecord(turn, record)) return false;
   const viewEntry = replica.view.lookup(pool, prefix);
   return (
     viewEntry?.owner === owner && !viewEntry.disputed && predecessors.includes(viewEntry.record)
   );
 }
 
-function byAge(one: KeptAddition, other: KeptAddition): number {
+function byAge(one: ReportedPoolAddition, other: ReportedPoolAddition): number {
   return one.epoch - other.epoch || compareBallots(one.ballot, other.ballot);
 }

@@ -1,7 +1,7 @@
 import { assert, expect, it, vi } from 'vitest';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, pool } from '../reducer/testEntries.ts';
-import { hasStrandedSpace } from './conditions.ts';
+import { hasSpaceNeedingCensus } from './conditions.ts';
 
 it("a forgotten donor's grant needs a census once its recipient is retired", () => {
   const cluster = new TestCluster([...'abcde'], { heartbeatMs: 5_000 });
@@ -14,7 +14,7 @@ it("a forgotten donor's grant needs a census once its recipient is retired", () 
   const turn = cluster.node('b').turn();
   const { replica } = turn.env;
   vi.spyOn(replica.registers, 'isGone').mockImplementation((each) => [founder, 'e'].includes(each));
-  expect(hasStrandedSpace(turn, founder)).toBe(false);
+  expect(hasSpaceNeedingCensus(turn, founder)).toBe(false);
   Object.defineProperty(replica, 'checkpoint', { value: { base: { tombstones: new Set(['e']) } } });
-  expect(hasStrandedSpace(turn, founder)).toBe(true);
+  expect(hasSpaceNeedingCensus(turn, founder)).toBe(true);
 });

@@ -1,20 +1,24 @@
 // A node takes a checkpoint whose cut lies beyond the end of its own log, because its clone has published more.
 
 import { expect, it } from 'vitest';
-import { type Base, buildCheckpoint } from '../../checkpoint/index.ts';
+import { buildCheckpoint, type CheckpointBase } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signRevocation } from '../../entries/index.ts';
-import { adoptCheckpoint, baseAt, currentCut } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, computeBaseAt, currentCut } from '../../replica/checkpoints.ts';
 import type { Update } from '../../replica/types.ts';
 import { announcements, founder, network } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
 import { emptyReplica } from '../reducer/testSets.ts';
-import { beginAdoption } from './adopt.ts';
+import { beginCheckpointAdoption } from './adopt.ts';
 
 function cloned() {
   const clone = emptyReplica(founder);
   clone.receive(clone.prepare(announcements(...'abcdefgh')) as Update);
-  const checkpoint = buildCheckpoint(baseAt(clone, currentCut(clone)) as Base, 1, new Map());
+  const checkpoint = buildCheckpoint(
+    computeBaseAt(clone, currentCut(clone)) as CheckpointBase,
+    1,
+    new Map(),
+  );
   const node = new TestNode();
   node.start();
   const body = { name: 'a', zone: '', store: 'sa', nodeAddresses: [], dial: [] };
@@ -30,7 +34,7 @@ function cloned() {
     /** Returns the write of the checkpoint, if it starts at once. */
     startTaking() {
       const turn = node.turn();
-      beginAdoption(turn, checkpoint, false);
+      beginCheckpointAdoption(turn, checkpoint, false);
       return turn.effects.find((effect) => effect.type === 'persistCheckpoint');
     },
   };

@@ -31,7 +31,7 @@ const maxRepublishWrites = 4;
  * Starts storing and adopting a checkpoint, unless that is under way for another one. `isComputedLocally` means that this node
  * has computed the base itself.
  */
-export function beginAdoption(
+export function beginCheckpointAdoption(
   turn: Turn,
   checkpoint: Checkpoint,
   isComputedLocally: boolean,
@@ -47,14 +47,14 @@ export function beginAdoption(
     isStored: false,
     isDeferred: true,
   };
-  if (slice.successor !== undefined) return storeIfReady(turn);
+  if (slice.successor !== undefined) return storeCheckpointIfReady(turn);
   startJob(turn, prepareSuccessor(turn.env.replica, target), (laterTurn, successor) => {
     slice.successor = successor;
-    storeIfReady(laterTurn);
+    storeCheckpointIfReady(laterTurn);
   });
 }
 
-function storeIfReady(turn: Turn): void {
+function storeCheckpointIfReady(turn: Turn): void {
   const { taking, successor } = checkpointState(turn);
   if (successor === undefined) return;
   if (taking?.isDeferred !== true || republishLateEntries(turn)) return;
@@ -103,11 +103,11 @@ export function onCheckpointStored(
  * Switches the replica to a checkpoint once that is stored. It first waits for any disk write in flight, because that
  * write's log positions could fall before the checkpoint's cut.
  */
-export function switchIfStored(turn: Turn): void {
+export function switchCheckpointIfStored(turn: Turn): void {
   const { state, env, effects } = turn;
   const slice = checkpointState(turn);
   if (slice.successor === undefined) return;
-  storeIfReady(turn);
+  storeCheckpointIfReady(turn);
   if (slice.taking?.isStored !== true || state.inFlight !== undefined) return;
   if (republishLateEntries(turn)) return;
   const { checkpoint, isChecked: isComputedLocally } = slice.taking;

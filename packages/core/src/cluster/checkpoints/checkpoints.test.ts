@@ -2,8 +2,8 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import {
-  type Base,
   baseId,
+  type CheckpointBase,
   checkpointQuorum,
   signCut,
   signSupport,
@@ -11,8 +11,8 @@ import {
 import { fakeSigner } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
-import { type Levels, signLevel } from '../../membership/levels.ts';
-import { baseAt, currentCut, entriesAfterCut } from '../../replica/checkpoints.ts';
+import { type FeatureLevels, signLevel } from '../../membership/levels.ts';
+import { computeBaseAt, currentCut, entriesAfterCut } from '../../replica/checkpoints.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
@@ -266,7 +266,7 @@ describe('a checkpoint that takes many steps to compute', () => {
     const cluster = upgraded(five);
     const work = workOf(cluster, 'b');
     Object.assign(work, { itemsPerStep: 8, notBeforeMs: 0, areLevelsVerified: false });
-    const lookUp = vi.spyOn(cluster.node('b').replica.levels as Levels, 'of');
+    const lookUp = vi.spyOn(cluster.node('b').replica.levels as FeatureLevels, 'of');
     for (let count = 0; count < 30; count += 1) announce(cluster, 'a');
     expect(lookUp).toHaveBeenCalledTimes(2);
     cluster.advance(130_000);
@@ -331,7 +331,7 @@ describe('outdated checkpoint proposals', () => {
       announce(cluster, 'a');
       cluster.advance(1_000);
       const cut = currentCut(replica);
-      const base = baseAt(replica, cut) as Base;
+      const base = computeBaseAt(replica, cut) as CheckpointBase;
       const choice = { generation: base.generation, round, id: baseId(base) };
       return [
         ...signCut(fakeSigner('abcd'.charAt(round % 4)), network, choice, encodeVector(cut)),

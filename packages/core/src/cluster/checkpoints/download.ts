@@ -3,9 +3,9 @@
 import { maxCheckpointBytes } from '../../checkpoint/index.ts';
 import { concat, type MemberId } from '../../crypto/index.ts';
 import type { Message } from '../contract/index.ts';
-import { type CheckpointReport, type Download, send, type Turn } from '../state/index.ts';
+import { type CheckpointDownload, type CheckpointReport, send, type Turn } from '../state/index.ts';
 import { isForceForgotten, withholdsCheckpoint } from './forgotten.ts';
-import { isConnected, mayNotify } from './notices.ts';
+import { isConnected, maySendNotice } from './notices.ts';
 import { checkpointState } from './state.ts';
 import { onDownloaded } from './trust.ts';
 
@@ -34,7 +34,9 @@ export function advanceDownload(turn: Turn): number {
     if (nowMs < untilMs && isConnected(turn.state, peer)) return untilMs;
     endDownload(turn, slice.download);
   }
-  const sources = [...slice.reports].filter(([peer, report]) => isSource(turn, peer, report));
+  const sources = [...slice.reports].filter(([peer, report]) =>
+    isDownloadSource(turn, peer, report),
+  );
   // Ask the peer that has waited longest, so that a faulty peer cannot be chosen for every download.
   const [first] = sources.sort(([, a], [, b]) => a.askAtMs - b.askAtMs);
   if (first === undefined) return Number.POSITIVE_INFINITY;
@@ -44,7 +46,11 @@ export function advanceDownload(turn: Turn): number {
   return requestPart(turn, slice.download);
 }
 
-function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: CheckpointReport): boolean {
+function isDownloadSource(
+  turn: Turn,
+  peer: MemberId,
+  { id, generation = 0 }: CheckpointReport,
+): boolean {
   const own = turn.env.replica.checkpoint;
   const offered = checkpointState(turn).offered?.checkpoint;
   if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
@@ -52,14 +58,14 @@ function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Checkpoint
   return generation >= (own?.generation ?? 1);
 }
 
-function requestPart(turn: Turn, download: Download): number {
+function requestPart(turn: Turn, download: CheckpointDownload): number {
   const { peer, id, offset } = download;
   send(turn, peer, { type: 'checkpointRequest', id, offset });
   download.untilMs = turn.env.nowMs + partTimeoutMs(turn);
   return download.untilMs;
 }
 
-function endDownload(turn: Turn, { peer }: Download): void {
+function endDownload(turn: Turn, { peer }: CheckpointDownload): void {
   const slice = checkpointState(turn);
   const report = slice.reports.get(peer);
   if (report !== undefined) report.askAtMs = turn.env.nowMs + partTimeoutMs(turn);
@@ -74,7 +80,7 @@ export function onCheckpointRequest(
   { id, offset }: Extract<Message, { type: 'checkpointRequest' }>,
 ): void {
   const { checkpoint } = turn.env.replica;
-  if (checkpoint?.id !== id || !mayNotify(turn, from)) return;
+  if (checkpoint?.id !== id || !maySendNotice(turn, from)) return;
   if (withholdsCheckpoint(turn, from)) return;
   const bytes = checkpoint.bytes.subarray(offset, offset + partBytes);
   send(turn, from, { type: 'checkpointPart', id, offset, total: checkpoint.bytes.length, bytes });

@@ -113,14 +113,17 @@ function mislead(cluster: TestCluster, remaining = 'd') {
 }
 
 describe('a checkpoint that would undo a census, offered by a joining node,', () => {
-  it.each([false, true])("is refused with an alarm, even on an operator's command (the node has an earlier checkpoint: %s)", (hasCheckpoint) => {
-    const cluster = afterCensus(hasCheckpoint);
-    const id = mislead(cluster);
-    cluster.apply('d', { type: 'takeCheckpoint', id });
-    expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
-    expect([...cluster.node('d').replica.view.ownedBy('a')]).toEqual([]);
-    expect(causesOf(cluster, 'd')).toEqual(['undone']);
-  });
+  it.each([false, true])(
+    "is refused with an alarm, even on an operator's command (the node has an earlier checkpoint: %s)",
+    (hasCheckpoint) => {
+      const cluster = afterCensus(hasCheckpoint);
+      const id = mislead(cluster);
+      cluster.apply('d', { type: 'takeCheckpoint', id });
+      expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
+      expect([...cluster.node('d').replica.view.ownedBy('a')]).toEqual([]);
+      expect(causesOf(cluster, 'd')).toEqual(['undone']);
+    },
+  );
 
   it('does not replace a checkpoint that contains the census', () => {
     const cluster = afterCensus(false);

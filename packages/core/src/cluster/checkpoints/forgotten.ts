@@ -15,7 +15,7 @@ export function isForceForgotten({ state, env }: NodeContext, peer: MemberId): b
 }
 
 /** True for a force-forgotten peer that reports a later checkpoint than this node's. */
-export function isForgottenAhead(turn: Turn, peer: MemberId): boolean {
+export function isForgottenPeerAhead(turn: Turn, peer: MemberId): boolean {
   const { generation = 0 } = turn.state.checkpoints?.reports.get(peer) ?? {};
   const ownGeneration = turn.env.replica.checkpoint?.generation ?? 0;
   return generation > ownGeneration && isForceForgotten(turn, peer);

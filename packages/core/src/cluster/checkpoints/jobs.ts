@@ -4,7 +4,7 @@
  */
 
 import { runSlice, type Work } from '../../work.ts';
-import type { Job, Turn } from '../state/index.ts';
+import type { CheckpointJob, Turn } from '../state/index.ts';
 import { checkpointState } from './state.ts';
 
 /** Runs `work`, and then `onDone` in the step in which it ends. For a short computation, that is this step. */
@@ -13,7 +13,7 @@ export function startJob<T>(
   work: Work<T>,
   onDone: (turn: Turn, result: T) => void,
 ): void {
-  function* job(): Job<Turn> {
+  function* job(): CheckpointJob<Turn> {
     const result = yield* work;
     return (laterTurn) => onDone(laterTurn, result);
   }
@@ -28,7 +28,7 @@ export function isComputing(turn: Turn): boolean {
 /** Does one step's share of the oldest computation. */
 export function advanceJob(turn: Turn): void {
   const { jobs, itemsPerStep } = checkpointState(turn);
-  const completion = jobs[0] && runSlice(jobs[0] as Job<Turn>, itemsPerStep);
+  const completion = jobs[0] && runSlice(jobs[0] as CheckpointJob<Turn>, itemsPerStep);
   if (completion === undefined) return;
   jobs.shift();
   completion.value(turn);

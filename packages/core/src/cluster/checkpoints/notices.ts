@@ -13,10 +13,10 @@ import type { Message } from '../contract/index.ts';
 import { requireConfirmation } from '../register/index.ts';
 import { sendMissingEntries } from '../replication/index.ts';
 import { carriesCheckpointId, type NodeState, send, type Turn } from '../state/index.ts';
-import { isForgottenAhead, offerEntries, withholdsCheckpoint } from './forgotten.ts';
+import { isForgottenPeerAhead, offerEntries, withholdsCheckpoint } from './forgotten.ts';
 import { checkpointState } from './state.ts';
 
-type Notice = Extract<Message, { type: 'checkpoint' }>;
+type CheckpointNotice = Extract<Message, { type: 'checkpoint' }>;
 
 /**
  * How long this node waits before it downloads a peer's checkpoint, in milliseconds. The votes may arrive by gossip
@@ -28,7 +28,7 @@ const downloadDelayMs = 2_000;
  * True if this node may tell the peer about its checkpoint. That includes retired members, which learn from the
  * checkpoint that their membership has ended.
  */
-export function mayNotify({ env }: Turn, peer: MemberId): boolean {
+export function maySendNotice({ env }: Turn, peer: MemberId): boolean {
   const { admissions } = env.replica;
   return (
     admissions.isAdmitted(peer) || (isRetired(env.replica, peer) && !admissions.isRevoked(peer))
@@ -50,11 +50,11 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
   // A peer can lose the checkpoint that it reported. Its outdated report would keep this node from voting.
   const hasReported = turn.state.checkpoints?.reports.has(from) === true;
   if (id === '' && ownId === '' && !hasReported) return false;
-  if (!mayNotify(turn, from)) return id !== ownId;
+  if (!maySendNotice(turn, from)) return id !== ownId;
   const { reports } = checkpointState(turn);
   const lastReport = reports.get(from);
   if (lastReport?.id !== id) reports.set(from, { id, askAtMs: lastReport?.askAtMs ?? 0 });
-  if (message.type === 'syncVector' && isForgottenAhead(turn, from))
+  if (message.type === 'syncVector' && isForgottenPeerAhead(turn, from))
     sendMissingEntries(turn, from, message.vector);
   else if (id !== ownId) sendNotice(turn, from);
   return id !== ownId;
@@ -64,15 +64,17 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
  * Handles a peer's notice of which checkpoint it has. The notice includes a proof of membership, because the peer may
  * have joined after this node's last checkpoint.
  */
-export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): void {
+export function onCheckpointNotice(turn: Turn, from: MemberId, notice: CheckpointNotice): void {
   const { replica, nowMs } = turn.env;
   const { generation, id } = notice;
   const ownGeneration = replica.checkpoint?.generation ?? 0;
   const isSame = id === replica.checkpoint?.id;
   // A retired node sends no notices of its own, so it replies to confirm that it has the checkpoint. Otherwise peers
   // would notify it at every heartbeat.
-  const isConfirming = isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
-  if (isConfirming || (generation < ownGeneration && mayNotify(turn, from))) sendNotice(turn, from);
+  const shouldConfirmAsRetired =
+    isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
+  if (shouldConfirmAsRetired || (generation < ownGeneration && maySendNotice(turn, from)))
+    sendNotice(turn, from);
   if (isSame && isRetired(replica, from))
     checkpointState(turn).reports.set(from, { id, askAtMs: 0 });
   if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
@@ -86,11 +88,15 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   const askAtMs = isRepeated ? lastReport.askAtMs : Math.max(lastReport?.askAtMs ?? 0, earliestMs);
   slice.reports.set(from, { id, generation, askAtMs });
   slice.lookAtMs = 0;
-  if (isForgottenAhead(turn, from)) return offerEntries(turn, from, id);
+  if (isForgottenPeerAhead(turn, from)) return offerEntries(turn, from, id);
   if (generation > ownGeneration) requireConfirmation(turn);
 }
 
-function provesMembership({ state, env }: Turn, from: MemberId, { proof }: Notice): boolean {
+function provesMembership(
+  { state, env }: Turn,
+  from: MemberId,
+  { proof }: CheckpointNotice,
+): boolean {
   const { admissions } = env.replica;
   if (admissions.isRevoked(from) || isRetired(env.replica, from)) return false;
   const isSigned = proof.every(
@@ -118,8 +124,8 @@ export function announceCheckpoint(turn: Turn): void {
   const id = env.replica.checkpoint?.id;
   if (id === undefined || isRetired(env.replica, state.member)) return;
   for (const peer of [...state.peers.keys(), ...state.strangers]) {
-    if (isForgottenAhead(turn, peer)) continue;
+    if (isForgottenPeerAhead(turn, peer)) continue;
     const needsNotice = isConnected(state, peer) && reports.get(peer)?.id !== id;
-    if (needsNotice && mayNotify(turn, peer)) sendNotice(turn, peer);
+    if (needsNotice && maySendNotice(turn, peer)) sendNotice(turn, peer);
   }
 }

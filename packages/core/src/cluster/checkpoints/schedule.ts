@@ -18,14 +18,14 @@ import {
   raiseAlarm,
   type Turn,
 } from '../state/index.ts';
-import { switchIfStored } from './adopt.ts';
+import { switchCheckpointIfStored } from './adopt.ts';
 import { advanceDownload } from './download.ts';
 import { advanceJob, isComputing } from './jobs.ts';
 import { announceCheckpoint } from './notices.ts';
 import { checkpointState } from './state.ts';
 import { checkpointStatus, isCheckpointDue } from './status.ts';
 import { adoptOfferIfTrusted } from './trust.ts';
-import { updateUndoneAlarm } from './undone.ts';
+import { updateRefusedCheckpointAlarm } from './undone.ts';
 import { advanceVoting } from './vote.ts';
 
 /** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
@@ -57,7 +57,7 @@ export function advanceCheckpoints(turn: Turn, input: Input): void {
     advanceJob(turn);
     slice.lookAtMs = 0;
   }
-  switchIfStored(turn);
+  switchCheckpointIfStored(turn);
   const { proposals, size } = env.replica;
   if (slice.taking !== undefined || proposals === undefined || isComputing(turn)) return;
   if (slice.lookedAtSize !== size) slice.lookAtMs = Math.min(slice.lookAtMs, slice.pausedUntilMs);
@@ -91,7 +91,7 @@ export function checkpointsOnHeartbeat(turn: Turn): void {
   checkpointState(turn).lookAtMs = 0;
   announceCheckpoint(turn);
   closeContradictedBlocks(turn);
-  updateUndoneAlarm(turn);
+  updateRefusedCheckpointAlarm(turn);
   updateOverdueAlarm(turn);
 }
 

@@ -33,14 +33,14 @@ export interface CheckpointStatus {
  * The number of entries at which a checkpoint is due. It grows with the membership, so that the votes on one checkpoint
  * cannot make the next one due.
  */
-function entryThreshold({ state, env }: NodeContext): number {
+function checkpointDueEntryCount({ state, env }: NodeContext): number {
   const members = env.replica.present.size;
   return Math.max(checkpointTuning(state.tuning).checkpointEntries + members, 4 * members);
 }
 
 /** True if the cluster is large enough for checkpoints, and the logs are long enough for the next one. */
 export function isCheckpointDue(node: NodeContext): boolean {
-  if (entriesAfterCut(node.env.replica) < entryThreshold(node)) return false;
+  if (entriesAfterCut(node.env.replica) < checkpointDueEntryCount(node)) return false;
   return currentMembers(node).length >= minVoters;
 }
 
@@ -48,7 +48,7 @@ export function isCheckpointDue(node: NodeContext): boolean {
  * Lists the current members whose feature level is too low for checkpoints. The list is empty once a checkpoint exists,
  * because sponsors then admit no such member.
  */
-export function membersBelowLevel(node: NodeContext): readonly MemberId[] {
+export function membersTooOldForCheckpoints(node: NodeContext): readonly MemberId[] {
   const { checkpoint, levels } = node.env.replica;
   if (checkpoint !== undefined) return [];
   return currentMembers(node).filter((member) => (levels?.of(member) ?? 0) < checkpointLevel);
@@ -82,9 +82,9 @@ export function checkpointStatus(state: NodeState, env: Pick<Env, 'replica'>): C
     generation,
     id,
     entries: entriesAfterCut(env.replica),
-    dueAt: entryThreshold(node),
+    dueAt: checkpointDueEntryCount(node),
     isOverdue: [...state.alarms.values()].some(({ cause }) => cause === 'overdue'),
-    waitsFor: membersBelowLevel(node).toSorted(),
+    waitsFor: membersTooOldForCheckpoints(node).toSorted(),
     ...(offered && {
       offered: {
         generation: offered.checkpoint.generation,

@@ -13,7 +13,7 @@ import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import {
   computeBaseInSlices,
-  countIndependent,
+  countIndependentMembers,
   cutOf,
   followsCheckpoint,
   verifiedVoters,
@@ -29,7 +29,7 @@ import {
   raiseAlarm,
   type Turn,
 } from '../state/index.ts';
-import { beginAdoption } from './adopt.ts';
+import { beginCheckpointAdoption } from './adopt.ts';
 import { isForceForgotten } from './forgotten.ts';
 import { startJob } from './jobs.ts';
 import { isConnected } from './notices.ts';
@@ -60,7 +60,7 @@ export function onDownloaded(turn: Turn, id: string, bytes: Uint8Array): void {
   startJob(turn, verifyDownload(turn, id, bytes), (laterTurn, download) => {
     if (download === undefined) return;
     const { isComputed, ...verified } = download;
-    if (isComputed) return beginAdoption(laterTurn, verified.checkpoint, true);
+    if (isComputed) return beginCheckpointAdoption(laterTurn, verified.checkpoint, true);
     if (refuseIfUndoesCensus(laterTurn, verified.checkpoint)) return;
     const slice = checkpointState(laterTurn);
     const offered = { ...verified, sinceMs: slice.offered?.sinceMs ?? laterTurn.env.nowMs };
@@ -85,11 +85,12 @@ function* verifyDownload(
   if (checkpoint.generation < generation || checkpoint.id === id) return undefined;
   const verified = yield* verifiedVoters(replica, checkpoint, verify);
   if (verified === undefined) return undefined;
-  const isComputed = checkpoint.base.parent === id && (yield* isComputable(turn, checkpoint));
+  const isComputed =
+    checkpoint.base.parent === id && (yield* matchesLocalComputation(turn, checkpoint));
   return { checkpoint, ...verified, isComputed };
 }
 
-function* isComputable(turn: Turn, { id, base }: Checkpoint): Work<boolean> {
+function* matchesLocalComputation(turn: Turn, { id, base }: Checkpoint): Work<boolean> {
   if (checkpointState(turn).computed.has(id)) return true;
   const own = yield* computeBaseInSlices(turn.env.replica, cutOf(base));
   return own !== undefined && baseId(own) === id;
@@ -126,7 +127,7 @@ function trustLevel(turn: Turn, offered: OfferedCheckpoint): TrustLevel {
   const dissentingGuardians = guardians.filter((member) =>
     hasDifferentCheckpoint(turn, member, offered),
   );
-  return dissentingGuardians.length < needed && isWitnessed(turn, offered)
+  return dissentingGuardians.length < needed && hasEnoughWitnesses(turn, offered)
     ? 'witnessed'
     : 'unconfirmed';
 }
@@ -146,15 +147,15 @@ function knownWitnesses(turn: Turn, offered: OfferedCheckpoint): readonly Member
   return currentMembers(turn).filter((member) => witnesses.has(member));
 }
 
-function isWitnessed(turn: Turn, offered: OfferedCheckpoint): boolean {
+function hasEnoughWitnesses(turn: Turn, offered: OfferedCheckpoint): boolean {
   const witnesses = knownWitnesses(turn, offered);
-  return countIndependent(turn.env.replica.admissions, witnesses) >= minWitnesses;
+  return countIndependentMembers(turn.env.replica.admissions, witnesses) >= minWitnesses;
 }
 
 /** True if an honest member has a checkpoint that this node has not taken yet. */
-export function isBehind(turn: Turn): boolean {
+export function lacksWitnessedCheckpoint(turn: Turn): boolean {
   const { offered } = checkpointState(turn);
-  return offered !== undefined && isWitnessed(turn, offered);
+  return offered !== undefined && hasEnoughWitnesses(turn, offered);
 }
 
 /** True if the peer is connected and has not reported this downloaded checkpoint as its own. */
@@ -182,7 +183,8 @@ export function adoptOfferIfTrusted(turn: Turn): number {
     verdict === 'witnessed' ? (offered.unopposedSinceMs ?? env.nowMs) : undefined;
   const waitMs = Math.min(guardianTimeoutMs, state.tuning.heartbeatMs);
   const atMs = (offered.unopposedSinceMs ?? Number.POSITIVE_INFINITY) + waitMs;
-  if (verdict === 'confirmed' || env.nowMs >= atMs) beginAdoption(turn, offered.checkpoint, false);
+  if (verdict === 'confirmed' || env.nowMs >= atMs)
+    beginCheckpointAdoption(turn, offered.checkpoint, false);
   else if (env.nowMs - offered.sinceMs >= alarmAfterHeartbeats * state.tuning.heartbeatMs) {
     const { id, generation, base } = offered.checkpoint;
     const cause = followsCheckpoint(env.replica, base) ? 'unconfirmed' : 'conflict';
@@ -229,5 +231,5 @@ export function onTakeCheckpoint(
 ): void {
   const { offered } = checkpointState(turn);
   if (offered?.checkpoint.id !== id || refuseIfUndoesCensus(turn, offered.checkpoint)) return;
-  beginAdoption(turn, offered.checkpoint, false);
+  beginCheckpointAdoption(turn, offered.checkpoint, false);
 }

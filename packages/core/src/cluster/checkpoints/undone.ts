@@ -4,7 +4,7 @@
  */
 
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
-import type { Base, Checkpoint } from '../../checkpoint/index.ts';
+import type { Checkpoint, CheckpointBase } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { BaseRecord, OwnershipView } from '../../ownership/types.ts';
@@ -24,7 +24,7 @@ export function refuseIfUndoesCensus(turn: Turn, { id, base }: Checkpoint): bool
  * True if the base gives a remaining member's space to the side that a census removed, by a record that this node does
  * not know. All remaining members agreed on that side's records, so a checkpoint that one of them had passes.
  */
-function undoesCensus(turn: Turn, base: Base): boolean {
+function undoesCensus(turn: Turn, base: CheckpointBase): boolean {
   const { registers, view } = turn.env.replica;
   if (registers.overridden.size === 0 || registers.isOverridden(turn.state.member)) return false;
   const living = new Set(currentMembers(turn));
@@ -33,7 +33,7 @@ function undoesCensus(turn: Turn, base: Base): boolean {
   const isRemoved = (member: MemberId): boolean =>
     lacksCensus ? !living.has(member) : registers.isOverridden(member);
   // A member may really have granted its space, in entries that this node has missed.
-  const missed = missedPublishers(turn, base);
+  const missed = publishersOfMissingEntries(turn, base);
   return base.records
     .filter(({ id, owner }) => isRemoved(owner) && view.kindOf(id) === undefined)
     .flatMap((record) => currentOwners(view, record))
@@ -41,7 +41,10 @@ function undoesCensus(turn: Turn, base: Base): boolean {
 }
 
 /** The members that have published entries before the base's cut which this node lacks. */
-function missedPublishers({ env }: Turn, { logs }: Base): ReadonlySet<MemberId> {
+function publishersOfMissingEntries(
+  { env }: Turn,
+  { logs }: CheckpointBase,
+): ReadonlySet<MemberId> {
   const own = currentCut(env.replica);
   const missed = logs.filter(({ client, next }) => next > (own.get(client) ?? 0));
   return new Set(missed.map(({ publisher }) => publisher));
@@ -57,7 +60,7 @@ function currentOwners(view: OwnershipView, { pool, owns }: BaseRecord): readonl
 }
 
 /** Raises an alarm while members report a refused checkpoint. Discards the refusals that no peer's report needs. */
-export function updateUndoneAlarm(turn: Turn): void {
+export function updateRefusedCheckpointAlarm(turn: Turn): void {
   const { reports, refusedIds } = checkpointState(turn);
   const refusedReports = [...reports].filter(([, { id }]) => refusedIds.has(id));
   for (const id of refusedIds)

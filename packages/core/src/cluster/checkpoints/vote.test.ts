@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { type Base, type Proposals, signSupport } from '../../checkpoint/index.ts';
+import { type CheckpointBase, type Proposals, signSupport } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { checkpointLevel, signLevel } from '../../membership/levels.ts';
-import { baseAt, currentCut } from '../../replica/checkpoints.ts';
+import { computeBaseAt, currentCut } from '../../replica/checkpoints.ts';
 import { announcements, founder, network, sealProof } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
 import { cacheBase, computedBase, mayVote, votersOf } from './vote.ts';
@@ -11,7 +11,7 @@ it('the voters of a proposed checkpoint stay known after other proposals evict i
   const node = bootedNode();
   node.receiveGossip(...announcements('a', 'b', 'c'));
   const turn = node.turn();
-  const base = baseAt(node.replica, currentCut(node.replica)) as Base;
+  const base = computeBaseAt(node.replica, currentCut(node.replica)) as CheckpointBase;
   for (let id = 0; id < 10; id += 1) cacheBase(turn, `${id}`, base);
   const first = {
     generation: 1,

@@ -11,9 +11,9 @@
  */
 
 import {
-  type Base,
   baseId,
   buildCheckpoint,
+  type CheckpointBase,
   checkpointQuorum,
   type Proposal,
   type ProposalRef,
@@ -31,7 +31,7 @@ import {
   cutOf,
   entriesAfterBase,
   entriesAfterCut,
-  hasCut,
+  hasEntriesUpToCut,
   isSafeToAdopt,
   publishersAt,
 } from '../../replica/checkpoints.ts';
@@ -41,13 +41,13 @@ import { checkpointTuning } from '../contract/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import { currentMembers, seemsAlive } from '../members/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
-import { type ComputedBase, mayBeOutdated, type Turn } from '../state/index.ts';
+import { type ComputedProposalBase, hasUnadoptedCheckpoint, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
-import { beginAdoption } from './adopt.ts';
+import { beginCheckpointAdoption } from './adopt.ts';
 import { isComputing, startJob } from './jobs.ts';
 import { checkpointState } from './state.ts';
-import { isCheckpointDue, membersBelowLevel } from './status.ts';
-import { isBehind } from './trust.ts';
+import { isCheckpointDue, membersTooOldForCheckpoints } from './status.ts';
+import { lacksWitnessedCheckpoint } from './trust.ts';
 
 /** The delay between two consecutive members' turns to propose a checkpoint, in milliseconds. */
 const proposerDelayMs = 5_000;
@@ -56,10 +56,10 @@ const proposerDelayMs = 5_000;
  * How long a round of voting on a checkpoint may take before members propose the next round. The unit is the delay
  * between two members' turns to propose.
  */
-const roundTimeoutTurns = 6;
+const proposerDelaysPerRound = 6;
 
 /** Verifying a member's first signature takes about as long as this many items of a job. */
-const itemsPerSignature = 4;
+const jobItemsPerSignature = 4;
 
 const noDeadline = Number.POSITIVE_INFINITY;
 
@@ -74,12 +74,12 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
   const slice = checkpointState(turn);
   if (all.length === 0 && !isCheckpointDue(turn)) return noDeadline;
   if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
-  verifyLevels(turn);
+  verifyFeatureLevels(turn);
   if (isComputing(turn)) return noDeadline;
   if (!mayVote(turn)) return cancelProposalTurn(turn);
   const round = proposals.roundOf(state.member);
   const lastVote = proposals.latestOf(state.member);
-  const supported = all.find((each) => isSupported(turn, each));
+  const supported = all.find((each) => hasQuorumSupport(turn, each));
   if (isComputing(turn)) return noDeadline;
   const newerProposal =
     supported && supported.round > (lastVote?.round ?? 0) ? supported : undefined;
@@ -89,24 +89,29 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
     newerProposal ?? (lastVote && canStillWin(turn, lastVote) ? lastVote : undefined);
   if (env.nowMs < (slice.supported?.nextAtMs ?? 0)) return slice.supported?.nextAtMs ?? noDeadline;
   // Ignore implausibly high rounds. A faulty member could otherwise use up all round numbers with one proposal.
-  const plausible = all.filter((each) => each.round <= proposals.size);
-  const choice = plausible.find(
-    (each) => each.round > round && isAcceptable(turn, each, lockedProposal),
+  const plausibleProposals = all.filter((each) => each.round <= proposals.size);
+  const choice = plausibleProposals.find(
+    (each) => each.round > round && maySupportProposal(turn, each, lockedProposal),
   );
   if (isComputing(turn)) return noDeadline;
   if (choice !== undefined) return publishSupport(turn, choice, []);
-  return proposeIfDue(turn, proposals, Math.max(plausible[0]?.round ?? 0, round), lockedProposal);
+  return proposeIfDue(
+    turn,
+    proposals,
+    Math.max(plausibleProposals[0]?.round ?? 0, round),
+    lockedProposal,
+  );
 }
 
 /** The first checkpoint needs every member's feature level, and the first lookup of each verifies a signature. */
-function verifyLevels(turn: Turn): void {
+function verifyFeatureLevels(turn: Turn): void {
   const { checkpoint, levels } = turn.env.replica;
   const slice = checkpointState(turn);
   if (checkpoint !== undefined || slice.areLevelsVerified) return;
   function* lookUp(members: readonly MemberId[]): Work<void> {
     for (const member of members) {
       levels?.of(member);
-      yield itemsPerSignature;
+      yield jobItemsPerSignature;
     }
   }
   startJob(turn, lookUp(currentMembers(turn)), () => {
@@ -129,7 +134,7 @@ function publish(turn: Turn, entries: readonly SignedEntry[]): number {
  * were admitted. Finding the voters means computing the checkpoint's base, and non-members must not be able to cause
  * that work.
  */
-function votersIfSigned(
+function votersIfMembersSigned(
   turn: Turn,
   proposal: Proposal,
   keys: Iterable<MemberId>,
@@ -140,12 +145,12 @@ function votersIfSigned(
 }
 
 function adoptIfDecided(turn: Turn, proposal: Proposal): boolean {
-  const voters = new Set(votersIfSigned(turn, proposal, proposal.votes.keys()));
+  const voters = new Set(votersIfMembersSigned(turn, proposal, proposal.votes.keys()));
   const votes = [...proposal.votes].filter(([member]) => voters.has(member));
   if (votes.length < checkpointQuorum(voters.size)) return false;
   const base = computedBase(turn, proposal)?.base;
   if (base !== undefined)
-    beginAdoption(turn, buildCheckpoint(base, proposal.round, new Map(votes)), true);
+    beginCheckpointAdoption(turn, buildCheckpoint(base, proposal.round, new Map(votes)), true);
   return true;
 }
 
@@ -157,8 +162,8 @@ export function mayVote(turn: Turn): boolean {
   const { state, env } = turn;
   if (!state.booted || state.quarantined || isPublishingProof(state, voteEnvelopeOwner))
     return false;
-  if (isBehind(turn) || env.replica.view.disputes().length > 0) return false;
-  return knowsHistory(turn) && membersBelowLevel(turn).length === 0;
+  if (lacksWitnessedCheckpoint(turn) || env.replica.view.disputes().length > 0) return false;
+  return knowsCheckpointHistory(turn) && membersTooOldForCheckpoints(turn).length === 0;
 }
 
 /**
@@ -167,10 +172,10 @@ export function mayVote(turn: Turn): boolean {
  *
  * Even an unconfirmed offer counts here, because no previous voters keep those members from forming a second quorum.
  */
-function knowsHistory({ state, env }: Turn): boolean {
+function knowsCheckpointHistory({ state, env }: Turn): boolean {
   const { checkpoint, admissions, members, registers } = env.replica;
   if (checkpoint !== undefined) return true;
-  if (mayBeOutdated(state)) return false;
+  if (hasUnadoptedCheckpoint(state)) return false;
   return admissions.roots.founders.some(
     ({ member }) => members.has(member) || registers.isGone(member),
   );
@@ -210,13 +215,13 @@ function areFewPreviousVoters({ env }: Turn, others: ReadonlySet<MemberId>): boo
   return 2 * previous.filter((member) => others.has(member)).length < previous.length;
 }
 
-function isSupported(turn: Turn, proposal: Proposal): boolean {
+function hasQuorumSupport(turn: Turn, proposal: Proposal): boolean {
   const { supporters } = proposal;
   // Reject early if half of the previous checkpoint's voters are members that do not support the proposal. `isQuorum`
   // would find the same, since they are voters of every proposal, but only after the base was computed.
   const nonSupporters = new Set(currentMembers(turn).filter((member) => !supporters.has(member)));
   if (!areFewPreviousVoters(turn, nonSupporters)) return false;
-  const voters = votersIfSigned(turn, proposal, supporters);
+  const voters = votersIfMembersSigned(turn, proposal, supporters);
   if (voters === undefined || !canStillWin(turn, proposal)) return false;
   return isQuorum(turn, voters, (member) => supporters.has(member));
 }
@@ -237,7 +242,7 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
  * that binds this node. If it is given, only the same base qualifies. That base is not validated again, because it may
  * be decided already.
  */
-function isAcceptable(
+function maySupportProposal(
   turn: Turn,
   proposal: Proposal,
   lockedProposal: Proposal | undefined,
@@ -245,7 +250,7 @@ function isAcceptable(
   if (lockedProposal !== undefined)
     return proposal.id === lockedProposal.id && isVoter(turn, proposal);
   const slice = checkpointState(turn);
-  if (slice.rejected?.has(proposal.id) || predatesMember(turn, proposal)) return false;
+  if (slice.rejected?.has(proposal.id) || proposalPredatesMember(turn, proposal)) return false;
   const computed = computedBase(turn, proposal);
   if (computed === undefined) return false;
   if (isValidBase(turn, computed)) return true;
@@ -258,28 +263,31 @@ function isAcceptable(
  * some member has published. Such proposals accumulate while members join. This test rejects them without the slow
  * computation of their bases.
  */
-function predatesMember(turn: Turn, { cuts }: Proposal): boolean {
+function proposalPredatesMember(turn: Turn, { cuts }: Proposal): boolean {
   const { replica } = turn.env;
   const publishers = publishersAt(replica, currentCut(replica));
   return [...cuts.values()].every((bytes) => {
     const cut = decodeVector(bytes);
     if (!cut.ok) return true;
     const coveredPublishers = publishersAt(replica, cut.value);
-    return lacksMember(turn, (member) => coveredPublishers.has(member) || !publishers.has(member));
+    return omitsCurrentMember(
+      turn,
+      (member) => coveredPublishers.has(member) || !publishers.has(member),
+    );
   });
 }
 
-function lacksMember(turn: Turn, has: (member: MemberId) => boolean): boolean {
+function omitsCurrentMember(turn: Turn, has: (member: MemberId) => boolean): boolean {
   return !currentMembers(turn).every(has);
 }
 
 /** True if the base may be supported. Also false while that is still being computed. */
-function isValidBase(turn: Turn, computed: ComputedBase): boolean {
+function isValidBase(turn: Turn, computed: ComputedProposalBase): boolean {
   const { replica } = turn.env;
   // Every current member must be a voter. An earlier cut could list fewer members, and their quorum might not overlap
   // with the quorum of another proposal.
   const voters = new Set(computed.base.voters);
-  if (lacksMember(turn, (member) => voters.has(member))) return false;
+  if (omitsCurrentMember(turn, (member) => voters.has(member))) return false;
   // The cut must remove at least half of the entries. A faulty member could otherwise waste every generation on a cut
   // that removes nothing.
   if (2 * entriesAfterBase(replica, computed.base) > entriesAfterCut(replica)) return false;
@@ -290,7 +298,7 @@ function isValidBase(turn: Turn, computed: ComputedBase): boolean {
   return computed.isHarmless === true;
 }
 
-function turnDelayMs({ state }: Turn): number {
+function delayBetweenProposersMs({ state }: Turn): number {
   return Math.min(proposerDelayMs, state.tuning.heartbeatMs);
 }
 
@@ -303,7 +311,10 @@ function publishSupport(turn: Turn, choice: ProposalRef, cut: readonly SignedEnt
   const slice = checkpointState(turn);
   const rounds = slice.supported?.rounds ?? 0;
   const { checkpointMs } = checkpointTuning(state.tuning);
-  const waitMs = Math.min(roundTimeoutTurns * turnDelayMs(turn) * 2 ** rounds, checkpointMs);
+  const waitMs = Math.min(
+    proposerDelaysPerRound * delayBetweenProposersMs(turn) * 2 ** rounds,
+    checkpointMs,
+  );
   slice.supported = { rounds: rounds + 1, nextAtMs: env.nowMs + waitMs };
   return publish(turn, [...cut, signSupport(env.signer, state.network, choice)]);
 }
@@ -335,22 +346,27 @@ function proposeIfDue(
   const baseRound = Math.min(round, proposals.roundOf(state.member) + 1);
   if (slice.turn?.round !== baseRound) {
     const rank = (voters.indexOf(state.member) + generation + baseRound) % voters.length;
-    const turnsToWait = rank + (baseRound > 0 ? roundTimeoutTurns : 0);
-    slice.turn = { round: baseRound, atMs: env.nowMs + turnsToWait * turnDelayMs(turn) };
+    const turnsToWait = rank + (baseRound > 0 ? proposerDelaysPerRound : 0);
+    slice.turn = {
+      round: baseRound,
+      atMs: env.nowMs + turnsToWait * delayBetweenProposersMs(turn),
+    };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
-  const proposed = lockedProposal ? computedBase(turn, lockedProposal)?.base : newBase(turn);
+  const baseToPropose = lockedProposal
+    ? computedBase(turn, lockedProposal)?.base
+    : computeBaseToPropose(turn);
   if (isComputing(turn)) return noDeadline;
-  const retryDelayMs = (voters.length + roundTimeoutTurns) * turnDelayMs(turn);
+  const retryDelayMs = (voters.length + proposerDelaysPerRound) * delayBetweenProposersMs(turn);
   slice.turn = { round: baseRound, atMs: env.nowMs + retryDelayMs };
-  if (proposed === undefined) return slice.turn.atMs;
-  const choice = { generation, round: round + 1, id: baseId(proposed) };
-  const cut = signCut(env.signer, state.network, choice, encodeVector(cutOf(proposed)));
+  if (baseToPropose === undefined) return slice.turn.atMs;
+  const choice = { generation, round: round + 1, id: baseId(baseToPropose) };
+  const cut = signCut(env.signer, state.network, choice, encodeVector(cutOf(baseToPropose)));
   return publishSupport(turn, choice, cut);
 }
 
 /** The base that this node proposes. It is computed once per turn to propose, although the logs grow meanwhile. */
-function newBase(turn: Turn): Base | undefined {
+function computeBaseToPropose(turn: Turn): CheckpointBase | undefined {
   const { replica } = turn.env;
   const slice = checkpointState(turn);
   if (slice.draft?.turn !== slice.turn) {
@@ -372,7 +388,7 @@ function newBase(turn: Turn): Base | undefined {
 const maxCachedBases = 4;
 
 /** The base of a proposal, if this node has the entries before its cut and computes the same id. Undefined until it has. */
-export function computedBase(turn: Turn, { id, cuts }: Proposal): ComputedBase | undefined {
+export function computedBase(turn: Turn, { id, cuts }: Proposal): ComputedProposalBase | undefined {
   const { state, env } = turn;
   const { computed, wrongCuts, computeAtMs } = checkpointState(turn);
   for (const [proposer, bytes] of cuts) {
@@ -380,7 +396,7 @@ export function computedBase(turn: Turn, { id, cuts }: Proposal): ComputedBase |
     if (wrongCuts.has(bytes) || !env.replica.admissions.wasAdmitted(proposer)) continue;
     if (env.nowMs < (computeAtMs.get(proposer) ?? 0)) continue;
     const cut = decodeVector(bytes);
-    if (!cut.ok || !hasCut(env.replica, cut.value)) continue;
+    if (!cut.ok || !hasEntriesUpToCut(env.replica, cut.value)) continue;
     startJob(turn, computeBaseInSlices(env.replica, cut.value), (laterTurn, base) => {
       const matchesId = base !== undefined && baseId(base) === id;
       if (!matchesId || computed.size >= maxCachedBases)
@@ -403,7 +419,7 @@ export function votersOf(turn: Turn, proposal: Proposal): readonly MemberId[] | 
 }
 
 /** Keeps a base that this node has computed, and drops the oldest if there are too many. */
-export function cacheBase(turn: Turn, id: string, base: Base): ComputedBase {
+export function cacheBase(turn: Turn, id: string, base: CheckpointBase): ComputedProposalBase {
   const { computed, voters } = checkpointState(turn);
   voters.set(id, base.voters);
   const entry = { base };

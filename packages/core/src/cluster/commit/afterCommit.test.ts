@@ -4,7 +4,7 @@ import { grantRecord, pool } from '../reducer/testEntries.ts';
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import { queueIntent } from '../writes/index.ts';
-import { createStoredProof, runConsequences } from './commit.ts';
+import { actOnStoredChange, createStoredProof } from './commit.ts';
 
 const at = { pool: pool.name, block: '10.0.0.64/26' } as const;
 const record = grantRecord('10.0.1.0/26', 'b');
@@ -13,7 +13,7 @@ const record = grantRecord('10.0.1.0/26', 'b');
 function after(node: TestNode, change?: Change): readonly string[] {
   const turn = node.turn();
   const intent = { kind: 'publish', entries: [] } as const;
-  runConsequences(
+  actOnStoredChange(
     turn,
     createStoredProof(),
     change === undefined ? { intent } : { intent, change },

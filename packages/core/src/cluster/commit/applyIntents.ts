@@ -18,7 +18,7 @@ import {
 import type { Refusal } from '../../result.ts';
 import { usableEstate } from '../blocks/index.ts';
 import {
-  fitToCapacity,
+  fitGrantToCapacity,
   generationStamp,
   isBatched,
   mayCoalesce,
@@ -126,7 +126,7 @@ function intentToChange(
   batch: readonly Intent[],
 ): Change | undefined {
   if (intent.kind === 'change' && intent.change.kind === 'accept')
-    return fitToCapacity(estate, intent.change);
+    return fitGrantToCapacity(estate, intent.change);
   if (intent.kind === 'change')
     return intent.change.kind !== 'coalesce' || mayCoalesce(turn) ? intent.change : undefined;
   if (intent.kind !== 'grant') return undefined;

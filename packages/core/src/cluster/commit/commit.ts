@@ -20,19 +20,24 @@ import { type Change, containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import { hasDurableAddress, noteReleased, openBlock } from '../blocks/index.ts';
-import { type Input, maxChanges, type Piece } from '../contract/index.ts';
-import { acknowledge, completeRound, postponedUntilMs, sendGrant } from '../exchange/index.ts';
+import { hasDurableAddress, openBlock, recordBlockReleased } from '../blocks/index.ts';
+import { type Input, maxChangesPerWrite, type Piece } from '../contract/index.ts';
+import {
+  acknowledge,
+  completeRound,
+  sendGrant,
+  writesPostponedUntilMs,
+} from '../exchange/index.ts';
 import {
   awaitsConfirmation,
   boot,
   mayWriteRegister,
   onRegisterStored,
   onRegisterStoreFailed,
-  openUnknownCommits,
+  openRediscoveredBlocks,
   proposeChanges,
   proposeToSelf,
-  takeDecided,
+  takeDecidedWrites,
 } from '../register/index.ts';
 import { applyUpdate, gossipUpdate, isInReplica } from '../replication/index.ts';
 import {
@@ -42,8 +47,8 @@ import {
   estateOf,
   type InFlightWrite,
   type Intent,
+  type ProofOfPersist,
   raiseAlarm,
-  type StoredProof,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
@@ -54,21 +59,22 @@ import { applyIntents, assertInvariants, withMergedGrants } from './applyIntents
  * Starts the writes that the queued intents need: a proposal to the guardians, a disk write, or both. At most one of
  * each kind is in flight.
  */
-export function flush(turn: Turn): void {
+export function startQueuedWrites(turn: Turn): void {
   const { state, env } = turn;
   sliceOf(state, 'commit').proposeAtMs = undefined;
   if (mayWriteRegister(state) && !awaitsConfirmation(state)) propose(turn);
   while (state.inFlight === undefined) {
     const { queue, register } = state;
     const isIdle =
-      register.decided.length === 0 && !(queue.length > 0 && queue.some(isStorable(state)));
+      register.decided.length === 0 &&
+      !(queue.length > 0 && queue.some(storableIntentFilter(state)));
     if (isIdle || (state.retryAtMs !== undefined && env.nowMs < state.retryAtMs)) return;
     sliceOf(state, 'commit').retryAtMs = undefined;
     // The log positions of a write would fall before the checkpoint's cut, or collide with the carried entries.
     if (state.checkpoints?.carried !== undefined) return;
     const { self } = state.register;
     if (self !== undefined && !awaitsConfirmation(state)) storeWithoutGuardians(turn, self);
-    else storeDecided(turn);
+    else storeDecidedValues(turn);
   }
 }
 
@@ -76,7 +82,7 @@ export function flush(turn: Turn): void {
  * Selects the queued writes that can be persisted directly: all while this node stores its register alone, otherwise
  * only entries of the replicated set.
  */
-function isStorable(state: Turn['state']): (intent: Intent) => boolean {
+function storableIntentFilter(state: Turn['state']): (intent: Intent) => boolean {
   const storesAlone = state.register.self !== undefined && !awaitsConfirmation(state);
   return ({ kind }) => storesAlone || kind === 'publish' || kind === 'republish';
 }
@@ -87,10 +93,10 @@ function propose(turn: Turn): void {
   if (state.queue.length === 0) return;
   const isDeferred = (intent: Intent): boolean =>
     intent.kind === 'publish' || intent.kind === 'republish' || !mayProposeNow(turn, intent);
-  const intents = state.queue.filter((intent) => !isDeferred(intent)).slice(0, maxChanges);
+  const intents = state.queue.filter((intent) => !isDeferred(intent)).slice(0, maxChangesPerWrite);
   if (intents.length === 0) return;
-  const untilMs = postponedUntilMs(state, intents);
-  if (env.nowMs < untilMs && intents.length < maxChanges) {
+  const untilMs = writesPostponedUntilMs(state, intents);
+  if (env.nowMs < untilMs && intents.length < maxChangesPerWrite) {
     sliceOf(state, 'commit').proposeAtMs = untilMs;
     return;
   }
@@ -117,13 +123,13 @@ function mayProposeNow(turn: Turn, intent: Intent): boolean {
 }
 
 /** Starts a disk write of the values that the guardians have decided, and of the entries to publish. */
-function storeDecided(turn: Turn): void {
+function storeDecidedValues(turn: Turn): void {
   const { state } = turn;
   const { register } = state;
-  const storable = state.queue.filter(isStorable(state));
-  const intents = withoutRepublish(turn, storable, register.decided.length > 0);
+  const storable = state.queue.filter(storableIntentFilter(state));
+  const intents = withoutConflictingRepublish(turn, storable, register.decided.length > 0);
   dequeueIntents(turn, intents);
-  const decided = takeDecided(turn);
+  const decided = takeDecidedWrites(turn);
   const applied = [
     ...decided.flatMap((each) => each.applied),
     ...intents.map((intent) => ({ intent })),
@@ -141,7 +147,7 @@ function storeWithoutGuardians(turn: Turn, self: SelfState): void {
   const { state } = turn;
   const all = state.queue;
   dequeueIntents(turn, all);
-  const intents = withoutRepublish(turn, all, false);
+  const intents = withoutConflictingRepublish(turn, all, false);
   const { estate, applied, changes } = applyIntents(turn, intents);
   const accepted = changes.flatMap((change) => (change.kind === 'accept' ? [change.record] : []));
   const entries = [...entriesOf(intents), ...accepted];
@@ -196,7 +202,7 @@ function buildUpdate(
  * Defers the intents that republish existing entries if the write also publishes new entries, because one update cannot
  * hold both kinds. `hasNewContent` is true if the write has new content besides `intents`.
  */
-function withoutRepublish(
+function withoutConflictingRepublish(
   turn: Turn,
   intents: readonly Intent[],
   hasNewContent: boolean,
@@ -221,18 +227,18 @@ export function onPersisted(turn: Turn, input: Extract<Input, { type: 'persisted
   if (diskWrite.update !== undefined) {
     const { refused } = applyUpdate(turn, diskWrite.update);
     if (refused === undefined) gossipUpdate(turn, diskWrite.update);
-    else republishMissing(turn, diskWrite);
+    else republishMissingEntries(turn, diskWrite);
   }
   const proof = createStoredProof();
-  for (const each of diskWrite.applied) runConsequences(turn, proof, each, diskWrite.update);
-  openUnknownCommits(turn, proof);
+  for (const each of diskWrite.applied) actOnStoredChange(turn, proof, each, diskWrite.update);
+  openRediscoveredBlocks(turn, proof);
 }
 
 /**
  * Publishes the missing entries of a stored write again, at new log positions. The replicated set refused them because
  * this node had used those positions before: its disk was rolled back, and it has just received its own later entries.
  */
-function republishMissing(turn: Turn, { entries }: InFlightWrite): void {
+function republishMissingEntries(turn: Turn, { entries }: InFlightWrite): void {
   const { replica } = turn.env;
   const missing = entries.filter((entry) => !replica.has(entryId(entry)));
   if (missing.length > 0) queueIntent(turn, { kind: 'publish', entries: missing });
@@ -266,16 +272,16 @@ export function onPersistFailed(
  * Creates the type-level proof that a write is stored. This is its only source; call it only after `onPersisted` has
  * arrived.
  */
-export function createStoredProof(): StoredProof {
-  return {} as StoredProof;
+export function createStoredProof(): ProofOfPersist {
+  return {} as ProofOfPersist;
 }
 
 // This section carries out the consequences of a write. None of them happens before the write is durable.
 
 /** Carries out the consequences of one stored change, such as sending a grant or opening a block. */
-export function runConsequences(
+export function actOnStoredChange(
   turn: Turn,
-  durable: StoredProof,
+  durable: ProofOfPersist,
   { change }: AppliedIntent,
   update: Update | undefined,
 ): void {
@@ -283,22 +289,22 @@ export function runConsequences(
     case 'boot':
       return boot(turn, durable);
     case 'commit':
-      return openCommitted(turn, durable, change);
+      return openCommittedBlock(turn, durable, change);
     case 'release':
-      return noteReleased(turn, change.pool, change.block);
+      return recordBlockReleased(turn, change.pool, change.block);
     case 'grant':
       if (change.durableKeys !== undefined)
-        noteReleased(turn, change.record.body.pool, change.record.body.prefix);
+        recordBlockReleased(turn, change.record.body.pool, change.record.body.prefix);
       return sendGrant(turn, durable, change);
     case 'takeBack':
       if (hasDurableAddress(turn.state, change.record.body))
-        openHandedOver(turn, durable, change.record.body);
+        openHandedOverBlock(turn, durable, change.record.body);
       return;
     case 'rested':
-      return openHandedOver(turn, durable, change);
+      return openHandedOverBlock(turn, durable, change);
     case 'accept':
       if (change.promisedTo !== undefined || change.durableKeys !== undefined)
-        openHandedOver(turn, durable, change.record.body);
+        openHandedOverBlock(turn, durable, change.record.body);
       acknowledge(turn, durable, change, update);
       return completeRound(turn, change.record.body.pool);
   }
@@ -308,7 +314,11 @@ export function runConsequences(
  * Opens a block that this node received in a handover, or inherited with durable addresses. Such a block becomes
  * committed when it arrives or when its hold-down ends, and its addresses may already be in use.
  */
-function openHandedOver(turn: Turn, durable: StoredProof, { pool: name, prefix }: Piece): void {
+function openHandedOverBlock(
+  turn: Turn,
+  durable: ProofOfPersist,
+  { pool: name, prefix }: Piece,
+): void {
   const { state } = turn;
   // If a commit of this block is pending, leave the block to that commit, which opens it once it is stored.
   if (isChangePending(state, 'commit', ({ block }) => block === prefix)) return;
@@ -327,9 +337,9 @@ function openHandedOver(turn: Turn, durable: StoredProof, { pool: name, prefix }
  * Opens a committed block if this node still owns it. While disk errors delayed the commit, a dispute resolution may
  * have assigned it to another member.
  */
-function openCommitted(
+function openCommittedBlock(
   turn: Turn,
-  durable: StoredProof,
+  durable: ProofOfPersist,
   { pool, block }: Extract<Change, { kind: 'commit' }>,
 ): void {
   const { state } = turn;

@@ -4,4 +4,4 @@
  * Emits: the effect `persist`. Once the write is stored, it passes the proof `Durable` to the modules that act on it.
  * Never: act on a write that is not stored.
  */
-export { flush, onPersisted, onPersistFailed } from './commit.ts';
+export { onPersisted, onPersistFailed, startQueuedWrites } from './commit.ts';

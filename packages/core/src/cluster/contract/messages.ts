@@ -55,10 +55,10 @@ export interface SurveyAnswer {
 }
 
 /** The most reserve blocks, and the most unused open blocks, that one `stock` message offers. */
-export const maxOffers = 16;
+export const maxOfferedBlocks = 16;
 
 /** The most prefixes that one `survey` message may exclude. */
-export const maxSurveyExcluded = 512;
+export const maxSurveyExclusions = 512;
 
 /** A member's statement that a start with its key belongs to a clone. This type is not a stable API. */
 export interface DisownedStart {
@@ -70,7 +70,7 @@ export interface DisownedStart {
 }
 
 /** A node stores this many disowned starts of one member. */
-export const maxDisowned = 16;
+export const maxDisownedStarts = 16;
 
 /**
  * Messages of the direct protocol. Receivers check every field. From non-members they accept only `hello` and the
@@ -435,7 +435,7 @@ export interface Piece {
 }
 
 /** The sender's counters of the grants between itself and another member. */
-export interface Dealings {
+export interface GrantCounters {
   readonly member: MemberId;
   /**
    * Grants to that member (`out`), how many of those it acknowledged (`given`), and grants accepted from it (`taken`).
@@ -446,7 +446,7 @@ export interface Dealings {
 }
 
 /** A pool addition in a guardian's copy of the register of a member that is being force-forgotten. */
-export interface KeptAddition {
+export interface ReportedPoolAddition {
   /** The keystone's new record, which names the added pool. The keystone's owner has signed it. */
   readonly record: SignedRecord;
   /**
@@ -458,7 +458,7 @@ export interface KeptAddition {
 }
 
 /** The limit on changes in one write. Each guardian applies them all without interruption. */
-export const maxChanges = 256;
+export const maxChangesPerWrite = 256;
 
 /** The limit on pieces, and on members, in one census answer, so that it fits into a message. */
 export const maxCensusItems = 2048;
@@ -496,9 +496,9 @@ export interface CensusAnswer extends CensusScope {
    * Pool additions that the members being force-forgotten may not have published. They come from the sender's copies of
    * those members' registers.
    */
-  readonly additions: readonly KeptAddition[];
+  readonly additions: readonly ReportedPoolAddition[];
   /** The sender's grant counters with the members that have lost their quorum, or all if it has lost its own. */
-  readonly dealings: readonly Dealings[];
+  readonly dealings: readonly GrantCounters[];
   /**
    * A hash of the member list, and of the space of the members that are being force-forgotten or have lost their
    * quorum. The sender computes it from its replicated set.

@@ -1,7 +1,7 @@
 /** The reducer's inputs and effects: its contract with the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/agent/observedNames.ts';
+import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import type { BlockStock } from '../../claims/allocation/freeAddresses.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
@@ -161,7 +161,7 @@ export type Input =
    */
   | {
       readonly type: 'namesSeen';
-      readonly addresses: readonly SeenName[];
+      readonly addresses: readonly ObservedBinding[];
       readonly atMs: number;
       readonly questions?: readonly VmQuestion[];
     }

@@ -12,9 +12,9 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { maxPredecessors } from '../../entries/index.ts';
 import { containing, type Estate, reservedBlock } from '../../estate/index.ts';
-import { type Message, maxOffers } from '../contract/index.ts';
+import { type Message, maxOfferedBlocks } from '../contract/index.ts';
 import { estateOf, type Intent, type State, type Turn } from '../state/index.ts';
-import { partnerState } from './partners.ts';
+import { grantPartnerState } from './partners.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 type BlockGrant = Extract<Intent, { kind: 'grant' }> & { readonly prefix: Cidr };
@@ -23,19 +23,19 @@ type BlockGrant = Extract<Intent, { kind: 'grant' }> & { readonly prefix: Cidr }
 export const minBatchSize = 4;
 
 /** How long a donor waits for the rest of a batch, and for its open blocks to close. Milliseconds. */
-const grantWaitMs = 400;
+const grantBatchWaitMs = 400;
 /** How long after its requests a requester waits for the slowest donor. Milliseconds. */
-const acceptWaitMs = 700;
+const acceptBatchWaitMs = 700;
 
 /** Adds a request for a block to its sender's batch of requests. Ignores a request without the `batch` field. */
 export function addToBatch(turn: Turn, from: MemberId, { batch: position, block }: Request): void {
   const { env } = turn;
   if (position === undefined || block === undefined) return;
-  const partner = partnerState(turn, from);
-  if (partner.batch === undefined || env.nowMs - partner.batch.atMs >= acceptWaitMs)
+  const partner = grantPartnerState(turn, from);
+  if (partner.batch === undefined || env.nowMs - partner.batch.atMs >= acceptBatchWaitMs)
     partner.batch = { atMs: env.nowMs, blocks: [], isComplete: false };
-  // Limit the batch to the most that a donor offers: `maxOffers` reserve blocks, and as many open ones.
-  if (partner.batch.blocks.length < 2 * maxOffers) partner.batch.blocks.push(block);
+  // Limit the batch to the most that a donor offers: `maxOfferedBlocks` reserve blocks, and as many open ones.
+  if (partner.batch.blocks.length < 2 * maxOfferedBlocks) partner.batch.blocks.push(block);
   partner.batch.isComplete = position === 'last';
 }
 
@@ -43,7 +43,7 @@ export function addToBatch(turn: Turn, from: MemberId, { batch: position, block 
  * Returns the time until which the queued writes may be postponed, so that more can join them. That time is in the past
  * if any of the writes is urgent.
  */
-export function postponedUntilMs(state: State, intents: readonly Intent[]): number {
+export function writesPostponedUntilMs(state: State, intents: readonly Intent[]): number {
   const limits = { grantsMs: grantsDueMs(state, intents), acceptsMs: acceptsDueMs(state, intents) };
   return intents.reduce(
     (atMs, each) => Math.min(atMs, intentDeadlineMs(state, each, limits)),
@@ -75,7 +75,7 @@ function intentDeadlineMs(
 }
 
 /**
- * Returns the time until which this donor may postpone its queued grants. It waits up to `grantWaitMs` for the rest of
+ * Returns the time until which this donor may postpone its queued grants. It waits up to `grantBatchWaitMs` for the rest of
  * a requester's batch of requests, and for the requested blocks to close. The earliest time of all requesters applies.
  */
 function grantsDueMs(state: State, intents: readonly Intent[]): number {
@@ -84,7 +84,7 @@ function grantsDueMs(state: State, intents: readonly Intent[]): number {
     .map(({ to }) => {
       const { atMs = -Infinity, isComplete } = state.partners.get(to)?.batch ?? {};
       const isClosing = [...state.promised.values()].some((each) => each.to === to);
-      return isComplete && !isClosing ? -Infinity : atMs + grantWaitMs;
+      return isComplete && !isClosing ? -Infinity : atMs + grantBatchWaitMs;
     });
   return deadlines.length === 0 ? -Infinity : Math.min(...deadlines);
 }
@@ -103,7 +103,9 @@ function acceptsDueMs(state: State, intents: readonly Intent[]): number {
       granted.some((prefix) => covers(prefix, prefixOf(block))) ||
       containing(holdings, pool.name, prefixOf(block)) !== undefined,
   );
-  return areAllAnswered ? -Infinity : Math.min(...batched.map(({ atMs }) => atMs)) + acceptWaitMs;
+  return areAllAnswered
+    ? -Infinity
+    : Math.min(...batched.map(({ atMs }) => atMs)) + acceptBatchWaitMs;
 }
 
 function awaitsBatchFrom({ sought }: State, member: MemberId): boolean {

@@ -5,7 +5,7 @@ import { signRecord } from '../../entries/idsAndSignatures.ts';
 import { coalesceBodies, type Estate, type Holding, lastGeneration } from '../../estate/index.ts';
 import { coalesceLevel } from '../../membership/levels.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { isHalfFull } from '../../replica/limits.ts';
+import { hasUsedHalfOfLimit } from '../../replica/limits.ts';
 import { storesRegisterAlone } from '../register/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { isChangePending, queueIntent } from '../writes/index.ts';
@@ -32,7 +32,7 @@ export function coalesceHoldings(turn: Turn): void {
   if (alreadyCoalesced.has(estate.holdings) || !mayCoalesce(turn)) return;
   if (estate.unpublished !== undefined || isChangePending(state, 'coalesce')) return;
   // Stop coalescing at half of the publishing limit. The other half is kept for essential entries.
-  if (isHalfFull(env.replica.published(state.member))) return;
+  if (hasUsedHalfOfLimit(env.replica.published(state.member))) return;
   const holdings = estate.holdings.filter((holding) => matchesView(turn, holding));
   const bodies = coalesceBodies({ ...estate, holdings }, state.network);
   if (bodies.length === 0 && holdings.length === estate.holdings.length)
@@ -82,11 +82,11 @@ export const retiredCountersToKeep = 16;
 /** Drops from this node's register the grant counters of departed members that it no longer needs. */
 export function pruneGrantCounters(turn: Turn): void {
   if (!turn.state.booted || turn.state.quarantined) return;
-  pruneRecipients(turn);
-  pruneDonors(turn);
+  pruneRecipientCounters(turn);
+  pruneDonorCounters(turn);
 }
 
-function pruneDonors(turn: Turn): void {
+function pruneDonorCounters(turn: Turn): void {
   const { state, env } = turn;
   const { checkpoint } = env.replica;
   const estate = estateOf(state);
@@ -97,17 +97,22 @@ function pruneDonors(turn: Turn): void {
     .sort((one, other) => one.last - other.last);
   // Cap the floor at the current generation: a Byzantine donor may have claimed any, and a floor in the future would
   // lock out all new donors.
-  const floor = Math.min(retired.at(-retiredCountersToKeep)?.last ?? 0, checkpoint.generation);
-  for (const { member } of retired.filter(({ last }) => last < floor).slice(0, pruneBatchSize)) {
+  const generationFloor = Math.min(
+    retired.at(-retiredCountersToKeep)?.last ?? 0,
+    checkpoint.generation,
+  );
+  for (const { member } of retired
+    .filter(({ last }) => last < generationFloor)
+    .slice(0, pruneBatchSize)) {
     queueIntent(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
   }
 }
 
-function pruneRecipients(turn: Turn): void {
+function pruneRecipientCounters(turn: Turn): void {
   const { state } = turn;
   const { out } = estateOf(state);
   if (isChangePending(state, 'prune')) return;
-  const departed = Object.keys(out).filter((member) => isPrunable(turn, member));
+  const departed = Object.keys(out).filter((member) => isCounterPrunable(turn, member));
   if (departed.length < pruneBatchSize) return;
   for (const member of departed.slice(0, pruneBatchSize)) {
     queueIntent(turn, { kind: 'change', change: { kind: 'prune', member } });
@@ -115,7 +120,7 @@ function pruneRecipients(turn: Turn): void {
 }
 
 /** True for a member that has departed for certain, and to which no grant is outstanding. */
-function isPrunable({ state, env }: Turn, member: MemberId): boolean {
+function isCounterPrunable({ state, env }: Turn, member: MemberId): boolean {
   const { registers } = env.replica;
   if (!registers.isGone(member) || registers.isOverridden(member)) return false;
   return estateOf(state).outbox.every(({ to }) => to !== member);

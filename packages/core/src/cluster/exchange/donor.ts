@@ -27,7 +27,7 @@ import { alarm, type Diagnostic, grantRefusal } from '../../diagnostics/index.ts
 import { acknowledgedCounter, mayTrade, mostTraded, reserveBlocks } from '../../estate/index.ts';
 import { mayReceiveSpace } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { isHalfFull } from '../../replica/limits.ts';
+import { hasUsedHalfOfLimit } from '../../replica/limits.ts';
 import {
   capacityOf,
   closeBlock,
@@ -54,17 +54,17 @@ import {
 import { hasOutstandingGrant, isIntentPending, queueIntent } from '../writes/index.ts';
 import { ackDeadlineMs, addToBatch } from './batches.ts';
 import { generationStamp } from './generations.ts';
-import { onAck, resendSoon, resendTo } from './outbox.ts';
-import { partnerState } from './partners.ts';
+import { onAck, resendGrantsSoon, resendGrantsTo } from './outbox.ts';
+import { grantPartnerState } from './partners.ts';
 import {
   checkRequestedBlock,
-  isContended,
-  isIdleSticky,
+  isIdleStickyBlock,
+  isStickyBlockContended,
   whyNotGrantable,
 } from './specificBlock.ts';
 import { hasStalledGrant } from './stalled.ts';
 import {
-  freeBlockForStarved,
+  freeBlockForStarvedMember,
   isOutOfReserve,
   isStarvedRequest,
   markOutOfReserve,
@@ -117,7 +117,7 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, usage?: 
     readOwnRegister(turn);
     return refuse(grantRefusal('not-ready', 'rereading', {}));
   }
-  const problem = checkCounters(turn, from, message);
+  const problem = checkGrantCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
   addToBatch(turn, from, message);
   // Do not count grants that the requester has acknowledged as outstanding. During a batch of requests they stay in the
@@ -126,10 +126,10 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, usage?: 
   // Resend an outstanding grant instead of making another, unless the request names a block. The outstanding grant may
   // not contain that block.
   if (message.block === undefined && hasOutstandingGrant(state, from, pool.name, ackedCounter)) {
-    return resendTo(turn, from, message.inCounter);
+    return resendGrantsTo(turn, from, message.inCounter);
   }
   if (hasStalledGrant(turn, from)) {
-    resendSoon(turn, from);
+    resendGrantsSoon(turn, from);
     return refuse(grantRefusal('not-ready', 'unaccepted', {}));
   }
   if (!mayTrade(estateOf(state), from)) {
@@ -137,7 +137,7 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, usage?: 
   }
   // Refuse once half of this node's publishing limit is used. Each grant counts against that limit, beyond which
   // members reject this node's entries, so requesters must not be able to use it up.
-  if (isHalfFull(turn.env.replica.published(state.member))) {
+  if (hasUsedHalfOfLimit(turn.env.replica.published(state.member))) {
     return refuse(grantRefusal('quota', 'published', {}));
   }
   const { block } = message;
@@ -169,8 +169,9 @@ function grantRequestedBlock(
   const { refusal, shouldClose } = checkRequestedBlock(turn, pool, block, usage);
   if (refusal !== undefined && !shouldClose) return refusal;
   const isRenewal = shouldClose && state.promised.get(blockKey(pool.name, block))?.to === to;
-  const cost = isSticky(state, pool.name, block) ? stickyGrantTokens : waitingGrantTokens;
-  if (!isRenewal && !takeToken(turn, to, cost)) return grantRefusal('too-fast', 'rate-limit', {});
+  const cost = isSticky(state, pool.name, block) ? stickyGrantTokenCost : waitingGrantTokenCost;
+  if (!isRenewal && !chargeRateLimit(turn, to, cost))
+    return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
   if (shouldClose) closeForRequester(turn, to, pool, block);
   else queueIntent(turn, { ...grant, minLeft: 0, prefix: block });
@@ -187,10 +188,10 @@ export function whyNoBlockReclaim(
   const { state, env } = turn;
   const notReady = whyNotReady(turn, to, pool.name);
   if (notReady !== undefined) return notReady;
-  if (isHalfFull(env.replica.published(state.member)))
+  if (hasUsedHalfOfLimit(env.replica.published(state.member)))
     return grantRefusal('quota', 'published', {});
   if (!quotaAllowsBlock(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
-  const isWithinRateLimit = to === state.member || takeToken(turn, to, waitingGrantTokens);
+  const isWithinRateLimit = to === state.member || chargeRateLimit(turn, to, waitingGrantTokenCost);
   return isWithinRateLimit ? undefined : grantRefusal('too-fast', 'rate-limit', {});
 }
 
@@ -202,14 +203,14 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   const wantedLength = block === undefined ? message.length : pool.blockLength;
   const length = lengthWithinQuota(turn, from, pool, wantedLength, isWaiting);
   if (length === undefined) return refuse(grantRefusal('quota', 'pool', {}));
-  if (isWaiting && isContended(turn, from, pool.name, block))
+  if (isWaiting && isStickyBlockContended(turn, from, pool.name, block))
     return refuse(grantRefusal('no-reserve', 'contended', {}));
   const shouldClose =
-    isWaiting && (isClosable(turn, pool.name, block) || isIdleSticky(turn, pool.name, block));
+    isWaiting && (isClosable(turn, pool.name, block) || isIdleStickyBlock(turn, pool.name, block));
   const refusal =
     block === undefined || shouldClose ? undefined : whyNotGrantable(turn, pool, block);
   if (refusal !== undefined) return refuse(refusal);
-  if (!takeToken(turn, from, isWaiting ? waitingGrantTokens : 1))
+  if (!chargeRateLimit(turn, from, isWaiting ? waitingGrantTokenCost : 1))
     return refuse(grantRefusal('too-fast', 'rate-limit', {}));
   if (shouldClose) {
     markOutOfReserve(turn, pool.name);
@@ -218,7 +219,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return queueIntent(turn, { ...grant, minLeft: 0, prefix: block });
   if (isStarvedRequest(pool, message.length) && freeSpaceHint(turn, pool.name, from).left === 0)
-    freeBlockForStarved(turn, pool.name, from);
+    freeBlockForStarvedMember(turn, pool.name, from);
   queueIntent(turn, { ...grant, minLeft: reserveToKeep(turn, pool, message) });
 }
 
@@ -292,7 +293,7 @@ function reserveToKeep({ state, env }: Turn, pool: Pool, { length, needed }: Req
  *   acknowledged. The rollback is proven only if the requester then denies that.
  * - The requester says 6: the acknowledgement of the sixth grant was lost, and this request replaces it.
  */
-function checkCounters(
+function checkGrantCounters(
   turn: Turn,
   from: MemberId,
   { inCounter, denies }: Request,
@@ -324,18 +325,18 @@ const maxGrantsAtFullRate = 1_000;
  * The rate-limit cost of a block for a waiting container, in tokens. It is low because with single-address blocks each
  * container may need a grant.
  */
-const waitingGrantTokens = 1 / 4;
+const waitingGrantTokenCost = 1 / 4;
 /**
  * The tokens that the grant of one sticky address takes from the requester's rate limit. At this cost, a full default
  * bucket lets 120 dual-stack pods move from a drained node.
  */
-const stickyGrantTokens = 1 / 12;
+const stickyGrantTokenCost = 1 / 12;
 
 /**
  * An upper bound on the grants to a member that count against the publishing limit. Those before the last checkpoint do
  * not count.
  */
-function grantsInLog({ state, env }: Turn, to: MemberId): number {
+function maxGrantsSinceCheckpoint({ state, env }: Turn, to: MemberId): number {
   const grantCount = estateOf(state).out[to] ?? 0;
   if (env.replica.checkpoint === undefined) return grantCount;
   return Math.min(grantCount, env.replica.published(state.member).entries);
@@ -345,13 +346,13 @@ function grantsInLog({ state, env }: Turn, to: MemberId): number {
  * Takes `cost` from the requester's token bucket; false if it has too little. The refill slows as its grants add up.
  * Each grant is one of the 262,144 entries that this node may publish between checkpoints, and at a constant 120 a
  * minute one member would use them up in a day and a half. This way it gets about 8,000 in a day and 57,000 in a year,
- * or 2.3 times as many at `stickyGrantTokens`.
+ * or 2.3 times as many at `stickyGrantTokenCost`.
  */
-function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
+function chargeRateLimit(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;
   const { grantBurst, grantsPerMinute } = turn.state.tuning;
-  const partner = partnerState(turn, from);
-  const grantCount = grantsInLog(turn, from);
+  const partner = grantPartnerState(turn, from);
+  const grantCount = maxGrantsSinceCheckpoint(turn, from);
   const perMinute = grantsPerMinute / Math.max(1, grantCount / maxGrantsAtFullRate) ** 2;
   const refill = ((env.nowMs - partner.tokensAtMs) / 60_000) * perMinute;
   partner.tokens = Math.min(grantBurst, partner.tokens + refill);
@@ -396,13 +397,16 @@ function sortByShare(
 ): readonly (readonly [MemberId, bigint])[] {
   let sorted = sortedSharesCache.get(shares);
   if (sorted === undefined) {
-    sorted = [...shares].sort((a, b) => (isLarger(a, b) ? -1 : 1));
+    sorted = [...shares].sort((a, b) => (hasLargerShare(a, b) ? -1 : 1));
     sortedSharesCache.set(shares, sorted);
   }
   return sorted;
 }
 
-function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, bigint]): boolean {
+function hasLargerShare(
+  one: readonly [MemberId, bigint],
+  other: readonly [MemberId, bigint],
+): boolean {
   return one[1] > other[1] || (one[1] === other[1] && one[0] < other[0]);
 }
 

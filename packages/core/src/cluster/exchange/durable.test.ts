@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { SignedRecord } from '../../entries/types.ts';
-import { applyDurable, durableKey, maxWeightWithNames } from '../../estate/durable.ts';
+import { applyDurableChange, durableKey, maxWeightWithNames } from '../../estate/durable.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { maxHoldings } from '../contract/index.ts';
-import { fitToCapacity, validBindings } from './durable.ts';
+import { fitGrantToCapacity, validBindings } from './durable.ts';
 
 const key = durableKey('laptop');
 const bound = { durableKeys: `${key}:5`, durableNames: 'laptop' };
@@ -31,21 +31,23 @@ function estateWith(others: number, other: Partial<Holding> = {}): Estate {
 }
 
 it('as a register fills up, it stores durable bindings with their names, then without, and then refuses them', () => {
-  expect(fitToCapacity(estateWith(1), bound)).toEqual(bound);
-  expect(fitToCapacity(estateWith(maxWeightWithNames), bound)).toEqual({
+  expect(fitGrantToCapacity(estateWith(1), bound)).toEqual(bound);
+  expect(fitGrantToCapacity(estateWith(maxWeightWithNames), bound)).toEqual({
     ...bound,
     durableNames: '',
   });
-  expect(fitToCapacity(estateWith(maxHoldings), bound)).toBe(undefined);
+  expect(fitGrantToCapacity(estateWith(maxHoldings), bound)).toBe(undefined);
 });
 
 it('a large register stores a durable binding by its key, without the name', () => {
-  const changed = applyDurable(estateWith(maxWeightWithNames), bind);
+  const changed = applyDurableChange(estateWith(maxWeightWithNames), bind);
   expect(changed.ok && changed.value.holdings[0]).toEqual({ ...open, durableKeys: `${key}:5` });
 });
 
 it('a register binds no second address to a name that was just inherited', () => {
-  expect(applyDurable(estateWith(1, bound), bind)).toMatchObject({ error: { code: 'overlap' } });
+  expect(applyDurableChange(estateWith(1, bound), bind)).toMatchObject({
+    error: { code: 'overlap' },
+  });
 });
 
 it.each([
@@ -54,8 +56,11 @@ it.each([
   ['10.0.0.0/29', `${key}:8`, false],
   ['10.0.0.0/29', `${key}:07`, false],
   ['10.0.0.0/29', `${key}:7 ${key}-2:7`, false],
-])('for a grant of %s with the durable bindings %s, validBindings keeps the bindings: %s', (prefix, durableKeys, isValid) => {
-  const pools = new Map([['vpn', { blockLength: 29 } as Pool]]);
-  const record = { body: { pool: 'vpn', prefix } } as SignedRecord;
-  expect('durableKeys' in validBindings({ pools }, { record, durableKeys })).toBe(isValid);
-});
+])(
+  'for a grant of %s with the durable bindings %s, validBindings keeps the bindings: %s',
+  (prefix, durableKeys, isValid) => {
+    const pools = new Map([['vpn', { blockLength: 29 } as Pool]]);
+    const record = { body: { pool: 'vpn', prefix } } as SignedRecord;
+    expect('durableKeys' in validBindings({ pools }, { record, durableKeys })).toBe(isValid);
+  },
+);

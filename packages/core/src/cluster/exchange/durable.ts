@@ -5,7 +5,7 @@ import {
   countBindings,
   estateWeight,
   holdingsWeight,
-  maxDurable,
+  maxDurableAddresses,
   maxWeightWithNames,
 } from '../../estate/durable.ts';
 import { durableFieldsOf } from '../../estate/durableTransfer.ts';
@@ -24,7 +24,10 @@ export function hasCapacityFor(estate: Estate, blocks: readonly DurableFields[])
  * Returns the change that accepts a grant, if the estate has capacity for it. Omits the durable names if only their
  * addresses fit. Returns undefined if the addresses do not fit either, so that the grant must wait.
  */
-export function fitToCapacity<T extends DurableFields>(estate: Estate, accept: T): T | undefined {
+export function fitGrantToCapacity<T extends DurableFields>(
+  estate: Estate,
+  accept: T,
+): T | undefined {
   if (accept.durableKeys === undefined) return accept;
   if (!hasCapacityFor(estate, [accept])) return undefined;
   return estateWeight(estate) + holdingsWeight([accept]) <= maxWeightWithNames
@@ -45,7 +48,7 @@ export function validBindings(
   if (block.length !== pools.get(body.pool)?.blockLength) return {};
   const bindings = durableFieldsOf(transfer);
   const offsets = bindingsOf({ ...body, ...bindings }).map(({ offset }) => offset);
-  if (offsets.length > maxDurable || new Set(offsets).size < offsets.length) return {};
+  if (offsets.length > maxDurableAddresses || new Set(offsets).size < offsets.length) return {};
   const isValid = (offset: string): boolean =>
     !/^0./.test(offset) && BigInt(`0x${offset}`) < sizeOf(block);
   return offsets.every(isValid) ? bindings : {};

@@ -29,13 +29,16 @@ export function generationStamp({ state, env }: Turn): Stamped {
  * The `floor` field of a request. It keeps a donor with an old checkpoint from writing a grant that this node could
  * never accept.
  */
-export function floorField(state: NodeState, donor: MemberId): { readonly floor?: number } {
+export function generationFloorField(
+  state: NodeState,
+  donor: MemberId,
+): { readonly floor?: number } {
   const floor = floorFor(estateOf(state), donor);
   return floor === 0 ? {} : { floor };
 }
 
 /** Refuses a grant below the floor of this node's register, with an alarm. False for any other grant. */
-export function refuseIfTooOld(
+export function refuseGrantIfTooOld(
   turn: Turn,
   donor: MemberId,
   grant: Omit<OutboxEntry, 'to'>,
@@ -47,7 +50,7 @@ export function refuseIfTooOld(
 }
 
 /** Clears each `grant-too-old` alarm once its donor is force-forgotten or retired. */
-export function clearTooOldAlarms(turn: Turn): void {
+export function clearGrantTooOldAlarms(turn: Turn): void {
   const { replica } = turn.env;
   for (const { cause, args } of turn.state.alarms.values()) {
     if (cause !== 'grant-too-old') continue;
@@ -62,7 +65,7 @@ export function clearTooOldAlarms(turn: Turn): void {
  * not read in this node's register. Once no such agent remains, this node also accepts grants whose generation is ahead
  * of its own checkpoint, so that it still gets space while it catches up.
  */
-export function isPremature(turn: Turn, { generation }: Stamped): boolean {
+export function isGrantTooNewForOldAgents(turn: Turn, { generation }: Stamped): boolean {
   const { checkpoint, levels } = turn.env.replica;
   if (generation === undefined || checkpoint !== undefined) return false;
   return currentMembers(turn).some((member) => (levels?.of(member) ?? 0) < checkpointLevel);

@@ -5,7 +5,7 @@
  */
 
 export { addRequestedPool } from './addPool.ts';
-export { isBatched, mergeGrants, minBatchSize, postponedUntilMs } from './batches.ts';
+export { isBatched, mergeGrants, minBatchSize, writesPostponedUntilMs } from './batches.ts';
 export { coalesceHoldings, mayCoalesce, pruneGrantCounters } from './compaction.ts';
 export {
   grantEarmarkedBlock,
@@ -16,11 +16,27 @@ export {
   whyNoBlockReclaim,
   whyNotReady,
 } from './donor.ts';
-export { fitToCapacity, hasCapacityFor, validBindings } from './durable.ts';
-export { clearTooOldAlarms, generationStamp, isPremature, refuseIfTooOld } from './generations.ts';
-export { mayResend, onAck, resendNow, resendOverdueGrants, resendTo, sendGrant } from './outbox.ts';
+export { fitGrantToCapacity, hasCapacityFor, validBindings } from './durable.ts';
+export {
+  clearGrantTooOldAlarms,
+  generationStamp,
+  isGrantTooNewForOldAgents,
+  refuseGrantIfTooOld,
+} from './generations.ts';
+export {
+  mayResend,
+  onAck,
+  resendGrantsNow,
+  resendGrantsTo,
+  resendOverdueGrants,
+  sendGrant,
+} from './outbox.ts';
 export { pruneDepartedPartners } from './partners.ts';
-export { deferIfNotAccepting, endDeferral, whyNotAccepting } from './readiness.ts';
+export {
+  deferIfNotAcceptingGrants,
+  endExchangeDeferral,
+  whyNotAcceptingGrants,
+} from './readiness.ts';
 export {
   acknowledge,
   ackReturnedGrants,

@@ -10,17 +10,22 @@ import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import { sendGrantCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { markLeaving } from '../members/index.ts';
-import { isCompleteRecord, isPublished, isSigned, receiveUpdate } from '../replication/index.ts';
+import {
+  isCompleteRecord,
+  isPublished,
+  isValidlySignedRecord,
+  receiveUpdate,
+} from '../replication/index.ts';
 import {
   estateOf,
   isLargeCluster,
   type NodeState,
-  type StoredProof,
+  type ProofOfPersist,
   send,
   type Turn,
 } from '../state/index.ts';
-import { isAcknowledging, queueIntent } from '../writes/index.ts';
-import { partnerState } from './partners.ts';
+import { isAcknowledgementPending, queueIntent } from '../writes/index.ts';
+import { grantPartnerState } from './partners.ts';
 import { trackOldestGrant } from './stalled.ts';
 
 type Ack = Extract<Message, { type: 'ack' }>;
@@ -28,7 +33,7 @@ type Ack = Extract<Message, { type: 'ack' }>;
 /** Sends a grant. The recipient must not learn of it before it is stored in this node's register. */
 export function sendGrant(
   turn: Turn,
-  _: StoredProof,
+  _: ProofOfPersist,
   grant: Extract<Change, { kind: 'grant' }>,
 ): void {
   resetResendBackoff(turn, grant.to);
@@ -55,7 +60,7 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
  * Resends a member's unacknowledged grants above the counter `afterCounter`. For a reclaim it sends `collect` instead: the
  * member must fetch that from the guardians, who alone have the votes that prove it.
  */
-export function resendTo(turn: Turn, to: MemberId, afterCounter: number): void {
+export function resendGrantsTo(turn: Turn, to: MemberId, afterCounter: number): void {
   trackOldestGrant(turn, to);
   let isSent = false;
   for (const entry of estateOf(turn.state).outbox) {
@@ -90,7 +95,7 @@ export function onAck(turn: Turn, from: MemberId, message: Ack): void {
     .map((entry) => entry.record)
     .filter((record) => !isPublished(turn, record));
   const publishable = unpublished.filter(
-    (record) => isCompleteRecord(record) && isSigned(turn, record),
+    (record) => isCompleteRecord(record) && isValidlySignedRecord(turn, record),
   );
   if (publishable.length > 0) queueIntent(turn, { kind: 'publish', entries: publishable });
   // Only the recipient of a reclaim has the votes that prove it. It publishes the record itself, and has the guardians
@@ -98,26 +103,26 @@ export function onAck(turn: Turn, from: MemberId, message: Ack): void {
   if (!unpublished.every(isCompleteRecord))
     send(turn, from, { type: 'collect', owner: state.member });
   const { counter } = message;
-  if (isAcknowledging(state, from, counter)) return;
+  if (isAcknowledgementPending(state, from, counter)) return;
   const change = { kind: 'acknowledged' as const, to: from, counter };
   queueIntent(turn, { kind: 'change', change });
 }
 
 /** Resends all unacknowledged grants to a member that has reconnected, and resets the backoff. */
-export function resendNow(turn: Turn, to: MemberId): void {
-  resendTo(turn, to, 0);
+export function resendGrantsNow(turn: Turn, to: MemberId): void {
+  resendGrantsTo(turn, to, 0);
   resetResendBackoff(turn, to);
 }
 
 /** Cuts a long pause before the next resend short, because the member is waiting for space. */
-export function resendSoon(turn: Turn, to: MemberId): void {
-  const partner = partnerState(turn, to);
+export function resendGrantsSoon(turn: Turn, to: MemberId): void {
+  const partner = grantPartnerState(turn, to);
   partner.resendAtMs = Math.min(partner.resendAtMs, turn.env.nowMs + turn.state.tuning.resendMs);
 }
 
 /** Resets the resend backoff for a member that appears responsive. */
 function resetResendBackoff(turn: Turn, to: MemberId): void {
-  const partner = partnerState(turn, to);
+  const partner = grantPartnerState(turn, to);
   partner.resendPauseMs = turn.state.tuning.resendMs;
   partner.resendAtMs = turn.env.nowMs + partner.resendPauseMs;
 }
@@ -132,9 +137,9 @@ export function resendOverdueGrants(turn: Turn): void {
   const { state, env } = turn;
   const recipients = new Set(estateOf(state).outbox.map((entry) => entry.to));
   for (const to of recipients) {
-    const partner = partnerState(turn, to);
+    const partner = grantPartnerState(turn, to);
     if (!mayResend(state, to) || env.nowMs < partner.resendAtMs) continue;
-    resendTo(turn, to, 0);
+    resendGrantsTo(turn, to, 0);
     partner.resendAtMs = env.nowMs + partner.resendPauseMs;
     partner.resendPauseMs = Math.min(partner.resendPauseMs * 2, state.tuning.resendMaxMs);
   }

@@ -6,7 +6,7 @@ import { ensurePeer } from '../members/index.ts';
 import { estateOf, type GrantPartner, sliceOf, type Turn } from '../state/index.ts';
 
 /** The state for a member, created on first use with a full token bucket. */
-export function partnerState(turn: Turn, member: MemberId): GrantPartner {
+export function grantPartnerState(turn: Turn, member: MemberId): GrantPartner {
   const { state, env } = turn;
   const { partners } = sliceOf(state, 'exchange');
   const existing = partners.get(member);

@@ -22,7 +22,7 @@ export function isEstateFull(estate: Estate): boolean {
 }
 
 /** Why this node could accept no grant now, or undefined if it could. Users read this when a fixed address is refused. */
-export function whyNotAccepting(turn: Turn): string | undefined {
+export function whyNotAcceptingGrants(turn: Turn): string | undefined {
   const { state } = turn;
   if (state.quarantined) return 'this host has stopped allocating, to avoid duplicate addresses';
   if (!state.booted) return 'this host has not finished starting';
@@ -42,16 +42,16 @@ function isStorageFailing(turn: Turn): boolean {
   return findAlarm(turn, 'storage', '') !== undefined && isIntentPending(turn.state, () => true);
 }
 
-/** Returns true if this node could accept no grant now. `endDeferral` then reports when it can. */
-export function deferIfNotAccepting(turn: Turn): boolean {
-  if (whyNotAccepting(turn) === undefined) return false;
+/** Returns true if this node could accept no grant now. `endExchangeDeferral` then reports when it can. */
+export function deferIfNotAcceptingGrants(turn: Turn): boolean {
+  if (whyNotAcceptingGrants(turn) === undefined) return false;
   sliceOf(turn.state, 'exchange').isExchangeDeferred = true;
   return true;
 }
 
 /** Returns true once, when this node can accept grants again after it has deferred a request or a grant. */
-export function endDeferral(turn: Turn): boolean {
-  if (!turn.state.isExchangeDeferred || whyNotAccepting(turn) !== undefined) return false;
+export function endExchangeDeferral(turn: Turn): boolean {
+  if (!turn.state.isExchangeDeferred || whyNotAcceptingGrants(turn) !== undefined) return false;
   sliceOf(turn.state, 'exchange').isExchangeDeferred = false;
   return true;
 }

@@ -24,28 +24,28 @@ import type { Update } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
 import { markLeaving } from '../members/index.ts';
 import { mayAcceptSpace } from '../register/index.ts';
-import { isPublished, isSigned, requestDiff } from '../replication/index.ts';
+import { isPublished, isValidlySignedRecord, requestDiff } from '../replication/index.ts';
 import {
   blockKey,
   estateOf,
   mayOpenBlocks,
+  type ProofOfPersist,
   raiseAlarm,
-  type StoredProof,
   send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
 import {
-  isAccepting,
-  isAcknowledging,
-  lastPendingAccept,
+  isAcceptancePending,
+  isAcknowledgementPending,
+  lastPendingAcceptCounter,
   queueIntent,
   storedAcceptCounter,
 } from '../writes/index.ts';
 import { hasCapacityFor, validBindings } from './durable.ts';
-import { isPremature, refuseIfTooOld } from './generations.ts';
-import { partnerState } from './partners.ts';
-import { deferIfNotAccepting, isEstateFull } from './readiness.ts';
+import { isGrantTooNewForOldAgents, refuseGrantIfTooOld } from './generations.ts';
+import { grantPartnerState } from './partners.ts';
+import { deferIfNotAcceptingGrants, isEstateFull } from './readiness.ts';
 
 type Grant = Extract<Message, { type: 'grant' }>;
 
@@ -57,10 +57,10 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (!isGrantToSelf(turn, from, message)) return;
   if (message.isLeaving === true) markLeaving(turn, from);
   const accepted = estateOf(turn.state).in[from] ?? 0;
-  const lastCounter = Math.max(accepted, lastPendingAccept(turn.state, from));
+  const lastCounter = Math.max(accepted, lastPendingAcceptCounter(turn.state, from));
   const storedCounter = storedAcceptCounter(turn.state, from);
   if (message.counter <= lastCounter && endsHandover(turn, from, message))
-    acceptRenumbered(turn, from, message, lastCounter + 1);
+    acceptRenumberedGrant(turn, from, message, lastCounter + 1);
   else if (message.counter <= storedCounter) acknowledgeAgain(turn, from, message, storedCounter);
   else if (message.counter > lastCounter + 1) requestMissingGrants(turn, from, lastCounter);
   else if (message.counter === lastCounter + 1) processNextGrant(turn, from, message);
@@ -87,9 +87,9 @@ function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant)
  * twice. A mere acknowledgement would leave the address of a running VM in no register. The donor gains nothing, because
  * it could have sent that counter itself.
  */
-function acceptRenumbered(turn: Turn, from: MemberId, message: Grant, counter: number): void {
-  if (isAccepting(turn.state, message.record, from)) return;
-  partnerState(turn, from).hasReusedCounter = true;
+function acceptRenumberedGrant(turn: Turn, from: MemberId, message: Grant, counter: number): void {
+  if (isAcceptancePending(turn.state, message.record, from)) return;
+  grantPartnerState(turn, from).hasReusedCounter = true;
   processNextGrant(turn, from, { ...message, counter });
 }
 
@@ -100,7 +100,7 @@ function acceptRenumbered(turn: Turn, from: MemberId, message: Grant, counter: n
  */
 function requestMissingGrants(turn: Turn, from: MemberId, afterCounter: number): void {
   const { state, env } = turn;
-  const partner = partnerState(turn, from);
+  const partner = grantPartnerState(turn, from);
   if (env.nowMs - partner.askedAgainAtMs < state.tuning.resendMs) return;
   partner.askedAgainAtMs = env.nowMs;
   send(turn, from, { type: 'resend', after: afterCounter });
@@ -121,7 +121,7 @@ export function isAcceptableRecord({ state, env }: Turn, record: SignedRecord): 
   if (pool === undefined || body.owner !== state.member) return false;
   const prefix = prefixOf(body.prefix);
   if (!covers(prefixOf(pool.prefix), prefix) || prefix.length > pool.blockLength) return false;
-  return isSigned({ state, env }, record);
+  return isValidlySignedRecord({ state, env }, record);
 }
 
 /**
@@ -168,9 +168,9 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (isEstateFull(estateOf(state)) || !mayAcceptSpace(turn))
     return deferGrant(turn, from, message);
   if (!hasCapacityFor(estateOf(state), [message])) return deferGrant(turn, from, message);
-  if (isPremature(turn, message)) return deferGrant(turn, from, message);
-  const partner = partnerState(turn, from);
-  if (refuseIfTooOld(turn, from, message)) {
+  if (isGrantTooNewForOldAgents(turn, message)) return deferGrant(turn, from, message);
+  const partner = grantPartnerState(turn, from);
+  if (refuseGrantIfTooOld(turn, from, message)) {
     partner.waitingGrants.delete(counter);
     return;
   }
@@ -226,7 +226,7 @@ export function ackReturnedGrants(turn: Turn, { body }: SignedRecord): void {
   for (const { to, counter, record } of estateOf(state).outbox) {
     const isSuperseded = record.body.pool === body.pool && record.body.version < body.version;
     if (!isSuperseded || !overlaps(prefixOf(record.body.prefix), prefix)) continue;
-    if (isAcknowledging(state, to, counter)) continue;
+    if (isAcknowledgementPending(state, to, counter)) continue;
     queueIntent(turn, { kind: 'change', change: { kind: 'acknowledged', to, counter } });
   }
 }
@@ -238,7 +238,7 @@ export function ackReturnedGrants(turn: Turn, { body }: SignedRecord): void {
  */
 export function acknowledge(
   turn: Turn,
-  _: StoredProof,
+  _: ProofOfPersist,
   { from, counter }: Extract<Change, { kind: 'accept' }>,
   update: Update | undefined,
 ): void {
@@ -251,17 +251,17 @@ export function acknowledge(
 
 /** Keeps a grant that this node cannot accept yet, so that `retryDeferredGrants` can try it again. */
 function deferGrant(turn: Turn, from: MemberId, message: Grant): void {
-  const { waitingGrants } = partnerState(turn, from);
+  const { waitingGrants } = grantPartnerState(turn, from);
   if (waitingGrants.size < maxDeferredGrants) waitingGrants.set(message.counter, message);
   sliceOf(turn.state, 'exchange').waitingFrom.add(from);
-  deferIfNotAccepting(turn);
+  deferIfNotAcceptingGrants(turn);
 }
 
 /** Retries the deferred grants, after new records, members or guardians. */
 export function retryDeferredGrants(turn: Turn): void {
   const { state } = turn;
   for (const from of [...state.waitingFrom]) {
-    const { waitingGrants } = partnerState(turn, from);
+    const { waitingGrants } = grantPartnerState(turn, from);
     const inOrder = [...waitingGrants.values()].sort((a, b) => a.counter - b.counter);
     for (const message of inOrder) onGrant(turn, from, message);
     if (waitingGrants.size === 0) sliceOf(state, 'exchange').waitingFrom.delete(from);

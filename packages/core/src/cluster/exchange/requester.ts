@@ -16,8 +16,8 @@ import type { Message } from '../contract/index.ts';
 import {
   activeMembers,
   answerTimeoutMs,
-  isDeleted,
   isDraining,
+  isMemberDeleted,
   mayBeReachable,
   ownersOf,
 } from '../members/index.ts';
@@ -29,7 +29,7 @@ import {
   isLargeCluster,
   isOutsideZone,
   type NodeState,
-  newDemand,
+  newPoolDemand,
   type PoolDemand,
   type RequestRound,
   raiseAlarm,
@@ -38,12 +38,12 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { storedAcceptCounter } from '../writes/index.ts';
-import { floorField } from './generations.ts';
-import { partnerState } from './partners.ts';
-import { deferIfNotAccepting } from './readiness.ts';
+import { generationFloorField } from './generations.ts';
+import { grantPartnerState } from './partners.ts';
+import { deferIfNotAcceptingGrants } from './readiness.ts';
 import {
   foundNoReserve,
-  isLongWithoutBlock,
+  lacksBlockAfterRetries,
   markOutOfReserve,
   starvedPrefixLength,
 } from './starvation.ts';
@@ -74,7 +74,7 @@ const maxUnhelpfulGrants = 16;
 /** The request state of a pool. It is created on first use, because pools can be added later. */
 function poolDemand(state: NodeState, pool: string): PoolDemand {
   const { demands } = sliceOf(state, 'exchange');
-  const demand = demands.get(pool) ?? newDemand();
+  const demand = demands.get(pool) ?? newPoolDemand();
   demands.set(pool, demand);
   return demand;
 }
@@ -100,13 +100,13 @@ export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Reque
   const demand = poolDemand(state, pool.name);
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;
-  if (deferIfNotAccepting(turn)) return;
+  if (deferIfNotAcceptingGrants(turn)) return;
   // Count an ADD as waiting only if no address is free, because one may have been released since its plugin asked for a
   // block.
   const isWaiting = state.wanted.has(pool.name) && countFreeAddresses(state, pool) === 0;
   const isStarved =
     needed &&
-    (isWaiting || isLongWithoutBlock(turn, pool, demand.pauseMs)) &&
+    (isWaiting || lacksBlockAfterRetries(turn, pool, demand.pauseMs)) &&
     foundNoReserve(demand);
   if (isStarved) markOutOfReserve(turn, pool.name);
   const length = isStarved ? starvedPrefixLength : prefixLengthToRequest(turn, pool);
@@ -133,7 +133,7 @@ export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Reque
 function prefixLengthToRequest(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
   const memberCount = pool.zone ? countInZones(pool.zone, zones) : activeMembers(turn).length;
-  const owners = ownersOf(turn, pool.name).filter((owner) => !isDeleted(turn.state, owner));
+  const owners = ownersOf(turn, pool.name).filter((owner) => !isMemberDeleted(turn.state, owner));
   const members = Math.max(2, memberCount, owners.length);
   const usableLength =
     pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
@@ -150,18 +150,18 @@ function requestFromNextDonor(
   round: RequestRound,
 ): void {
   const { state, env } = turn;
-  if (deferIfNotAccepting(turn)) {
+  if (deferIfNotAcceptingGrants(turn)) {
     demand.round = undefined;
     return;
   }
-  const donor = pool.zone ? pickInZone(turn, pool, round) : pickDonor(turn, pool, round);
+  const donor = pool.zone ? pickDonorInZone(turn, pool, round) : pickDonor(turn, pool, round);
   if (donor === undefined) return backOff(turn, demand, round);
   round.tried.add(donor);
   round.asked = donor;
   round.deadlineMs = env.nowMs + answerTimeoutMs(state, donor, 'grant');
   const inCounter = storedAcceptCounter(state, donor);
   const { length, needed } = round;
-  const floor = floorField(state, donor);
+  const floor = generationFloorField(state, donor);
   send(turn, donor, { type: 'request', pool: pool.name, length, needed, inCounter, ...floor });
 }
 
@@ -178,7 +178,7 @@ function backOff({ state, env }: Turn, demand: PoolDemand, round: RequestRound):
  * Picks a donor among the members of the pool's zones and its other owners. If there is none, picks any one member,
  * whose refusal tells this node that no reserve is left.
  */
-function pickInZone(turn: Turn, pool: Pool, round: RequestRound): MemberId | undefined {
+function pickDonorInZone(turn: Turn, pool: Pool, round: RequestRound): MemberId | undefined {
   if (isOutsideZone(turn.state, pool.name)) return undefined;
   const { view, members } = turn.env.replica;
   const mayOwn = (member: MemberId): boolean =>
@@ -206,7 +206,7 @@ function pickDonor(
   const isConnectedDonor = (member: MemberId): boolean =>
     state.peers.get(member)?.connected === true && mayAsk(member) && mayOwn(member);
   if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxDialledDonors) {
-    return drawByShare(turn, pool, state.peers.keys(), isConnectedDonor);
+    return drawDonorByShare(turn, pool, state.peers.keys(), isConnectedDonor);
   }
   // Consider unconnected owners too, because in a large cluster the biggest owners may not be among the few connected
   // peers.
@@ -215,28 +215,33 @@ function pickDonor(
   const isDiallableDonor = (member: MemberId): boolean =>
     member !== state.member &&
     !registers.isGone(member) &&
-    !isDeleted(state, member) &&
+    !isMemberDeleted(state, member) &&
     mayAsk(member);
   const shares = usableShares(env.replica.view, pool);
   const ampleShare = 2n * sizeOf({ ...prefixOf(pool.prefix), length: round.length });
   const hasAmpleShare = (member: MemberId): boolean => (shares.get(member) ?? 0n) >= ampleShare;
   return (
-    drawByShare(
+    drawDonorByShare(
       turn,
       pool,
       state.peers.keys(),
       (member) => isConnectedDonor(member) && hasAmpleShare(member),
     ) ??
     (round.tried.size < maxUnconnectedTries
-      ? drawByShare(turn, pool, all, (member) => isDiallableDonor(member) && hasAmpleShare(member))
+      ? drawDonorByShare(
+          turn,
+          pool,
+          all,
+          (member) => isDiallableDonor(member) && hasAmpleShare(member),
+        )
       : undefined) ??
-    drawByShare(turn, pool, state.peers.keys(), isConnectedDonor) ??
-    drawByShare(turn, pool, all, isDiallableDonor)
+    drawDonorByShare(turn, pool, state.peers.keys(), isConnectedDonor) ??
+    drawDonorByShare(turn, pool, all, isDiallableDonor)
   );
 }
 
 /** Picks one of the eligible members at random, weighted by its share of the pool in the view. */
-function drawByShare(
+function drawDonorByShare(
   { env }: Turn,
   pool: Pool,
   members: Iterable<MemberId>,
@@ -266,7 +271,7 @@ export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   const { state } = turn;
   const pool = state.pools.get(message.pool);
   const demand = pool && poolDemand(state, pool.name);
-  if (message.reason === 'rolled-back' && !answerRollbackClaim(turn, from, message)) return;
+  if (message.reason === 'rolled-back' && !answerRollbackSuspicion(turn, from, message)) return;
   // Ignore the refusal of a specific block. It is not part of the round of requests, and says nothing about the donor's
   // other space.
   if (message.block !== undefined) return;
@@ -365,14 +370,14 @@ export function onDonorDisconnected({ state, env }: Turn, member: MemberId): voi
  *
  * Returns false while the donor is not known to be right. The refusal then does not advance the round.
  */
-function answerRollbackClaim(turn: Turn, from: MemberId, message: Refusal): boolean {
+function answerRollbackSuspicion(turn: Turn, from: MemberId, message: Refusal): boolean {
   const { acknowledged, pool } = message;
   const inCounter = estateOf(turn.state).in[from] ?? 0;
   const countersAgree = acknowledged !== undefined && inCounter >= acknowledged;
   if (!rereadRegisterOnce(turn, from, countersAgree) || countersAgree) return false;
   if (acknowledged !== undefined) {
     const length = turn.state.pools.get(pool)?.blockLength ?? 0;
-    const denial = { inCounter, denies: acknowledged, ...floorField(turn.state, from) };
+    const denial = { inCounter, denies: acknowledged, ...generationFloorField(turn.state, from) };
     send(turn, from, { type: 'request', pool, length, needed: false, ...denial });
   }
   const args = { member: from, detail: message.message };
@@ -388,7 +393,7 @@ function answerRollbackClaim(turn: Turn, from: MemberId, message: Refusal): bool
 function rereadRegisterOnce(turn: Turn, from: MemberId, countersAgree: boolean): boolean {
   const { proposing, isRead } = turn.state.register;
   if (proposing === undefined) return true;
-  const partner = partnerState(turn, from);
+  const partner = grantPartnerState(turn, from);
   const isNew = !partner.isDoubtRead;
   partner.isDoubtRead = !countersAgree;
   if (isNew && !countersAgree && isRead) readOwnRegister(turn);

@@ -16,7 +16,7 @@ import {
 import type { Pool } from '../../pool/types.ts';
 import {
   isClosableOnRequest,
-  isMovable,
+  isMovableOfflineBlock,
   noteRequestedInHoldDown,
   usableEstate,
   withdrawIfEmpty,
@@ -34,8 +34,8 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { storedAcceptCounter } from '../writes/index.ts';
-import { floorField } from './generations.ts';
-import { deferIfNotAccepting } from './readiness.ts';
+import { generationFloorField } from './generations.ts';
+import { deferIfNotAcceptingGrants } from './readiness.ts';
 import { emptyBlockGraceMs } from './starvation.ts';
 
 /**
@@ -53,10 +53,10 @@ export function requestSpecificBlock(
   const { state, env } = turn;
   const viewEntry = env.replica.view.lookup(pool.name, block);
   if (viewEntry === undefined || viewEntry.disputed || viewEntry.owner === state.member) return;
-  if (!mayBeReachable(turn, viewEntry.owner) || deferIfNotAccepting(turn)) return;
+  if (!mayBeReachable(turn, viewEntry.owner) || deferIfNotAcceptingGrants(turn)) return;
   const inCounter = storedAcceptCounter(state, viewEntry.owner);
   const { name, blockLength: length } = pool;
-  const counters = { inCounter, ...floorField(state, viewEntry.owner) };
+  const counters = { inCounter, ...generationFloorField(state, viewEntry.owner) };
   const request = {
     type: 'request',
     pool: name,
@@ -103,14 +103,19 @@ export function whyNotGrantable(
 }
 
 /** True for a sticky address that is about to go to a container on a node other than the requester. */
-export function isContended({ state }: Turn, from: MemberId, pool: string, block: Cidr): boolean {
+export function isStickyBlockContended(
+  { state }: Turn,
+  from: MemberId,
+  pool: string,
+  block: Cidr,
+): boolean {
   if (isStickyAwaited(state, pool, block)) return true;
   const { to = from } = state.promised.get(blockKey(pool, block)) ?? {};
   return to !== from && isSticky(state, pool, block);
 }
 
 /** True for an open, unused block that is kept for a sticky name and may move to another node. */
-export function isIdleSticky({ state }: Turn, pool: string, prefix: Cidr): boolean {
+export function isIdleStickyBlock({ state }: Turn, pool: string, prefix: Cidr): boolean {
   const key = blockKey(pool, prefix);
   const { phase, used } = state.blocks.get(key) ?? {};
   const isImmovable = isOfflineBlock(state, pool, prefix) || state.held.has(key);
@@ -167,7 +172,7 @@ function checkOpenBlock(
   const block = state.blocks.get(blockKey(name, prefix));
   const { used = 0, cooldownMs = 0 } = usage ?? { used: block?.used };
   if (used > 0) return { refusal: grantRefusal('no-reserve', 'in-use', {}) };
-  if (isOfflineBlock(state, name, prefix) && !isMovable(state, { pool: name, prefix }))
+  if (isOfflineBlock(state, name, prefix) && !isMovableOfflineBlock(state, { pool: name, prefix }))
     return { refusal: grantRefusal('no-reserve', 'offline', {}) };
   const movingRefusal = grantRefusal('no-reserve', 'moving', {});
   if (isSticky(state, name, prefix)) {

@@ -6,15 +6,15 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { answerTimeoutMs } from '../members/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
-import { isAcknowledging } from '../writes/index.ts';
-import { partnerState } from './partners.ts';
+import { isAcknowledgementPending } from '../writes/index.ts';
+import { grantPartnerState } from './partners.ts';
 
 /** Records which grant a member must accept next, and since when this node has waited for that. */
 export function trackOldestGrant(turn: Turn, member: MemberId): void {
   const { state, env } = turn;
-  const partner = partnerState(turn, member);
+  const partner = grantPartnerState(turn, member);
   const oldest = estateOf(state).outbox.find(
-    ({ to, counter }) => to === member && !isAcknowledging(state, to, counter),
+    ({ to, counter }) => to === member && !isAcknowledgementPending(state, to, counter),
   );
   if (oldest?.counter === partner.oldestGrant?.counter) return;
   partner.oldestGrant = oldest && { counter: oldest.counter, sinceMs: env.nowMs };
@@ -24,6 +24,6 @@ export function trackOldestGrant(turn: Turn, member: MemberId): void {
 export function hasStalledGrant(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   trackOldestGrant(turn, member);
-  const { sinceMs = env.nowMs } = partnerState(turn, member).oldestGrant ?? {};
+  const { sinceMs = env.nowMs } = grantPartnerState(turn, member).oldestGrant ?? {};
   return env.nowMs - sinceMs >= answerTimeoutMs(state, member, 'grant');
 }

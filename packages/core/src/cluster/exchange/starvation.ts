@@ -11,7 +11,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { hasOpenOrOpening, withdrawLongestEmpty } from '../blocks/index.ts';
+import { hasOpenOrOpeningBlock, withdrawLongestEmptyBlock } from '../blocks/index.ts';
 import {
   type NodeState,
   type PoolDemand,
@@ -50,8 +50,8 @@ export function foundNoReserve({ pausesAll, answers }: ReadOnly<PoolDemand>): bo
  * True if this node still has no open block after several rounds. Example: the first node of a cluster opened all of a
  * small pool. The others need a block too, or they could start no container while their agents are down.
  */
-export function isLongWithoutBlock({ state }: Turn, pool: Pool, pauseMs: number): boolean {
-  return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpenOrOpening(state, pool);
+export function lacksBlockAfterRetries({ state }: Turn, pool: Pool, pauseMs: number): boolean {
+  return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpenOrOpeningBlock(state, pool);
 }
 
 /**
@@ -72,10 +72,10 @@ export function markOutOfReserve({ state, env }: Turn, pool: string): void {
  * Closes an empty block for a member that has found no free space. A member that recently sent a `survey` is skipped,
  * because it will request the one block that it needs. Other donors would close theirs for nothing.
  */
-export function freeBlockForStarved(turn: Turn, pool: string, member: MemberId): void {
+export function freeBlockForStarvedMember(turn: Turn, pool: string, member: MemberId): void {
   const { state, env } = turn;
   const { surveyedAtMs = Number.NEGATIVE_INFINITY } = state.partners.get(member) ?? {};
   markOutOfReserve(turn, pool);
   if (env.nowMs - surveyedAtMs >= 2 * state.tuning.roundPauseMaxMs)
-    withdrawLongestEmpty(turn, pool, emptyBlockGraceMs);
+    withdrawLongestEmptyBlock(turn, pool, emptyBlockGraceMs);
 }

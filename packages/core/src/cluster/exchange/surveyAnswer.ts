@@ -11,7 +11,12 @@ import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { cooldownsWakeMs, isClosable, isHeld, overlapSize, usableEstate } from '../blocks/index.ts';
-import { type BlockStock, type Message, maxOffers, type SurveyAnswer } from '../contract/index.ts';
+import {
+  type BlockStock,
+  type Message,
+  maxOfferedBlocks,
+  type SurveyAnswer,
+} from '../contract/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
 import {
   blockKey,
@@ -23,11 +28,11 @@ import {
   send,
   type Turn,
 } from '../state/index.ts';
-import { partnerState } from './partners.ts';
+import { grantPartnerState } from './partners.ts';
 
 type Survey = Extract<Message, { type: 'survey' }>;
 type Block = NonNullable<ReturnType<NodeState['blocks']['get']>>;
-type Availability = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
+type BlockAvailability = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
 
 /**
  * Tells a requester which blocks this node can spare. `usages` is the current state of the pool's blocks in the run
@@ -41,7 +46,7 @@ export function onSurvey(
 ): void {
   const pool = turn.state.pools.get(name);
   if (pool === undefined || !turn.state.booted) return;
-  partnerState(turn, from).surveyedAtMs = turn.env.nowMs;
+  grantPartnerState(turn, from).surveyedAtMs = turn.env.nowMs;
   const answer = buildSurveyAnswer(turn, pool, excluded.map(prefixOf), usages);
   send(turn, from, { type: 'stock', pool: name, id, ...answer });
 }
@@ -90,17 +95,17 @@ export function buildSurveyAnswer(
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
   return {
     ...counts,
-    ...(cooling > 0n && withCoolingReserve(turn, pool, counts, cooling)),
+    ...(cooling > 0n && withReserveInCooldown(turn, pool, counts, cooling)),
     moving: toSafeNumber(incomingReserve + unopenedCount + BigInt(counts.moving)),
-    reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOffers) : [],
-    idle: idle.slice(0, maxOffers),
+    reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOfferedBlocks) : [],
+    idle: idle.slice(0, maxOfferedBlocks),
     held: toSafeNumber(unavailable + BigInt(counts.held)),
     owned: toSafeNumber(owned),
   };
 }
 
 /** Adds the reserve addresses whose cooldown has come from a draining node to those of the open blocks. */
-function withCoolingReserve(
+function withReserveInCooldown(
   { state, env }: Turn,
   { name }: Pool,
   inBlocks: Pick<SurveyAnswer, 'cooling' | 'cooldownMs'>,
@@ -180,7 +185,11 @@ function countFreeInBlocks(
 }
 
 /** Classifies a block's free addresses for the answer to a survey, for example as stranded or in cooldown. */
-function classifyBlock(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Availability {
+function classifyBlock(
+  turn: Turn,
+  block: Block,
+  { used, cooldownMs }: BlockStock,
+): BlockAvailability {
   const { pool, prefix, phase } = block;
   if (phase === 'closed' || phase === 'lent' || isOfflineBlock(turn.state, pool, prefix))
     return 'held';

@@ -8,7 +8,7 @@
 import { prefixOf } from '../../address/index.ts';
 import {
   confirmingStatement,
-  isStatement,
+  isFenceStatementEntry,
   type MigrationFacts,
   noFences,
   signStatement,
@@ -36,7 +36,7 @@ export function applyFences(turn: Turn): void {
   if (fences.size === 0 || state.confirmedFor === state.pools || !mayPublishFence(state)) return;
   slice.confirmedFor = state.pools;
   for (const pool of fences.keys())
-    publish(turn, confirmingStatement(migrationState(state, env, pool)));
+    publishFenceStatement(turn, confirmingStatement(migrationState(state, env, pool)));
 }
 
 /** Takes a step of a migration. A step that `statementAfterStep` refuses, or that comes while `isFencePending`, changes nothing. */
@@ -44,7 +44,7 @@ export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration
   const { state, env } = turn;
   if (!mayPublishFence(state)) return;
   const next = statementAfterStep(migrationState(state, env, input.pool), input.step);
-  if (next.ok) publish(turn, next.value);
+  if (next.ok) publishFenceStatement(turn, next.value);
 }
 
 /**
@@ -52,7 +52,7 @@ export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration
  * one.
  */
 export function isFencePending(state: NodeState): boolean {
-  return isEntryPending(state, isStatement);
+  return isEntryPending(state, isFenceStatementEntry);
 }
 
 /** How many addresses are fenced because old containers on this node have them. */
@@ -106,7 +106,7 @@ function recipientsOf(state: NodeState): readonly string[] {
   return [...recipients];
 }
 
-function publish(turn: Turn, statement: Statement | undefined): void {
+function publishFenceStatement(turn: Turn, statement: Statement | undefined): void {
   if (statement === undefined) return;
   const entry = signStatement(turn.env.signer, turn.state.network, statement);
   queueIntent(turn, { kind: 'publish', entries: [entry] });

@@ -24,7 +24,13 @@ import {
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { requestDiff } from '../replication/index.ts';
-import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import {
+  estateOf,
+  type NodeState,
+  sendRegisterMessage,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { isUnjustified } from './justification.ts';
 import { registerRules, scheduleSeedProof } from './proofs.ts';
 import { sealsReachableOwner, withOwnerContact } from './sealVeto.ts';
@@ -107,7 +113,7 @@ export function onProposerRequest(turn: Turn, from: MemberId, request: Ask<Estat
 
 /**
  * True if the sender may propose: the owner, a guardian, or a next guardian according to a proven or locally accepted
- * reconfiguration. A next guardian may need to fetch the Stop. No other member gets a promise or a vote.
+ * reconfiguration. A next guardian may need to fetch the reconfiguration. No other member gets a promise or a vote.
  */
 function isProposer(
   turn: Turn,
@@ -133,7 +139,7 @@ export function stepAcceptor(turn: Turn, key: string, input: AcceptorInput<Estat
       turn.effects.push({ type: 'persistAcceptor', record: effect.record });
     } else {
       const answer = withOwnerContact(turn, effect.to, effect.message, acceptor);
-      deliver(turn, effect.to, { type: 'registerAnswer', answer });
+      sendRegisterMessage(turn, effect.to, { type: 'registerAnswer', answer });
     }
   }
 }
@@ -233,7 +239,7 @@ function refuse(
     promised: seedBallot,
   };
   const acceptor = latestAcceptor(turn.state, owner);
-  deliver(turn, from, {
+  sendRegisterMessage(turn, from, {
     type: 'registerAnswer',
     answer: withOwnerContact(turn, from, answer, acceptor),
   });
@@ -297,20 +303,20 @@ function chargeEpochAllowance(
  * An owner may start only a limited number of epochs on this guardian. It regains this fraction of an epoch when the
  * guardian deletes an old one. The refund is partial, to limit how many proofs of new epochs an owner can cause.
  */
-const epochRefund = 7 / 8;
+const epochRefundFraction = 7 / 8;
 
 /**
  * Refunds part of an owner's allowance of new epochs, after this node has deleted one of its acceptors. Without the
  * refund, an owner in a cluster with much churn could not replace its guardians.
  */
-export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
+export function refundEpochAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
   const { begun } = sliceOf(state, 'guarding');
   const count = begun.get(owner);
-  if (count !== undefined) begun.set(owner, { ...count, left: count.left + epochRefund });
+  if (count !== undefined) begun.set(owner, { ...count, left: count.left + epochRefundFraction });
 }
 
 /** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */
-export function pruneFullAllowances({ state, env }: Pick<Turn, 'state' | 'env'>): void {
+export function pruneFullEpochAllowances({ state, env }: Pick<Turn, 'state' | 'env'>): void {
   for (const [owner, { left, atMs }] of state.begun) {
     const isRefilled = env.nowMs - atMs >= (maxEpochBurst - left) * state.tuning.reclaimMs;
     if (isRefilled) sliceOf(state, 'guarding').begun.delete(owner);

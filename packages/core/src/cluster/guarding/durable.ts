@@ -1,7 +1,7 @@
 /** What this node knows about the durable addresses of another member, without a quorum of that member's guardians. */
 import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/idsAndSignatures.ts';
-import { countBindings, durableCount } from '../../estate/durable.ts';
+import { countBindings, durableAddressCount } from '../../estate/durable.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
 import { latestAcceptor } from './acceptors.ts';
@@ -19,7 +19,7 @@ export function knownDurableCount(
   const { count = 0, serial = 0 } = replica.members.get(member)?.durable ?? {};
   const storedEstate = latestAcceptor(state, member)?.record.accepted?.cell.value;
   return storedEstate && !storedEstate.sealed && (storedEstate.durableSerial ?? 0) > serial
-    ? durableCount(storedEstate)
+    ? durableAddressCount(storedEstate)
     : count;
 }
 

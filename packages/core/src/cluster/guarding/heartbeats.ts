@@ -5,7 +5,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { seedBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
-import { deliver, send, type Turn } from '../state/index.ts';
+import { send, sendRegisterMessage, type Turn } from '../state/index.ts';
 import { acceptorKey, latestAcceptor, stepAcceptor } from './acceptors.ts';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
@@ -26,7 +26,7 @@ function reportStoppedVoting(turn: Turn, owner: MemberId): void {
   const { guardian, promised, set } = record;
   const header = { owner, epoch: set.epoch, guardian, ballot: seedBallot, promised } as const;
   const answer = { ...header, type: 'refused', of: 'prepare', because: 'abstains' } as const;
-  deliver(turn, owner, { type: 'registerAnswer', answer });
+  sendRegisterMessage(turn, owner, { type: 'registerAnswer', answer });
 }
 
 /**

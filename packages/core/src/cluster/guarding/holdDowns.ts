@@ -15,22 +15,22 @@ import { type Message, maxHoldDowns } from '../contract/index.ts';
 import { blockKey, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { currentAcceptor } from './acceptors.ts';
 
-type Report = Extract<Message, { type: 'holdDown' }>;
+type HoldDownReport = Extract<Message, { type: 'holdDown' }>;
 
 /** Hold-down reports name a record by the start of its id, which keeps them small. */
-const keyOf = (record: RecordId): string => record.slice(0, 16);
+const shortRecordId = (record: RecordId): string => record.slice(0, 16);
 
 /**
  * Builds the report of this node's remaining hold-down times for its guardians. Returns undefined without a block in
  * hold-down.
  */
-export function ownHoldDownReport({ state, env }: Turn): Report | undefined {
+export function ownHoldDownReport({ state, env }: Turn): HoldDownReport | undefined {
   if (state.rests.size === 0) return undefined;
   const leftMsByRecord = new Map<string, number>();
   const endingSoon = new Set<string>();
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
     if (use !== 'resting' || state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
-    const key = keyOf(record);
+    const key = shortRecordId(record);
     const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
     // Leave out a hold-down that is about to end: it may have been extended because its former owner still runs, so the
     // next heir must wait in full.
@@ -48,7 +48,11 @@ export function ownHoldDownReport({ state, env }: Turn): Report | undefined {
  * Stores an owner's report of its remaining hold-down times. A report that another guardian forwards is accepted only
  * if this node has none for that owner.
  */
-export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report): void {
+export function onHoldDownReport(
+  turn: Turn,
+  from: MemberId,
+  { owner, blocks }: HoldDownReport,
+): void {
   const { state, env } = turn;
   const set = currentAcceptor(turn, owner)?.record.set;
   if (set === undefined) return;
@@ -62,7 +66,7 @@ export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report
  * Passes the hold-down report of a silent owner on after its guardians have changed: a new guardian may become the
  * heir.
  */
-export function forwardHoldDown(turn: Turn, owner: MemberId): void {
+export function forwardHoldDownReport(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   const report = state.holdDowns.get(owner);
   const set = currentAcceptor(turn, owner)?.record.set;
@@ -90,7 +94,7 @@ export function inheritHoldDown(
   if (report === undefined) return;
   const inherited = new Map<RecordId, number>();
   for (const [index, { use, record }] of holdings.entries()) {
-    const untilMs = use === 'resting' ? report.untilMs.get(keyOf(record)) : undefined;
+    const untilMs = use === 'resting' ? report.untilMs.get(shortRecordId(record)) : undefined;
     if (untilMs !== undefined) inherited.set(recordId(bodies[index] as RecordBody), untilMs);
   }
   sliceOf(state, 'guarding').holdDowns.set(member, { ...report, inherited });

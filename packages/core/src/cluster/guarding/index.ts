@@ -21,22 +21,22 @@ export {
   reportBlocksInUse,
   reportDepartedContact,
 } from './departedContact.ts';
-export { isVacated, mayMoveForDrain } from './drained.ts';
+export { mayChangeGuardiansForDrain, provesNoContainers } from './drained.ts';
 export { countDurableAtRisk, knownDurableCount } from './durable.ts';
 export { onHeartbeat, onOwnerDisconnected, recordOwnerContact } from './heartbeats.ts';
 export {
   dropHoldDowns,
-  forwardHoldDown,
+  forwardHoldDownReport,
   inheritHoldDown,
-  onHoldDown,
+  onHoldDownReport,
   ownHoldDownReport,
 } from './holdDowns.ts';
-export { maxPartialReclaim, supportsPartialReclaims } from './justification.ts';
+export { maxPartialReclaimBlocks, supportsPartialReclaims } from './justification.ts';
 export {
   isPublishingProof,
-  publishOverdueSeeds,
+  publishOverdueSeedProofs,
   publishProof,
-  publishSeed,
+  publishSeedProof,
   registerRules,
 } from './proofs.ts';
 export { pruneAcceptors } from './pruning.ts';

@@ -12,7 +12,7 @@ import { isOrdered } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
-import { smallSetSize } from '../../register/guardians.ts';
+import { smallGuardianSetSize } from '../../register/guardians.ts';
 import {
   type AcceptorState,
   type Ask,
@@ -21,19 +21,19 @@ import {
   silentHeartbeats,
 } from '../../register/index.ts';
 import {
-  isDeleted,
+  isMemberDeleted,
   isUnreachableFor,
   probeContact,
   silentMs,
   unreachableMs,
 } from '../members/index.ts';
-import { isSigned } from '../replication/index.ts';
+import { isValidlySignedRecord } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
-import { isVacated, mayMoveForDrain } from './drained.ts';
+import { mayChangeGuardiansForDrain, provesNoContainers } from './drained.ts';
 import { changesOf } from './sealVeto.ts';
 
 /** The most reserve blocks that a guardian may reclaim in one write without waiting for the reclaim delay. */
-export const maxPartialReclaim = 32;
+export const maxPartialReclaimBlocks = 32;
 
 /** True if a member other than the owner proposes a change that this node sees no justification for. */
 export function isUnjustified(
@@ -46,7 +46,7 @@ export function isUnjustified(
   const next = request.body.kind === 'keep' ? undefined : request.body.step?.next;
   if (next && !mayReconfigure(turn, acceptor, next)) return true;
   // A record with an invalid signature can never be published, so the space that it transfers would be lost.
-  const isBadlySigned = (record: SignedRecord): boolean => !isSigned(turn, record);
+  const isBadlySigned = (record: SignedRecord): boolean => !isValidlySignedRecord(turn, record);
   return changesOf(request.body).some(
     (change) =>
       !isJustified(turn, acceptor.record, change) || recordsOf(change).some(isBadlySigned),
@@ -61,8 +61,8 @@ function mayReconfigure(
   const { owner, set } = acceptor.record;
   return (
     isAnyGuardianLost(turn, acceptor) ||
-    isSubstitution(turn, set, next) ||
-    mayMoveForDrain(turn, owner, set)
+    isValidGuardianSubstitution(turn, set, next) ||
+    mayChangeGuardiansForDrain(turn, owner, set)
   );
 }
 
@@ -91,7 +91,7 @@ function mayReclaimBlocks(
 ): boolean {
   const isBlock = ({ body }: SignedRecord): boolean =>
     prefixOf(body.prefix).length === turn.state.pools.get(body.pool)?.blockLength;
-  if (records.length > maxPartialReclaim || !records.every(isBlock)) return false;
+  if (records.length > maxPartialReclaimBlocks || !records.every(isBlock)) return false;
   return supportsPartialReclaims(turn, owner, set) && probeContact(turn, owner) === 'absent';
 }
 
@@ -103,13 +103,13 @@ function isJustified(turn: Turn, guarded: GuardedRegister, change: Change): bool
   switch (change.kind) {
     case 'reclaim':
       if (change.isPartial) return mayReclaimBlocks(turn, guarded, change.records);
-      if (isDeleted(state, owner)) return true;
+      if (isMemberDeleted(state, owner)) return true;
       // Vote only if this node too has had no contact with the owner for the reclaim delay. Unlike the proposer, a
       // voter need not reach most of its peers. Voters have other peers, so that condition could block the reclaim
       // forever.
       return silentMs(turn, owner) >= state.tuning.reclaimMs;
     case 'seal':
-      if (!change.now && accepted && isVacated(turn, accepted.cell.value)) return true;
+      if (!change.now && accepted && provesNoContainers(turn, accepted.cell.value)) return true;
       return isOrdered(
         state.network,
         { admissions: env.replica.admissions, verify: env.verify },
@@ -129,11 +129,14 @@ function isJustified(turn: Turn, guarded: GuardedRegister, change: Change): bool
  * True if `next` replaces only a minority of the guardians, which this node cannot reach either, and is still large
  * enough to survive a rollback. The proposer waits one heartbeat longer than this check, so that the voters agree.
  */
-function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolean {
+function isValidGuardianSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolean {
   const { length } = set.members;
   const dropped = set.members.filter((each) => !isGuardian(next, each));
   const nextSize = new Set(next.members.map(({ member }) => member)).size;
-  if (nextSize !== next.members.length || (nextSize !== length && nextSize !== smallSetSize))
+  if (
+    nextSize !== next.members.length ||
+    (nextSize !== length && nextSize !== smallGuardianSetSize)
+  )
     return false;
   if (nextSize > length || dropped.length === 0 || length - dropped.length < quorumOf(set))
     return false;

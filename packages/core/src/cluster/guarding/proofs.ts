@@ -24,7 +24,7 @@ const firstProofDelayMs = 100;
 const proofStaggerMs = 500;
 
 /** Publishes the proof of a reconfiguration, unless it is already published or queued. */
-export function publishSeed(turn: Turn, owner: MemberId, seed: Seed<Estate>): void {
+export function publishSeedProof(turn: Turn, owner: MemberId, seed: Seed<Estate>): void {
   const { state, env } = turn;
   const { next } = seed.stop;
   if (next === undefined || env.replica.registers.setOf(owner, next.epoch) !== undefined) return;
@@ -61,12 +61,12 @@ export function scheduleSeedProof(
 }
 
 /** Publishes the proofs that no other member has published in time. */
-export function publishOverdueSeeds(turn: Turn): void {
+export function publishOverdueSeedProofs(turn: Turn): void {
   const { state, env } = turn;
   for (const [key, { owner, seed, dueMs }] of state.seeds) {
     if (dueMs > env.nowMs) continue;
     sliceOf(state, 'guarding').seeds.delete(key);
-    publishSeed(turn, owner, seed);
+    publishSeedProof(turn, owner, seed);
   }
 }
 

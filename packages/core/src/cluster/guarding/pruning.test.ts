@@ -7,7 +7,7 @@ import { announcements, founder, network, restoreProof } from '../reducer/testEn
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import { moveToGeneration } from '../reducer/testSets.ts';
 import { maxEpochBurst } from './acceptors.ts';
-import { departedRegistersToKeep, retentionReclaimDelays } from './pruning.ts';
+import { departedRegistersToKeep, retentionInReclaimDelays } from './pruning.ts';
 
 const [own, second, third, fourth] = [
   setOf(1, 'x'),
@@ -136,9 +136,9 @@ describe('the registers of departed members', () => {
       );
     }
     const kept = (): readonly string[] => [...node.turn().state.keptEpochs.keys()];
-    for (let hour = 0; hour < retentionReclaimDelays; hour += 1) node.advance(hourMs);
+    for (let hour = 0; hour < retentionInReclaimDelays; hour += 1) node.advance(hourMs);
     expect(kept()).toEqual(owners);
-    for (let hour = 0; hour < 3 * retentionReclaimDelays; hour += 1) node.advance(hourMs);
+    for (let hour = 0; hour < 3 * retentionInReclaimDelays; hour += 1) node.advance(hourMs);
     expect(kept()).toEqual(owners.slice(2));
     expect(node.turn().state.begun.size).toBe(0);
     expect(enlist(node, 'm0')).toEqual([]);

@@ -11,7 +11,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
-import { currentAcceptor, pruneFullAllowances, refundAllowance } from './acceptors.ts';
+import { currentAcceptor, pruneFullEpochAllowances, refundEpochAllowance } from './acceptors.ts';
 
 /** The most acceptors that one call of `pruneAcceptors` deletes, because each deletion is a separate write. */
 const maxDeletionsPerCall = 16;
@@ -21,13 +21,13 @@ export const departedRegistersToKeep = 16;
  * A guardian keeps a departed member's register for this many reclaim delays (a day by default), or longer if the
  * member is among the `departedRegistersToKeep` latest to depart.
  */
-export const retentionReclaimDelays = 24;
+export const retentionInReclaimDelays = 24;
 
 /** Deletes up to `maxDeletionsPerCall` acceptors that are no longer needed. */
 export function pruneAcceptors(turn: Turn): void {
   const { state, env, effects } = turn;
-  const expired = expiredOwners(turn);
-  pruneFullAllowances(turn);
+  const expired = ownersOfExpiredRegisters(turn);
+  pruneFullEpochAllowances(turn);
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   let deletionsLeft = maxDeletionsPerCall;
   for (const [key, { record, flight }] of acceptors) {
@@ -39,7 +39,7 @@ export function pruneAcceptors(turn: Turn): void {
     const isExpired = !isOwn && expired.has(owner);
     if (!isExpired && !isEpochObsolete(env.replica.registers, owner, set.epoch)) continue;
     acceptors.delete(key);
-    refundAllowance(turn, owner);
+    refundEpochAllowance(turn, owner);
     const epochs = (keptEpochs.get(owner) ?? []).filter((epoch) => epoch !== set.epoch);
     if (epochs.length > 0) keptEpochs.set(owner, epochs);
     else keptEpochs.delete(owner);
@@ -62,7 +62,7 @@ function isEpochObsolete(registers: RegisterBook, owner: MemberId, epoch: number
  * departed long ago and are not among the latest. Such a register only shows which grants its owner accepted. A donor
  * looks that up within a heartbeat, and a silent donor's guardians within a reclaim delay.
  */
-function expiredOwners(turn: Turn): ReadonlySet<MemberId> {
+function ownersOfExpiredRegisters(turn: Turn): ReadonlySet<MemberId> {
   const { state, env } = turn;
   const { endedAtMs } = sliceOf(state, 'guarding');
   for (const owner of endedAtMs.keys()) if (!state.keptEpochs.has(owner)) endedAtMs.delete(owner);
@@ -70,7 +70,7 @@ function expiredOwners(turn: Turn): ReadonlySet<MemberId> {
     if (!isDepartedAndSettled(turn, owner)) endedAtMs.delete(owner);
     else if (!endedAtMs.has(owner)) endedAtMs.set(owner, env.nowMs);
   }
-  const sinceMs = env.nowMs - retentionReclaimDelays * state.tuning.reclaimMs;
+  const sinceMs = env.nowMs - retentionInReclaimDelays * state.tuning.reclaimMs;
   const old = [...endedAtMs]
     .slice(0, -departedRegistersToKeep)
     .filter(([, atMs]) => atMs <= sinceMs);

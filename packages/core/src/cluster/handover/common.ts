@@ -6,7 +6,7 @@ import type { HandoverStep, Message, Piece } from '../contract/index.ts';
 import { currentMembers, mayBeReachable } from '../members/index.ts';
 import {
   blockKey,
-  type Handovers,
+  type HandoverState,
   mayOpenBlocks,
   type NodeState,
   send,
@@ -19,12 +19,12 @@ export type HandoverMessage = Extract<Message, { type: 'handover' }>;
 /** A handover request, or an empty borrowed block, is dropped after this time without a waiting ADD. Milliseconds. */
 export const handoverTimeoutMs = 5_000;
 
-export function keyOf({ pool, prefix }: Piece): string {
+export function blockKeyOf({ pool, prefix }: Piece): string {
   return blockKey(pool, prefix);
 }
 
 /** Returns this node's handover state, and creates it on first use. */
-export function handoverState(state: NodeState): Handovers {
+export function handoverState(state: NodeState): HandoverState {
   const slice = sliceOf(state, 'handover');
   slice.handovers ??= {
     receivedRequests: new Map(),
@@ -52,7 +52,7 @@ export function whyNoHandover(turn: Turn): HandoverRefusal | undefined {
 }
 
 /** Sends one step of a handover to the other node. Callers repeat each step until it has taken effect. */
-export function sendStep(
+export function sendHandoverStep(
   turn: Turn,
   to: MemberId,
   { pool, prefix }: Piece,

@@ -9,7 +9,7 @@
 import { bitsOf, prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import type { Promising } from '../../estate/changes.ts';
+import type { EarmarkChange } from '../../estate/changes.ts';
 import { isSameTarget } from '../../estate/earmarks.ts';
 import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
 import { mayReceiveSpace } from '../../fence/index.ts';
@@ -17,7 +17,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import {
   closeBlock,
   closeForHandover,
-  noteReleased,
+  recordBlockReleased,
   reopenAfterHandover,
   usableEstate,
 } from '../blocks/index.ts';
@@ -33,11 +33,11 @@ import {
 } from '../state/index.ts';
 import { isIntentPending, queueIntent } from '../writes/index.ts';
 import {
+  blockKeyOf,
   type HandoverMessage,
   handoverState,
   handoverTimeoutMs,
-  keyOf,
-  sendStep,
+  sendHandoverStep,
   whyNoHandover,
 } from './common.ts';
 
@@ -93,7 +93,7 @@ function hasPendingChange(
 function queueChange(
   turn: Turn,
   { pool, prefix: block }: Piece,
-  fields: Omit<Promising, 'pool' | 'block'>,
+  fields: Omit<EarmarkChange, 'pool' | 'block'>,
 ): void {
   queueIntent(turn, { kind: 'change', change: { ...fields, pool, block } });
 }
@@ -108,7 +108,7 @@ function handoverRefusal(
   if (notReady !== undefined) return notReady;
   const { family, length } = prefixOf(piece.prefix);
   const holding = holdingAt(usableEstate(turn, 'transfer'), piece);
-  const { used = 0, phase = 'lost' } = state.blocks.get(keyOf(piece)) ?? {};
+  const { used = 0, phase = 'lost' } = state.blocks.get(blockKeyOf(piece)) ?? {};
   const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
   if (holding.durableKeys !== undefined) return 'other-workload';
@@ -121,25 +121,37 @@ function handoverRefusal(
 }
 
 /** Handles another node's request for the handover of an address, for which a pod of `vm` waits there. */
-export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, vm: string): void {
+export function onHandoverRequest(
+  turn: Turn,
+  from: MemberId,
+  message: HandoverMessage,
+  vm: string,
+): void {
   const { pool, prefix, id } = message;
   const promisedTo = { member: from, id };
   const { receivedRequests } = handoverState(turn.state);
-  const request = receivedRequests.get(keyOf(message));
+  const request = receivedRequests.get(blockKeyOf(message));
   const isRepeated = isSameTarget(request?.promisedTo, promisedTo);
   const reason =
     handoverRefusal(turn, message, promisedTo) ?? (request && !isRepeated ? 'busy' : undefined);
-  if (reason !== undefined) return sendStep(turn, from, message, id, { kind: 'refused', reason });
+  if (reason !== undefined)
+    return sendHandoverStep(turn, from, message, id, { kind: 'refused', reason });
   const untilMs = turn.env.nowMs + handoverTimeoutMs;
   if (request === undefined) {
-    receivedRequests.set(keyOf(message), { pool, prefix, promisedTo, isChecked: false, untilMs });
+    receivedRequests.set(blockKeyOf(message), {
+      pool,
+      prefix,
+      promisedTo,
+      isChecked: false,
+      untilMs,
+    });
     return closeForHandover(turn, message, vm);
   }
   request.untilMs = untilMs;
   if (!request.isChecked || isWritePending(turn.state, message)) return;
   const previousTarget = holdingAt(estateOf(turn.state), message)?.promisedTo;
   if (isSameTarget(previousTarget, promisedTo))
-    return sendStep(turn, from, message, id, { kind: 'promised' });
+    return sendHandoverStep(turn, from, message, id, { kind: 'promised' });
   if (previousTarget !== undefined)
     queueChange(turn, message, { kind: 'cancelPromise', promisedTo: previousTarget });
   queueChange(turn, message, { kind: 'promise', promisedTo });
@@ -150,19 +162,19 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
  * the address at the target's next request. Otherwise the holder refuses the handover.
  */
 export function onVmChecked(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
-  const request = handoverState(turn.state).receivedRequests.get(keyOf(input));
+  const request = handoverState(turn.state).receivedRequests.get(blockKeyOf(input));
   if (request === undefined) return;
   // Close the block again if a late answer to an earlier withdrawal has marked it as open.
-  if (turn.state.blocks.get(keyOf(input))?.phase === 'open') closeForHandover(turn, input);
+  if (turn.state.blocks.get(blockKeyOf(input))?.phase === 'open') closeForHandover(turn, input);
   request.isChecked = true;
   if (input.isUsedByVm) return;
   const { member, id } = request.promisedTo;
-  sendStep(turn, member, input, id, { kind: 'refused', reason: 'other-workload' });
-  restoreBlock(turn, input);
+  sendHandoverStep(turn, member, input, id, { kind: 'refused', reason: 'other-workload' });
+  restoreBlockAfterHandover(turn, input);
 }
 
 /** Cancels an earmark, because the target reports that none of its pods has the address. */
-export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
+export function onTargetReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const promisedTo = { member: from, id: message.id };
   const earmark = holdingAt(estateOf(turn.state), message)?.promisedTo;
   if (isSameTarget(earmark, promisedTo) && !isWritePending(turn.state, message))
@@ -170,18 +182,18 @@ export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage)
 }
 
 /** Returns a block to ordinary use after a handover request or earmark has ended, unless it is earmarked again. */
-export function restoreBlock(turn: Turn, piece: Piece): void {
+export function restoreBlockAfterHandover(turn: Turn, piece: Piece): void {
   const { state } = turn;
   const { receivedRequests } = handoverState(state);
   // Keep the request until the run directory has answered its check. That answer could otherwise be mistaken for the
   // answer to a later request.
-  if (receivedRequests.get(keyOf(piece))?.isChecked === false) return;
-  receivedRequests.delete(keyOf(piece));
+  if (receivedRequests.get(blockKeyOf(piece))?.isChecked === false) return;
+  receivedRequests.delete(blockKeyOf(piece));
   const holding = holdingAt(estateOf(state), piece);
   if (holding?.promisedTo !== undefined || state.isInDoubt) return;
-  const isWithdrawn = state.blocks.get(keyOf(piece))?.phase === 'withdrawn';
+  const isWithdrawn = state.blocks.get(blockKeyOf(piece))?.phase === 'withdrawn';
   if (holding?.use !== 'committed')
-    return isWithdrawn ? noteReleased(turn, piece.pool, piece.prefix) : undefined;
+    return isWithdrawn ? recordBlockReleased(turn, piece.pool, piece.prefix) : undefined;
   if (!isWithdrawn) return reopenAfterHandover(turn, piece);
   if (
     !hasPendingChange(state, piece, ['release']) &&
@@ -200,13 +212,15 @@ export function advanceAsHolder(turn: Turn): void {
   for (const request of receivedRequests.values()) {
     if (env.nowMs < request.untilMs) continue;
     request.untilMs = env.nowMs + handoverTimeoutMs;
-    if (!isWritePending(state, request)) restoreBlock(turn, request);
+    if (!isWritePending(state, request)) restoreBlockAfterHandover(turn, request);
   }
-  const earmarked = new Map(earmarkedHoldings(estateOf(state)).map((each) => [keyOf(each), each]));
+  const earmarked = new Map(
+    earmarkedHoldings(estateOf(state)).map((each) => [blockKeyOf(each), each]),
+  );
   for (const [key, earmark] of earmarks) {
     if (isSameTarget(earmarked.get(key)?.promisedTo, earmark.promisedTo)) continue;
     earmarks.delete(key);
-    if (!earmarked.has(key)) restoreBlock(turn, earmark);
+    if (!earmarked.has(key)) restoreBlockAfterHandover(turn, earmark);
   }
   for (const [key, { pool, prefix, use, promisedTo }] of earmarked) {
     // If this node inherited a block that was earmarked for itself, it only waits for the hold-down to end.
@@ -227,7 +241,7 @@ function advanceHandover(turn: Turn, earmark: Earmark): void {
   const { state } = turn;
   const { pool, prefix, promisedTo } = earmark;
   closeForHandover(turn, earmark);
-  const { used, phase } = state.blocks.get(keyOf(earmark)) ?? {};
+  const { used, phase } = state.blocks.get(blockKeyOf(earmark)) ?? {};
   if (used === 0) closeBlock(turn, 'moved', pool, prefix);
   if (phase !== 'withdrawn' || isWritePending(state, earmark)) return;
   if (earmark.departedSinceMs !== undefined)
@@ -257,7 +271,7 @@ function remindTarget(turn: Turn, earmark: Earmark): void {
   earmark.remindAtMs =
     env.nowMs + (departedSinceMs === undefined ? reminderIntervalMs : heartbeatMs);
   if (departedSinceMs === undefined)
-    sendStep(turn, promisedTo.member, earmark, promisedTo.id, { kind: 'reminder' });
+    sendHandoverStep(turn, promisedTo.member, earmark, promisedTo.id, { kind: 'reminder' });
   else if (isConnected) earmark.departedSinceMs = env.nowMs;
   else if (env.nowMs - departedSinceMs >= forgetRestMs && !isWritePending(state, earmark))
     queueChange(turn, earmark, { kind: 'cancelPromise', promisedTo });

@@ -4,25 +4,25 @@ import { waiting } from '../../diagnostics/index.ts';
 import type { Input, Waiting } from '../contract/index.ts';
 import { estateOf, type NodeState, type State, type Turn } from '../state/index.ts';
 import {
+  blockKeyOf,
   type HandoverMessage,
   handoverState,
   handoverTimeoutMs,
   isStateTrusted,
-  keyOf,
 } from './common.ts';
 import {
   advanceAsHolder,
   earmarkedHoldings,
-  onReleased,
-  onRequest,
+  onHandoverRequest,
+  onTargetReleased,
   onVmChecked,
-  restoreBlock,
+  restoreBlockAfterHandover,
 } from './holder.ts';
 import {
   advanceAsTarget,
   onBlockWithdrawn,
   onEarmarked,
-  onRefused,
+  onHandoverRefused,
   onVmWaiting,
   onWithdrawalFailed,
 } from './target.ts';
@@ -30,10 +30,10 @@ import {
 /** Passes another node's handover message to the handler for its kind. */
 export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const { step } = message;
-  if (step.kind === 'request') onRequest(turn, from, message, step.vm);
-  else if (step.kind === 'refused') onRefused(turn, message, step.reason);
+  if (step.kind === 'request') onHandoverRequest(turn, from, message, step.vm);
+  else if (step.kind === 'refused') onHandoverRefused(turn, message, step.reason);
   else if (step.kind !== 'released') onEarmarked(turn, from, message);
-  else if (isStateTrusted(turn.state)) onReleased(turn, from, message);
+  else if (isStateTrusted(turn.state)) onTargetReleased(turn, from, message);
 }
 
 /** Advances this node's handovers. It runs in every reducer step, after the other modules have handled the input. */
@@ -43,14 +43,15 @@ export function advanceHandovers(turn: Turn, input: Input): void {
     onVmWaiting(turn, { pool: input.pool, prefix: input.requested }, input.vm);
   for (const { pool, prefix, isBorrowed } of (input.type === 'start' && input.found) || []) {
     const block = { pool, prefix, checkAtMs: env.nowMs + handoverTimeoutMs };
-    if (isBorrowed) handoverState(state).incomingBlocks.set(keyOf(block), block);
+    if (isBorrowed) handoverState(state).incomingBlocks.set(blockKeyOf(block), block);
   }
   if (state.handovers === undefined && earmarkedHoldings(estateOf(state)).length === 0) return;
   if (input.type === 'lent') onVmChecked(turn, input);
   if (input.type === 'published') onWithdrawalFailed(turn, input);
   if (input.type === 'withdrawn') {
     onBlockWithdrawn(turn, input);
-    if (state.handovers?.receivedRequests.has(keyOf(input))) restoreBlock(turn, input);
+    if (state.handovers?.receivedRequests.has(blockKeyOf(input)))
+      restoreBlockAfterHandover(turn, input);
   }
   advanceAsTarget(turn);
   if (isStateTrusted(state)) advanceAsHolder(turn);

@@ -14,22 +14,22 @@ import type { Piece } from '../contract/index.ts';
 import { estateOf, isOutsideZone, type Turn } from '../state/index.ts';
 import { acquireBlock } from '../supply/index.ts';
 import {
+  blockKeyOf,
   type HandoverMessage,
   handoverState,
   handoverTimeoutMs,
   isStateTrusted,
-  keyOf,
-  sendStep,
+  sendHandoverStep,
   whyNoHandover,
 } from './common.ts';
 
 const retryIntervalMs = 200;
 
-function isOwn({ state }: Turn, { pool, prefix }: Piece): boolean {
+function ownsPiece({ state }: Turn, { pool, prefix }: Piece): boolean {
   return containing(estateOf(state).holdings, pool, prefixOf(prefix)) !== undefined;
 }
 
-function newId({ env }: Turn): string {
+function newHandoverId({ env }: Turn): string {
   const randomHex = (): string =>
     Math.floor(env.random() * 2 ** 32)
       .toString(16)
@@ -41,12 +41,18 @@ function newId({ env }: Turn): string {
 export function onVmWaiting(turn: Turn, piece: Piece, vm: string): void {
   const { state, env } = turn;
   const { requests, incomingBlocks } = handoverState(state);
-  const key = keyOf(piece);
+  const key = blockKeyOf(piece);
   const untilMs = env.nowMs + handoverTimeoutMs;
-  if (incomingBlocks.has(key) || state.blocks.has(key) || state.isLeaving || isOwn(turn, piece))
+  if (incomingBlocks.has(key) || state.blocks.has(key) || state.isLeaving || ownsPiece(turn, piece))
     return;
   if (isOutsideZone(state, piece.pool)) return;
-  const request = requests.get(key) ?? { ...piece, id: newId(turn), vm, retryAtMs: 0, untilMs };
+  const request = requests.get(key) ?? {
+    ...piece,
+    id: newHandoverId(turn),
+    vm,
+    retryAtMs: 0,
+    untilMs,
+  };
   requests.set(key, request);
   if (request.vm !== vm) return;
   request.untilMs = untilMs;
@@ -54,17 +60,18 @@ export function onVmWaiting(turn: Turn, piece: Piece, vm: string): void {
   if (holder === undefined || holder === state.member || env.nowMs < request.retryAtMs) return;
   request.retryAtMs = env.nowMs + retryIntervalMs;
   const reason = whyNoHandover(turn);
-  if (reason === undefined) sendStep(turn, holder, piece, request.id, { kind: 'request', vm });
-  else onRefused(turn, { ...piece, id: request.id }, reason);
+  if (reason === undefined)
+    sendHandoverStep(turn, holder, piece, request.id, { kind: 'request', vm });
+  else onHandoverRefused(turn, { ...piece, id: request.id }, reason);
 }
 
 /** Records why a handover was refused, and emits the event that passes the reason to plugins. */
-export function onRefused(
+export function onHandoverRefused(
   turn: Turn,
   piece: Piece & { readonly id: string },
   reason: HandoverRefusal,
 ): void {
-  const request = handoverState(turn.state).requests.get(keyOf(piece));
+  const request = handoverState(turn.state).requests.get(blockKeyOf(piece));
   if (request?.id !== piece.id || request.refusal === reason) return;
   request.refusal = reason;
   turn.effects.push({ type: 'event', event: { type: 'names' } });
@@ -78,9 +85,9 @@ export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessa
   const { state, env } = turn;
   const { pool, prefix, id, step } = message;
   const { requests, incomingBlocks } = handoverState(state);
-  const key = keyOf(message);
+  const key = blockKeyOf(message);
   const { blockLength } = state.pools.get(pool) ?? {};
-  if (!isStateTrusted(state) || blockLength !== prefixOf(prefix).length || isOwn(turn, message))
+  if (!isStateTrusted(state) || blockLength !== prefixOf(prefix).length || ownsPiece(turn, message))
     return;
   const request = requests.get(key);
   const isRequested = request?.id === id;
@@ -102,15 +109,19 @@ export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessa
 /** A borrowed block has left the run directory: tells the holder that its earmark is released. */
 export function onBlockWithdrawn(turn: Turn, piece: Piece): void {
   const { incomingBlocks } = handoverState(turn.state);
-  const { earmark } = incomingBlocks.get(keyOf(piece)) ?? {};
-  incomingBlocks.delete(keyOf(piece));
-  if (earmark !== undefined && isStateTrusted(turn.state) && !turn.state.blocks.has(keyOf(piece)))
-    sendStep(turn, earmark.holder, piece, earmark.id, { kind: 'released' });
+  const { earmark } = incomingBlocks.get(blockKeyOf(piece)) ?? {};
+  incomingBlocks.delete(blockKeyOf(piece));
+  if (
+    earmark !== undefined &&
+    isStateTrusted(turn.state) &&
+    !turn.state.blocks.has(blockKeyOf(piece))
+  )
+    sendHandoverStep(turn, earmark.holder, piece, earmark.id, { kind: 'released' });
 }
 
 /** Handles a borrowed block that could not be withdrawn, because it came into use after its usage was last counted. */
 export function onWithdrawalFailed(turn: Turn, piece: Piece): void {
-  const incoming = handoverState(turn.state).incomingBlocks.get(keyOf(piece));
+  const incoming = handoverState(turn.state).incomingBlocks.get(blockKeyOf(piece));
   if (incoming?.isWithdrawing !== true) return;
   incoming.isWithdrawing = false;
   keepHandoverBlock(turn, piece);
@@ -121,7 +132,7 @@ export function advanceAsTarget(turn: Turn): void {
   const { state, env } = turn;
   const { requests, incomingBlocks } = handoverState(state);
   for (const [key, request] of requests)
-    if (env.nowMs >= request.untilMs || isOwn(turn, request)) requests.delete(key);
+    if (env.nowMs >= request.untilMs || ownsPiece(turn, request)) requests.delete(key);
   for (const [key, incoming] of incomingBlocks) {
     const block = state.blocks.get(key);
     if (

@@ -4,10 +4,10 @@ import {
   currentMembers,
   isCordoned,
   isDraining,
-  isOnlyOneStaying,
+  isOnlyOneMemberStaying,
   type NodeContext,
 } from '../members/index.ts';
-import { minGuardedMembers } from '../register/index.ts';
+import { minMembersForGuardians } from '../register/index.ts';
 import { internalState, type NodeState } from '../state/index.ts';
 
 /**
@@ -18,16 +18,16 @@ import { internalState, type NodeState } from '../state/index.ts';
 export function keepsReserve(node: NodeState, pool: Pool): boolean {
   const state = internalState(node);
   if (state.small.has(pool.name) || pool.stickyMs) return false;
-  return isCordoned(state) && isOnlyOneStaying(state) && hasGuardians(state);
+  return isCordoned(state) && isOnlyOneMemberStaying(state) && hasGuardians(state);
 }
 
 /**
  * True if this node's drain ends its vote in the name log. A cordoned node votes while it fills up the guardians of a
  * staying member, so that the name log depends on the same three machines.
  */
-export function drainEndsVote(node: NodeContext): boolean {
+export function drainEndsNameLogVote(node: NodeContext): boolean {
   const state = internalState(node.state);
-  if (!isCordoned(state) || (state.drains?.staying ?? 0) >= minGuardedMembers)
+  if (!isCordoned(state) || (state.drains?.staying ?? 0) >= minMembersForGuardians)
     return isDraining(state);
   const [staying] = currentMembers(node)
     .filter((member) => !isDraining(state, member))
@@ -39,5 +39,5 @@ export function drainEndsVote(node: NodeContext): boolean {
 }
 
 function hasGuardians(state: NodeState): boolean {
-  return (state.register.proposing?.proposer.set.members.length ?? 1) >= minGuardedMembers;
+  return (state.register.proposing?.proposer.set.members.length ?? 1) >= minMembersForGuardians;
 }

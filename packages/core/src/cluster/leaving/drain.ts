@@ -6,7 +6,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { cordonedMembers } from '../../entries/drainOrder.ts';
 import {
   currentMembers,
-  hasDrains,
+  hasActiveDrainOrder,
   isDraining,
   isReachable,
   probeContact,
@@ -14,7 +14,7 @@ import {
 import { markPeersStale } from '../peering/index.ts';
 import { recoverDuringDrain } from '../recovery/index.ts';
 import { confirmIfOthersDeleted, markGuardiansStale } from '../register/index.ts';
-import { type Drains, type State, sliceOf, type Turn } from '../state/index.ts';
+import { type DrainState, type State, sliceOf, type Turn } from '../state/index.ts';
 
 /** The first pause between two checks. It doubles up to one heartbeat. Milliseconds. */
 const firstPauseMs = 500;
@@ -26,7 +26,7 @@ export function applyDrains(turn: Turn): void {
   if (drains === undefined) return;
   const { order } = drains;
   const isInForce = env.nowMs < drains.lapsesAtMs && env.replica.admissions.mayOrder(order.by);
-  if (!isInForce && !hasDrains(state)) return;
+  if (!isInForce && !hasActiveDrainOrder(state)) return;
   const living = new Set(currentMembers(turn));
   const isEffective = (member: MemberId): boolean => isInForce && living.has(member);
   const deleted = new Set(order.deleted.filter(isEffective));
@@ -44,7 +44,7 @@ export function applyDrains(turn: Turn): void {
     return;
   const wasDraining = isDraining(state);
   Object.assign(drains, { listed, deleted, cordoned, staying });
-  scheduleCheckNow(turn, drains);
+  scheduleDrainCheckNow(turn, drains);
   if (isDraining(state) && !wasDraining) drains.beganAtMs = env.nowMs;
   if (isDraining(state) !== wasDraining)
     turn.effects.push({ type: 'event', event: { type: 'draining', isDraining: !wasDraining } });
@@ -58,10 +58,10 @@ function isSameSet(one: ReadonlySet<MemberId>, other: ReadonlySet<MemberId>): bo
 export function onDrainPeerLost(turn: Turn, member: MemberId): void {
   const { drains } = sliceOf(turn.state, 'leaving');
   drains?.cooldownAwarePeers.delete(member);
-  if (drains?.listed.has(member)) scheduleCheckNow(turn, drains);
+  if (drains?.listed.has(member)) scheduleDrainCheckNow(turn, drains);
 }
 
-function scheduleCheckNow({ env }: Turn, drains: Drains): void {
+function scheduleDrainCheckNow({ env }: Turn, drains: DrainState): void {
   drains.checkAtMs = env.nowMs;
   drains.pauseMs = firstPauseMs;
 }
@@ -81,7 +81,9 @@ export function reviewDrainGuardians(turn: Turn): void {
   markGuardiansStale(turn);
   markPeersStale(turn);
   recoverDuringDrain(turn);
-  drains.checkAtMs = hasDrains(state) ? env.nowMs + drains.pauseMs : Number.POSITIVE_INFINITY;
+  drains.checkAtMs = hasActiveDrainOrder(state)
+    ? env.nowMs + drains.pauseMs
+    : Number.POSITIVE_INFINITY;
   drains.pauseMs = Math.min(2 * drains.pauseMs, state.tuning.heartbeatMs);
 }
 

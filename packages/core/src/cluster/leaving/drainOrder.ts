@@ -7,9 +7,9 @@
 import type { MemberId } from '../../crypto/types.ts';
 import {
   type DrainOrder,
+  encodeDrainingList,
   isValidDrainOrder,
   signDrainOrder,
-  withCordons,
 } from '../../entries/drainOrder.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { connectedPeers } from '../members/index.ts';
@@ -28,7 +28,7 @@ const renewIntervalMs = 60_000;
 export function orderDrains(turn: Turn, lists: DrainInput): void {
   const { state, env } = turn;
   if (!env.replica.admissions.mayOrder(state.member)) return;
-  const draining = withCordons(lists.draining, lists.cordoned ?? []);
+  const draining = encodeDrainingList(lists.draining, lists.cordoned ?? []);
   const deleted = [...new Set(lists.deleted)].sort();
   const { order, lapsesAtMs = 0 } = state.drains ?? {};
   const isSame =
@@ -49,7 +49,7 @@ export function orderDrains(turn: Turn, lists: DrainInput): void {
 }
 
 /** Adopts a peer's order if it is newer than this node's, and replies with this node's if it is older. */
-export function onDrains(turn: Turn, from: MemberId, message: DrainsMessage): void {
+export function onDrainOrderMessage(turn: Turn, from: MemberId, message: DrainsMessage): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'leaving');
   const { order, leftMs } = message;
@@ -64,7 +64,7 @@ export function onDrains(turn: Turn, from: MemberId, message: DrainsMessage): vo
 }
 
 /** Tells a peer that has sent `hello` of the order in force. */
-export function sendDrainOrder(turn: Turn, to: MemberId): void {
+export function sendDrainOrderIfInForce(turn: Turn, to: MemberId): void {
   const { drains } = turn.state;
   if (drains !== undefined && turn.env.nowMs < drains.lapsesAtMs) sendOrder(turn, to);
 }
@@ -74,7 +74,7 @@ export function reevaluateDrainOrder(turn: Turn): void {
   const slice = sliceOf(turn.state, 'leaving');
   const unverified = slice.unverifiedDrains;
   slice.unverifiedDrains = undefined;
-  if (unverified !== undefined) onDrains(turn, unverified.from, unverified.message);
+  if (unverified !== undefined) onDrainOrderMessage(turn, unverified.from, unverified.message);
   applyDrains(turn);
 }
 

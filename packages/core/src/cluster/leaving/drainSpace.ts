@@ -8,7 +8,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { mayTrade, wholeReserve } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
-import { isHalfFull } from '../../replica/limits.ts';
+import { hasUsedHalfOfLimit } from '../../replica/limits.ts';
 import { closeBlock, hasDurableAddress, usableEstate } from '../blocks/index.ts';
 import { emptyBlockGraceMs, hasStalledGrant, whyNotReady } from '../exchange/index.ts';
 import { connectedPeers, isDraining, probeContact } from '../members/index.ts';
@@ -30,7 +30,7 @@ const minOpenMs = 1_000;
 /** How long to wait for the answers of possible recipients to a test message. Milliseconds. */
 const probeWaitMs = 50;
 /** The most grants in one register write. */
-const maxBatch = 64;
+const maxGrantsPerWrite = 64;
 
 /** Takes the next step of handing over this node's unused space, if it drains. */
 export function drainUnusedSpace(turn: Turn): void {
@@ -38,14 +38,14 @@ export function drainUnusedSpace(turn: Turn): void {
   if (!isDraining(state) || state.isLeaving || !mayOpenBlocks(state) || state.quarantined) return;
   // Without a quorum, this node could not open a block again for a container.
   if (!hasOwnQuorum(state)) return;
-  withdrawEmpty(turn);
-  if (isHalfFull(env.replica.published(state.member))) return;
+  withdrawEmptyBlocks(turn);
+  if (hasUsedHalfOfLimit(env.replica.published(state.member))) return;
   if (isIntentPending(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   // The space of a `durable=only` pool has no blocks, and moves only when its owner departs.
   for (const pool of state.pools.values()) if (!pool.durable) grantReserve(turn, pool);
 }
 
-function withdrawEmpty(turn: Turn): void {
+function withdrawEmptyBlocks(turn: Turn): void {
   const { state, env } = turn;
   for (const block of state.blocks.values()) {
     const { pool, prefix, phase, emptySinceMs, openedAtMs } = block;
@@ -76,7 +76,7 @@ function grantReserve(turn: Turn, pool: Pool): void {
   const cooldownAware = responsive.filter((member) => state.drains?.cooldownAwarePeers.has(member));
   const estate = usableEstate(turn, cooldownAware.length > 0 ? 'transfer' : 'transferCooled');
   for (const prefix of wholeReserve(estate, pool.name)) {
-    if (state.queue.length >= maxBatch) return;
+    if (state.queue.length >= maxGrantsPerWrite) return;
     grantToBestHeir(
       turn,
       { pool: pool.name, prefix },

@@ -5,7 +5,7 @@ import { countBindings, holdingsWeight, maxWeightWithNames } from '../../estate/
 import type { Holding } from '../../estate/index.ts';
 import { mayChangeDurable, usableEstate } from '../blocks/index.ts';
 import { knownDurableCount } from '../guarding/index.ts';
-import { isDurableInheritable } from '../members/index.ts';
+import { canInheritDurableAddresses } from '../members/index.ts';
 import { blockKey, estateOf, isOfflineBlock, type NodeState, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
 
@@ -36,7 +36,7 @@ export function grantDurableBlocks(
       queueIntent(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
       continue;
     }
-    const to = isDurableInheritable(env) ? chooseHeir(turn, recipientsOf(pool)) : undefined;
+    const to = canInheritDurableAddresses(env) ? chooseHeir(turn, recipientsOf(pool)) : undefined;
     if (to === undefined) continue;
     const { length } = prefixOf(prefix);
     queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, keepsDurable: true });

@@ -28,7 +28,7 @@ export function staysAsGuardian(turn: Turn): boolean {
   // outbox, or the other guardians would keep trying.
   const waitedMs = env.nowMs - slice.awaitedByLeave.sinceMs;
   if (waitedMs >= silentHeartbeats * state.tuning.heartbeatMs) return false;
-  return guarded.some((register) => reachesQuorum(turn, register));
+  return guarded.some((register) => seemsQuorumAlive(turn, register));
 }
 
 /**
@@ -58,7 +58,7 @@ function awaitedMembers(turn: Turn, register: GuardedRegister): readonly MemberI
   if (!registers.isGone(owner)) return [owner];
   const pending = outboxOf(register).filter((entry) => !isDelivered(turn, owner, entry));
   return pending.map(({ to }) =>
-    reachesQuorum(turn, register) && !registers.isGone(to) ? to : owner,
+    seemsQuorumAlive(turn, register) && !registers.isGone(to) ? to : owner,
   );
 }
 
@@ -70,7 +70,7 @@ function isDelivered(turn: Turn, donor: MemberId, { to, record }: OutboxEntry): 
   return isPublished(turn, record) && owner !== donor && !mayReturn;
 }
 
-function reachesQuorum(turn: Turn, { set }: GuardedRegister): boolean {
+function seemsQuorumAlive(turn: Turn, { set }: GuardedRegister): boolean {
   return set.members.filter(({ member }) => seemsAlive(turn, member)).length >= quorumOf(set);
 }
 

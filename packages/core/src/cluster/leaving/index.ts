@@ -5,9 +5,14 @@
  * Never: finish while another member needs this node as a guardian.
  */
 
-export { drainEndsVote } from './cordon.ts';
+export { drainEndsNameLogVote } from './cordon.ts';
 export { drainsWakeMs, onDrainPeerLost, reviewDrainGuardians } from './drain.ts';
-export { onDrains, orderDrains, reevaluateDrainOrder, sendDrainOrder } from './drainOrder.ts';
+export {
+  onDrainOrderMessage,
+  orderDrains,
+  reevaluateDrainOrder,
+  sendDrainOrderIfInForce,
+} from './drainOrder.ts';
 export { drainUnusedSpace } from './drainSpace.ts';
 export { advanceLeave, beginLeaving } from './leave.ts';
 export { waitingToLeave } from './status.ts';

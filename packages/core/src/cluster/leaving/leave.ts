@@ -7,9 +7,14 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { closeAllBlocks, hasBlocks, usableEstate } from '../blocks/index.ts';
 import { countHeldAddresses } from '../fences/index.ts';
 import { publishProof } from '../guarding/index.ts';
-import { currentMembers, isOnlyOneStaying, isReachable, seemsAlive } from '../members/index.ts';
+import {
+  currentMembers,
+  isOnlyOneMemberStaying,
+  isReachable,
+  seemsAlive,
+} from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
-import { minGuardedMembers, openInitialAcceptor, readOwnRegister } from '../register/index.ts';
+import { minMembersForGuardians, openInitialAcceptor, readOwnRegister } from '../register/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { isIntentPending, queueIntent } from '../writes/index.ts';
 import { grantDurableBlocks } from './durable.ts';
@@ -57,23 +62,24 @@ export function advanceLeave(turn: Turn): void {
   if (state.censuses.taken !== undefined) return;
   // Seal only after the last block is gone: a node that finds its register sealed while it has blocks concludes that it
   // was forgotten.
-  if (!hasBlocks(state) && !isAboutToBeGuarded(turn) && countHeldAddresses(state) === 0) seal(turn);
+  if (!hasBlocks(state) && !isAboutToGetGuardians(turn) && countHeldAddresses(state) === 0)
+    seal(turn);
 }
 
 /**
  * True if this node has just joined and is about to get guardians. It waits for them before sealing, because they can
  * still report which grants it accepted after its own disk is gone.
  */
-function isAboutToBeGuarded(turn: Turn): boolean {
+function isAboutToGetGuardians(turn: Turn): boolean {
   const { state } = turn;
   const guardianCount = state.register.proposing?.proposer.set.members.length ?? 1;
   const connected = currentMembers(turn).filter(
     (member) => member === state.member || state.peers.get(member)?.connected,
   );
   return (
-    guardianCount < minGuardedMembers &&
-    connected.length >= minGuardedMembers &&
-    !isOnlyOneStaying(state)
+    guardianCount < minMembersForGuardians &&
+    connected.length >= minMembersForGuardians &&
+    !isOnlyOneMemberStaying(state)
   );
 }
 

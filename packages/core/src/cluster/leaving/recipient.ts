@@ -17,7 +17,8 @@ export function grantToBestHeir(
   heirs: readonly MemberId[],
 ): void {
   const neighbour = adjacentOwner(turn, { pool, prefix });
-  const to = heirs.find((heir) => heir === neighbour) ?? pickSmallerOwner(turn, pool, heirs);
+  const to =
+    heirs.find((heir) => heir === neighbour) ?? pickHeirWithSmallerShare(turn, pool, heirs);
   const { length } = prefixOf(prefix);
   queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
 }
@@ -32,7 +33,11 @@ export function adjacentOwner({ env }: Turn, { pool, prefix }: Piece): MemberId 
  * choosing the smallest owner would fail if it is leaving too and has not said so: three such members would pass the
  * same prefixes around forever.
  */
-function pickSmallerOwner({ env }: Turn, pool: string, heirs: readonly MemberId[]): MemberId {
+function pickHeirWithSmallerShare(
+  { env }: Turn,
+  pool: string,
+  heirs: readonly MemberId[],
+): MemberId {
   const shares = env.replica.view.shares(pool);
   const drawHeir = (): MemberId => heirs[Math.floor(env.random() * heirs.length)] as MemberId;
   const [one, other] = [drawHeir(), drawHeir()];

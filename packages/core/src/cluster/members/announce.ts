@@ -6,7 +6,7 @@ import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
-import { durableToAnnounce } from './durable.ts';
+import { durableCountToAnnounce } from './durable.ts';
 
 /** Sets this node's announcement and feature level, and publishes them if they changed. */
 export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' }>): void {
@@ -46,10 +46,10 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
   if (announcement === undefined || (!state.booted && !mayAnnounceEarly(turn, isCutOff))) return;
   if (!env.replica.admissions.isAdmitted(state.member)) return;
   const published = env.replica.members.get(state.member);
-  const newDurable = durableToAnnounce(turn);
-  const durable = newDurable ?? published?.durable;
+  const newDurableCountField = durableCountToAnnounce(turn);
+  const durable = newDurableCountField ?? published?.durable;
   const isAnnounced =
-    published !== undefined && isSameAnnouncement(published, announcement) && !newDurable;
+    published !== undefined && isSameAnnouncement(published, announcement) && !newDurableCountField;
   const isLevelKnown = level === 0 || (env.replica.levels?.of(state.member) ?? level) >= level;
   if (isAnnounced && isLevelKnown) return;
   if (state.queue.some((intent) => intent.kind === 'publish')) return;
@@ -61,7 +61,7 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
     sequence: (published?.sequence ?? 0) + 1,
   };
   if (!state.booted) sliceOf(state, 'members').toldEarlyMs = env.nowMs;
-  if (newDurable) sliceOf(state, 'members').toldDurableMs = env.nowMs;
+  if (newDurableCountField) sliceOf(state, 'members').toldDurableMs = env.nowMs;
   const entries: SignedEntry[] = isLevelKnown ? [] : [signLevel(env.signer, state.network, level)];
   if (!isAnnounced) entries.push(signMember(env.signer, body));
   queueIntent(turn, { kind: 'publish', entries });

@@ -6,13 +6,13 @@ import { internalState, type NodeState } from '../state/index.ts';
 import {
   currentMembers,
   isReachable,
-  type Moment,
   type NodeContext,
+  type NodeWithClock,
   seemsAlive,
 } from './reachability.ts';
 
 /** True while a drain order names any current member. */
-export function hasDrains(state: NodeState): boolean {
+export function hasActiveDrainOrder(state: NodeState): boolean {
   return (internalState(state).drains?.listed.size ?? 0) > 0;
 }
 
@@ -28,14 +28,14 @@ export function isCordoned(state: NodeState, member: MemberId = state.member): b
 }
 
 /** True if this node is cordoned, or is connected to a cordoned member. */
-export function reachesCordoned(state: NodeState): boolean {
+export function reachesCordonedMember(state: NodeState): boolean {
   return [...(internalState(state).drains?.cordoned ?? [])].some((each) =>
     isReachable(state, each),
   );
 }
 
 /** True if the member is reported as deleted, and does not answer this node. */
-export function isDeleted(state: NodeState, member: MemberId): boolean {
+export function isMemberDeleted(state: NodeState, member: MemberId): boolean {
   const { drains } = internalState(state);
   if (!drains?.deleted.has(member)) return false;
   return !isReachable(state, member) || drains.unresponsive.has(member);
@@ -43,21 +43,26 @@ export function isDeleted(state: NodeState, member: MemberId): boolean {
 
 /** True if the member should guard no register, because it drains or is deleted. */
 export function isDrainingOrDeleted(state: NodeState, member: MemberId): boolean {
-  return isDraining(state, member) || isDeleted(state, member);
+  return isDraining(state, member) || isMemberDeleted(state, member);
 }
 
 /** True during a drain if this node cannot reach the member. Its guardians then move its register without delay. */
-export function isAbsentDuringDrain(turn: Moment, member: MemberId): boolean {
-  return hasDrains(turn.state) && (isDeleted(turn.state, member) || !seemsAlive(turn, member));
+export function isAbsentDuringDrain(turn: NodeWithClock, member: MemberId): boolean {
+  return (
+    hasActiveDrainOrder(turn.state) &&
+    (isMemberDeleted(turn.state, member) || !seemsAlive(turn, member))
+  );
 }
 
 /** The current members, without the deleted ones. A census or a vote must count `currentMembers` instead. */
 export function activeMembers(node: NodeContext): readonly MemberId[] {
   const living = currentMembers(node);
-  return hasDrains(node.state) ? living.filter((each) => !isDeleted(node.state, each)) : living;
+  return hasActiveDrainOrder(node.state)
+    ? living.filter((each) => !isMemberDeleted(node.state, each))
+    : living;
 }
 
 /** True if all members but one drain or are deleted. */
-export function isOnlyOneStaying(state: NodeState): boolean {
-  return hasDrains(state) && internalState(state).drains?.staying === 1;
+export function isOnlyOneMemberStaying(state: NodeState): boolean {
+  return hasActiveDrainOrder(state) && internalState(state).drains?.staying === 1;
 }

@@ -4,7 +4,7 @@
  * rollback of its disk by the serial number.
  */
 import type { MemberBody } from '../../entries/types.ts';
-import { countBindings, durableCount } from '../../estate/durable.ts';
+import { countBindings, durableAddressCount } from '../../estate/durable.ts';
 import { durableInheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.ts';
@@ -13,7 +13,7 @@ import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.t
  * True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all members need
  * feature level 4.
  */
-export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean {
+export function canInheritDurableAddresses({ replica }: Pick<Env, 'replica'>): boolean {
   const { admissions, registers, levels } = replica;
   if (levels === undefined) return false;
   if (levels.needed >= durableInheritanceLevel) return true;
@@ -27,7 +27,7 @@ export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean
  * address is announced at once. Later pauses grow with the square of the number of entries that this node has published
  * (1 s at 300 entries), so that constant changes never reach the publishing limit.
  */
-export function durableAnnounceAtMs(state: State, { replica }: Env): number {
+export function durableCountAnnounceAtMs(state: State, { replica }: Env): number {
   const { durableSerial } = estateOf(state);
   if (durableSerial === undefined || !mayOpenBlocks(state)) return Number.POSITIVE_INFINITY;
   const { count = 0, serial = 0 } = replica.members.get(state.member)?.durable ?? {};
@@ -35,18 +35,19 @@ export function durableAnnounceAtMs(state: State, { replica }: Env): number {
   // Keep announcing the former number of durable addresses until the heir has accepted them, because a force-forget of
   // this node would lose the transfer.
   if (countBindings(estateOf(state).outbox) > 0) return Number.POSITIVE_INFINITY;
-  const isFirst = count === 0 && durableCount(estateOf(state)) > 0;
+  const isFirst = count === 0 && durableAddressCount(estateOf(state)) > 0;
   if (isFirst || state.toldDurableMs === undefined) return 0;
   return state.toldDurableMs + replica.published(state.member).entries ** 2 / 90;
 }
 
 /** Returns the new `durable` field of this node's announcement, if an update is due. */
-export function durableToAnnounce({ state, env }: Turn): MemberBody['durable'] {
-  if (state.inFlight !== undefined || env.nowMs < durableAnnounceAtMs(state, env)) return undefined;
+export function durableCountToAnnounce({ state, env }: Turn): MemberBody['durable'] {
+  if (state.inFlight !== undefined || env.nowMs < durableCountAnnounceAtMs(state, env))
+    return undefined;
   const estate = estateOf(state);
   return {
-    count: durableCount(estate),
+    count: durableAddressCount(estate),
     serial: estate.durableSerial ?? 0,
-    ...(isDurableInheritable(env) && { isInheritable: true }),
+    ...(canInheritDurableAddresses(env) && { isInheritable: true }),
   };
 }

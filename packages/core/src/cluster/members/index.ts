@@ -6,16 +6,16 @@
 export { announce, onAnnounce, onMembership } from './announce.ts';
 export {
   activeMembers,
-  hasDrains,
+  hasActiveDrainOrder,
   isAbsentDuringDrain,
   isCordoned,
-  isDeleted,
   isDraining,
   isDrainingOrDeleted,
-  isOnlyOneStaying,
-  reachesCordoned,
+  isMemberDeleted,
+  isOnlyOneMemberStaying,
+  reachesCordonedMember,
 } from './drained.ts';
-export { durableAnnounceAtMs, isDurableInheritable } from './durable.ts';
+export { canInheritDurableAddresses, durableCountAnnounceAtMs } from './durable.ts';
 export {
   connectedPeers,
   connectedSinceMs,
@@ -32,20 +32,20 @@ export {
 export {
   answerTimeoutMs,
   awaitsOperator,
-  contactLeftMs,
   currentMembers,
   hasJustReconnected,
   hasRecentlyTimedOut,
   hasRecentMessage,
   isLongSilent,
-  isOwnSealed,
+  isOwnRegisterSealed,
   isReachable,
   isUnreachableFor,
   knownMembers,
-  type Moment,
   mayBeReachable,
   mayConnectSoon,
+  msUntilPresumedStopped,
   type NodeContext,
+  type NodeWithClock,
   ownersOf,
   probeContact,
   redialMs,

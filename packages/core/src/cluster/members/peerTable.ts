@@ -9,7 +9,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { type Moment, redialMs } from './reachability.ts';
+import { type NodeWithClock, redialMs } from './reachability.ts';
 
 /** Adds a member to the table of peers, if it is not there yet. */
 export function ensurePeer(turn: Turn, member: MemberId): void {
@@ -44,7 +44,7 @@ export function connectedSinceMs({ peers }: Pick<NodeState, 'peers'>): number | 
 }
 
 /** Revoked or retired members that are connected or recently tried to connect, which shows that they are running. */
-export function turnedAway({ state, env }: Moment): readonly MemberId[] {
+export function turnedAway({ state, env }: NodeWithClock): readonly MemberId[] {
   const isRunning = ([member, atMs]: readonly [MemberId, number]): boolean =>
     state.strangers.has(member) || env.nowMs - atMs <= 4 * redialMs;
   return [...state.knocks].filter(isRunning).map(([member]) => member);

@@ -6,7 +6,7 @@ import {
   hasJustReconnected,
   hasRecentMessage,
   isLongSilent,
-  isOwnSealed,
+  isOwnRegisterSealed,
   knownMembers,
   silentMs,
 } from './reachability.ts';
@@ -118,5 +118,5 @@ describe('members', () => {
 });
 
 it('a running node does not report its own register as sealed', () => {
-  expect(isOwnSealed(bootedNode().turn())).toBe(false);
+  expect(isOwnRegisterSealed(bootedNode().turn())).toBe(false);
 });

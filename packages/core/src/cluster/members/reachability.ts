@@ -22,10 +22,10 @@ export interface NodeContext {
 }
 
 /** A node's state and the current time, which are available both during a step and between steps. */
-export type Moment = { readonly state: NodeState; readonly env: Pick<Env, 'nowMs'> };
+export type NodeWithClock = { readonly state: NodeState; readonly env: Pick<Env, 'nowMs'> };
 
 /** Milliseconds since the last contact with a member, or since this node started if there was none. */
-export function silentMs({ state, env }: Moment, member: MemberId): number {
+export function silentMs({ state, env }: NodeWithClock, member: MemberId): number {
   const lastContactMs = state.peers.get(member)?.lastHeardMs;
   return env.nowMs - Math.max(state.startedAtMs, lastContactMs ?? Number.NEGATIVE_INFINITY);
 }
@@ -35,7 +35,7 @@ export function silentMs({ state, env }: Moment, member: MemberId): number {
  * contact. In a large one it counts from when this node began to dial the member, and is 0 if it does not dial it. The
  * end of a connection counts as contact, because a connected member may send nothing for hours.
  */
-export function unreachableMs(turn: Moment, member: MemberId): number {
+export function unreachableMs(turn: NodeWithClock, member: MemberId): number {
   const { stayConnectedTo, called, peers } = turn.state;
   const { connected = false, lastHeardMs, lostAtMs } = peers.get(member) ?? {};
   const lastMs = Math.max(
@@ -51,7 +51,11 @@ export function unreachableMs(turn: Moment, member: MemberId): number {
 }
 
 /** True if a member is not connected, and this node has tried to reach it for at least `heartbeats` intervals. */
-export function isUnreachableFor(turn: Moment, member: MemberId, heartbeats: number): boolean {
+export function isUnreachableFor(
+  turn: NodeWithClock,
+  member: MemberId,
+  heartbeats: number,
+): boolean {
   const { state } = turn;
   if (isReachable(state, member)) return false;
   return unreachableMs(turn, member) >= heartbeats * state.tuning.heartbeatMs;
@@ -64,7 +68,7 @@ const dialTimeoutMs = 15_000;
  * True if a member is connected. In a large cluster, an unconnected member also counts as alive until this node has
  * tried to reach it for `dialTimeoutMs`.
  */
-export function seemsAlive(turn: Moment, member: MemberId): boolean {
+export function seemsAlive(turn: NodeWithClock, member: MemberId): boolean {
   if (isReachable(turn.state, member)) return true;
   return isLargeCluster(turn.state) && unreachableMs(turn, member) < dialTimeoutMs;
 }
@@ -73,7 +77,7 @@ export function seemsAlive(turn: Moment, member: MemberId): boolean {
 const typicalConnectMs = 3_000;
 
 /** True for a member that this node began to dial a moment ago, so it may connect soon. */
-export function mayConnectSoon({ state, env }: Moment, member: MemberId): boolean {
+export function mayConnectSoon({ state, env }: NodeWithClock, member: MemberId): boolean {
   const sinceMs = state.called.get(member)?.sinceMs ?? Number.NEGATIVE_INFINITY;
   return env.nowMs - sinceMs < typicalConnectMs;
 }
@@ -114,7 +118,7 @@ export function hasRecentlyTimedOut(turn: Turn, member: MemberId): boolean {
  * Estimates how much longer any guardian counts a member as running, unless the member closed its connection. Another
  * guardian's last contact can be one heartbeat later than this node's.
  */
-export function contactLeftMs(turn: Moment, member: MemberId): number {
+export function msUntilPresumedStopped(turn: NodeWithClock, member: MemberId): number {
   const { peers, tuning } = turn.state;
   const { connected, isSilent } = peers.get(member) ?? {};
   if (!connected && !isSilent) return 0;
@@ -130,7 +134,7 @@ export const redialMs = 30_000;
  * Example: after a switch restarts, B reconnects at once and C some seconds later. In a large cluster only permanent
  * peers count, because on-demand connections are always recent.
  */
-export function hasJustReconnected({ state, env }: Moment): boolean {
+export function hasJustReconnected({ state, env }: NodeWithClock): boolean {
   const { stayConnectedTo, peers, tuning } = state;
   const sinceMs = env.nowMs - Math.min(redialMs, tuning.heartbeatMs);
   let connectedCount = 0;
@@ -164,7 +168,7 @@ function reachesHalfOfPeers({ state, env }: Turn, except: MemberId): boolean {
 }
 
 /** True if this node's register is sealed: it accepts no more space, and only acts as a guardian. */
-export function isOwnSealed({ state }: Pick<NodeContext, 'state'>): boolean {
+export function isOwnRegisterSealed({ state }: Pick<NodeContext, 'state'>): boolean {
   return estateOf(state).sealed === true;
 }
 

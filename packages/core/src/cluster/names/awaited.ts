@@ -46,7 +46,7 @@ const answerTimeoutMs = 500;
 const maxFastRetryAddresses = 4;
 /** For this many milliseconds after a refusal with a persistent cause, all other sticky addresses are tried first. */
 const refusalMemoryMs = 60_000;
-const persistentCauses: ReadonlySet<unknown> = new Set([
+const persistentRefusalCauses: ReadonlySet<unknown> = new Set([
   'offline',
   'withheld',
   'fragmented',
@@ -54,14 +54,14 @@ const persistentCauses: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Handles a waiting container in a sticky pool. It waits either for a specific address or for any address. */
-export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
+export function onStickyAddressWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
   const { state, env } = turn;
   const { names } = sliceOf(state, 'names');
   const pool = state.pools.get(input.pool);
   if (names === undefined || pool === undefined || !isClusterSticky(pool)) return;
   if (input.requested !== undefined) {
     const piece = { pool: pool.name, prefix: input.requested };
-    if (names.kept.has(keyOf(piece))) awaitAddress(turn, names, piece);
+    if (names.kept.has(keyOf(piece))) recordAwaitedAddress(turn, names, piece);
     return;
   }
   if (input.isFreeOnly) return;
@@ -73,17 +73,17 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   const isDue =
     env.nowMs - firstMs >= lastResortDelayMs ||
     hasOnlyStickyLeft(state, pool.name, excluded, sinceMs);
-  if (!isDue || isCoolingDown(turn, pool)) return;
+  if (!isDue || isShortageOnlyCooldown(turn, pool)) return;
   if (isOfferPending(state, pool.name)) return;
   // Wait if a last-resort address was requested a moment ago, because it may still arrive.
   for (const each of names.awaited.values())
     if (each.isLastResort && env.nowMs - each.sinceMs < retryIntervalMs) return;
   if (countLastResortFetches(turn, names, pool) >= backlogBlocks(state, pool.name, env.nowMs))
     return;
-  fetchLastResort(turn, names, pool, excluded);
+  fetchLastResortAddress(turn, names, pool, excluded);
 }
 
-function fetchLastResort(
+function fetchLastResortAddress(
   turn: Turn,
   names: NameState,
   pool: Pool,
@@ -91,9 +91,9 @@ function fetchLastResort(
 ): void {
   for (const [key, atMs] of names.refusedAtMs ?? [])
     if (turn.env.nowMs - atMs >= refusalMemoryMs) names.refusedAtMs?.delete(key);
-  const oldest = oldestReleased(turn, names, pool, excluded);
+  const oldest = oldestReleasedBinding(turn, names, pool, excluded);
   if (oldest === undefined) return;
-  awaitAddress(turn, names, oldest, excluded);
+  recordAwaitedAddress(turn, names, oldest, excluded);
   refreshBindings(turn, names, false);
 }
 
@@ -113,14 +113,14 @@ export function onStickyRefused(
   if (!names || !awaited || !pool || env.replica.view.lookup(name, prefix)?.owner !== from) return;
   if (cause !== 'in-use' && names.awaited.size <= maxFastRetryAddresses)
     awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + retryIntervalMs);
-  if (awaited.excluded === undefined || !persistentCauses.has(cause)) return;
+  if (awaited.excluded === undefined || !persistentRefusalCauses.has(cause)) return;
   const isRepeated = names.refusedAtMs?.has(key);
   names.refusedAtMs?.set(key, env.nowMs);
   // A second refusal of the same address means that all candidates were refused, so do not try another at once.
   if (isRepeated) return;
   names.awaited.delete(key);
   refreshBindings(turn, names, false);
-  fetchLastResort(turn, names, pool, awaited.excluded);
+  fetchLastResortAddress(turn, names, pool, awaited.excluded);
 }
 
 /**
@@ -139,7 +139,7 @@ function countLastResortFetches({ state, env }: Turn, names: NameState, { name }
 }
 
 /** True if the last poll of the pool's owners found a free address that is only in its cooldown. */
-function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
+function isShortageOnlyCooldown({ state }: Turn, { name }: Pool): boolean {
   const searches = [...state.searches.values()];
   return searches.some(({ pool, shortage }) => pool === name && shortage?.kind === 'cooldown');
 }
@@ -148,7 +148,7 @@ function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
  * Records that a container waits for this sticky address. `excluded` is given only if the address is another name's,
  * taken as a last resort.
  */
-function awaitAddress(
+function recordAwaitedAddress(
   { env }: Turn,
   names: NameState,
   { pool, prefix }: Piece,
@@ -167,7 +167,7 @@ function awaitAddress(
  * Returns the sticky address that was released first, among those that the container could use. Addresses whose owners
  * have refused them come last.
  */
-function oldestReleased(
+function oldestReleasedBinding(
   turn: Turn,
   names: NameState,
   pool: Pool,

@@ -6,7 +6,7 @@
  */
 export { onStickyRefused } from './awaited.ts';
 export { nameListsOf } from './lists.ts';
-export { compareNames, onNames } from './replicate.ts';
+export { compareNameTables, onNamesMessage } from './replicate.ts';
 export { advanceNames, namesWakeMs } from './schedule.ts';
 export { bindingsOf, isClusterSticky, stickyBindingAt } from './table.ts';
 export { onFindVm, onVmFound, vmReportsOf } from './vmLookup.ts';

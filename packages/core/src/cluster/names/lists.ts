@@ -3,7 +3,7 @@
  * state, such as in use, released or in hold-down.
  */
 import { prefixOf } from '../../address/index.ts';
-import type { NameLine, NameList } from '../../claims/messages/namesFile.ts';
+import type { NameList, StickyNameLine } from '../../claims/messages/namesFile.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Env, NameBinding } from '../contract/index.ts';
@@ -11,7 +11,7 @@ import { seemsAlive, silentMs } from '../members/index.ts';
 import { internalState, type NodeState } from '../state/index.ts';
 import { expiresAtMs, isClusterSticky, keyOf } from './table.ts';
 
-interface ListContext {
+interface NameListContext {
   readonly state: NodeState;
   readonly env: Pick<Env, 'nowMs' | 'replica'>;
 }
@@ -39,7 +39,7 @@ export function nameListsOf(
   return new Map(lists);
 }
 
-function toNameLine(context: ListContext, binding: NameBinding): NameLine {
+function toNameLine(context: NameListContext, binding: NameBinding): StickyNameLine {
   const { view, members, registers } = context.env.replica;
   const { family, value } = prefixOf(binding.prefix);
   const viewEntry = view.lookup(binding.pool, binding.prefix);
@@ -59,7 +59,7 @@ function toNameLine(context: ListContext, binding: NameBinding): NameLine {
   };
 }
 
-function isUnreachable(context: ListContext, owner: MemberId, binding: NameBinding): boolean {
+function isUnreachable(context: NameListContext, owner: MemberId, binding: NameBinding): boolean {
   const { state, env } = context;
   if (owner === state.member) return false;
   const waitedMs = env.nowMs - (state.names?.awaited.get(keyOf(binding))?.sinceMs ?? env.nowMs);

@@ -8,7 +8,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Message, NameBinding } from '../contract/index.ts';
 import { isLargeCluster, type NameState, send, sliceOf, type Turn } from '../state/index.ts';
 import {
-  hashOf,
+  hashOfNameTable,
   isClusterSticky,
   keyOf,
   mergeBindings,
@@ -28,17 +28,21 @@ function broadcast(turn: Turn, message: Message, except?: MemberId): void {
 }
 
 /** Adds the sticky name bindings that this node wrote to its table, and sends them to its peers. */
-export function publish(turn: Turn, names: NameState, bindings: readonly NameBinding[]): void {
+export function publishBindings(
+  turn: Turn,
+  names: NameState,
+  bindings: readonly NameBinding[],
+): void {
   const added = mergeBindings(names, bindings);
   if (added.length > 0) broadcast(turn, { type: 'names', bindings: added });
   refreshBindings(turn, names, added.length > 0);
 }
 
 /** Asks one peer, or all, for their table of sticky names if it differs. */
-export function compareNames(turn: Turn, member?: MemberId): void {
+export function compareNameTables(turn: Turn, member?: MemberId): void {
   const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;
-  const message: Message = { type: 'names', bindings: [], hash: hashOf(names) };
+  const message: Message = { type: 'names', bindings: [], hash: hashOfNameTable(names) };
   if (member === undefined) broadcast(turn, message);
   else send(turn, member, message);
 }
@@ -48,7 +52,7 @@ export function compareNames(turn: Turn, member?: MemberId): void {
  * versions count up from 1. The limit on versions grows with the clock, so a Byzantine member cannot write a version
  * that the owner is unable to exceed.
  */
-function isAcceptable(turn: Turn, binding: NameBinding): boolean {
+function isAcceptableBinding(turn: Turn, binding: NameBinding): boolean {
   const pool = turn.state.pools.get(binding.pool);
   if (pool === undefined || !isClusterSticky(pool)) return false;
   if (binding.version > Math.max(wallClockMs(turn), 2 ** 32)) return false;
@@ -57,7 +61,7 @@ function isAcceptable(turn: Turn, binding: NameBinding): boolean {
 }
 
 /** Handles a peer's `names` message, which carries sticky name bindings or the hash of its table. */
-export function onNames(
+export function onNamesMessage(
   turn: Turn,
   from: MemberId,
   { bindings, hash }: Extract<Message, { type: 'names' }>,
@@ -65,7 +69,7 @@ export function onNames(
   const { state, env } = turn;
   const { names } = sliceOf(state, 'names');
   if (names === undefined) return;
-  const acceptable = bindings.filter((binding) => isAcceptable(turn, binding));
+  const acceptable = bindings.filter((binding) => isAcceptableBinding(turn, binding));
   const added = mergeBindings(names, acceptable);
   if (added.length > 0) {
     if (isLargeCluster(state)) broadcast(turn, { type: 'names', bindings: added }, from);
@@ -78,7 +82,7 @@ export function onNames(
   }
   if (hash === undefined || names.bindings.size === 0) return;
   const sentAtMs = names.sentAtMs.get(from) ?? Number.NEGATIVE_INFINITY;
-  if (env.nowMs - sentAtMs < tableSendIntervalMs || hash === hashOf(names)) return;
+  if (env.nowMs - sentAtMs < tableSendIntervalMs || hash === hashOfNameTable(names)) return;
   names.sentAtMs.set(from, env.nowMs);
   send(turn, from, { type: 'names', bindings: [...names.bindings.values()] });
 }

@@ -4,7 +4,7 @@
  */
 
 import { prefixOf } from '../../address/index.ts';
-import type { SeenName } from '../../claims/agent/observedNames.ts';
+import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import { containing, type Holding } from '../../estate/index.ts';
 import type { Input, NameBinding, Piece } from '../contract/index.ts';
 import {
@@ -15,13 +15,13 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { onNameWanted, onSpaceArrived, retryAwaitedAddresses } from './awaited.ts';
-import { compareNames, publish } from './replicate.ts';
+import { onSpaceArrived, onStickyAddressWanted, retryAwaitedAddresses } from './awaited.ts';
+import { compareNameTables, publishBindings } from './replicate.ts';
 import { isClusterSticky, keyOf, mergeBindings, refreshBindings, wallClockMs } from './table.ts';
 import { advanceVmLookups, onVmQuestions } from './vmLookup.ts';
 
 /** Creates, prunes or removes the table of sticky names after the pools have changed. */
-function syncWithPools(turn: Turn): void {
+function syncNameTableWithPools(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'names');
   if (slice.names?.pools === state.pools) return;
@@ -39,7 +39,7 @@ function syncWithPools(turn: Turn): void {
   names.dueAtMs = env.nowMs;
   names.compareAtMs = env.nowMs + state.tuning.syncMs;
   refreshBindings(turn, names, true);
-  compareNames(turn);
+  compareNameTables(turn);
 }
 
 function emptyNameTable(): NameState {
@@ -59,7 +59,7 @@ function emptyNameTable(): NameState {
 }
 
 /** Loads the table of sticky names that an earlier start stored. */
-function startNames(turn: Turn, stored: readonly NameBinding[] = []): void {
+function loadStoredNameTable(turn: Turn, stored: readonly NameBinding[] = []): void {
   if (stored.length === 0) return;
   const names = emptyNameTable();
   mergeBindings(names, stored);
@@ -86,19 +86,19 @@ function onDropName(turn: Turn, input: Extract<Input, { type: 'dropName' }>): vo
   const { names } = sliceOf(turn.state, 'names');
   if (!names?.bindings.has(keyOf(input))) return;
   names.dueAtMs = turn.env.nowMs;
-  publish(turn, names, [nextBinding(names, input, unnamedUse(turn))]);
+  publishBindings(turn, names, [nextBinding(names, input, addressUseWithoutName(turn))]);
 }
 
 /** Does the due work on sticky names. It runs in every reducer step, after the other modules have handled the input. */
 export function advanceNames(turn: Turn, input: Input): void {
   const { state, env } = turn;
-  if (input.type === 'start') startNames(turn, input.names);
-  syncWithPools(turn);
+  if (input.type === 'start') loadStoredNameTable(turn, input.names);
+  syncNameTableWithPools(turn);
   const { names } = sliceOf(state, 'names');
   if (names === undefined) return;
   if (input.type === 'namesSeen') onNamesSeen(turn, input);
   if (input.type === 'dropName') onDropName(turn, input);
-  if (input.type === 'wanted') onNameWanted(turn, input);
+  if (input.type === 'wanted') onStickyAddressWanted(turn, input);
   if (input.type === 'published') onSpaceArrived(turn, input);
   // Check the bindings after each write, because this node may have gained addresses, or learned what it owns.
   const mayOwnershipDiffer = input.type === 'persisted';
@@ -112,7 +112,7 @@ export function advanceNames(turn: Turn, input: Input): void {
   names.sentAtMs.clear();
   const peers = [...state.peers].filter(([, { connected }]) => connected);
   const [peer] = peers[Math.floor(env.random() * peers.length)] ?? [];
-  if (peer !== undefined) compareNames(turn, peer);
+  if (peer !== undefined) compareNameTables(turn, peer);
 }
 
 function reconcileBindings(turn: Turn, names: NameState): void {
@@ -124,7 +124,7 @@ function reconcileBindings(turn: Turn, names: NameState): void {
     const isClaimed = binding.sinceMs !== names.bindings.get(keyOf(binding))?.sinceMs;
     if (isClaimed) names.awaited.delete(keyOf(binding));
   }
-  publish(turn, names, bindings ?? []);
+  publishBindings(turn, names, bindings ?? []);
 }
 
 /** The earliest time at which `advanceNames` has work. */
@@ -151,7 +151,7 @@ function nextBinding({ bindings }: NameState, piece: Piece, use: AddressUse): Na
 }
 
 /** Returns the fields that detach an address from its sticky name from now on. */
-function unnamedUse(turn: Turn): AddressUse {
+function addressUseWithoutName(turn: Turn): AddressUse {
   return { key: '', sinceMs: wallClockMs(turn), releasedAtMs: wallClockMs(turn) };
 }
 
@@ -171,7 +171,7 @@ function correctedBindings(turn: Turn, names: NameState): readonly NameBinding[]
     const current = names.bindings.get(key);
     if (holding?.use === 'resting') return holdDownBinding(names, current);
     if (holding === undefined && !isHandedOver(turn, piece)) return [];
-    const use = correctedUse(turn, current, observed.get(key));
+    const use = correctedAddressUse(turn, current, observed.get(key));
     return use === undefined ? [] : [nextBinding(names, piece, use)];
   });
 }
@@ -207,14 +207,15 @@ function holdDownBinding(
   return [{ ...nextBinding(names, current, { key, sinceMs }), isHeldDown: true }];
 }
 
-function correctedUse(
+function correctedAddressUse(
   turn: Turn,
   current: NameBinding | undefined,
-  observed: SeenName | undefined,
+  observed: ObservedBinding | undefined,
 ): AddressUse | undefined {
   const isInUse = current !== undefined && current.releasedAtMs === undefined;
   if (observed !== undefined && observed.releasedAtMs === undefined) {
-    if (observed.key === '') return (current?.key ?? '') === '' ? undefined : unnamedUse(turn);
+    if (observed.key === '')
+      return (current?.key ?? '') === '' ? undefined : addressUseWithoutName(turn);
     return isInUse && current.key === observed.key && current.sinceMs === observed.sinceMs
       ? undefined
       : observed;

@@ -4,7 +4,7 @@ import { maxNames } from '../../claims/messages/namesFile.ts';
 import { encodeMessage } from '../../codec/index.ts';
 import type { NameBinding } from '../contract/index.ts';
 import type { NameState } from '../state/index.ts';
-import { hashOf, mergeBindings } from './table.ts';
+import { hashOfNameTable, mergeBindings } from './table.ts';
 
 function tableOf(bindings: readonly NameBinding[]): NameState {
   const names = { bindings: new Map() } as NameState;
@@ -27,7 +27,9 @@ const binding = fc.record(
 test('the order in which bindings arrive does not matter', () => {
   fc.assert(
     fc.property(fc.array(binding), (all) => {
-      expect(hashOf(tableOf(all.toReversed()))).toBe(hashOf(tableOf([...all, ...all])));
+      expect(hashOfNameTable(tableOf(all.toReversed()))).toBe(
+        hashOfNameTable(tableOf([...all, ...all])),
+      );
     }),
   );
 });

@@ -50,7 +50,7 @@ function bindingText(binding: NameBinding): string {
 }
 
 /** Hashes the table of bindings, so that peers can compare their tables. */
-export function hashOf({ bindings }: NameState): string {
+export function hashOfNameTable({ bindings }: NameState): string {
   return sha256Hex(utf8([...bindings.values()].map(bindingText).sort().join('\n')));
 }
 

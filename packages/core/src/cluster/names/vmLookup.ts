@@ -23,7 +23,7 @@ import {
   type Turn,
   type VmLookup,
 } from '../state/index.ts';
-import { compareNames, onNames } from './replicate.ts';
+import { compareNameTables, onNamesMessage } from './replicate.ts';
 
 /**
  * How many times the search for a VM's pods asks a silent peer. It counts rounds instead of time, because a time limit
@@ -38,7 +38,7 @@ const retryIntervalMs = 250;
  */
 const startupGraceMs = 10_000;
 /** In a large cluster, the search for a VM's pods connects to at most this many further nodes. */
-const maxDialled = 32;
+const maxExtraPeersDialled = 32;
 
 /**
  * Starts a search for a VM's running pods for each new question from an ADD. Drops the searches whose ADD has ended.
@@ -91,7 +91,7 @@ export function onVmFound(
 ): void {
   const lookup = sliceOf(turn.state, 'names').names?.lookups?.get(id);
   if (lookup === undefined || lookup.report !== undefined) return;
-  onNames(turn, from, { type: 'names', bindings });
+  onNamesMessage(turn, from, { type: 'names', bindings });
   lookup.answers = new Map(lookup.answers).set(from, addresses);
 }
 
@@ -105,8 +105,8 @@ export function advanceVmLookups(turn: Turn, names: NameState): void {
     const isLate = isDue && lookup.rounds >= maxRounds;
     const isFinished = hasMajority(turn, lookup)
       ? isLate || silent.length === 0
-      : isLate && !isConnecting(turn);
-    if (isFinished) finish(turn, names, lookup);
+      : isLate && !isInStartupGrace(turn);
+    if (isFinished) finishVmLookup(turn, names, lookup);
     else if (isDue) queryMembers(turn, lookup, silent);
   }
 }
@@ -119,20 +119,20 @@ function queryMembers(turn: Turn, lookup: VmLookup, members: readonly MemberId[]
     if (lookup.rounds === 1) continue;
     // An agent of 0.2.0 does not support `findVm`. Compare name tables with the silent member and send it a test
     // message, since that release answers both.
-    compareNames(turn, member);
+    compareNameTables(turn, member);
     probeContact(turn, member);
   }
 }
 
 /** The other members. In a large cluster, those that this node stays connected to. */
-function regularPeers(turn: Turn): readonly MemberId[] {
+function stayConnectedPeers(turn: Turn): readonly MemberId[] {
   const { member, stayConnectedTo } = turn.state;
   return currentMembers(turn).filter(
     (each) => each !== member && (stayConnectedTo?.has(each) ?? true),
   );
 }
 
-function isConnecting({ state, env }: Turn): boolean {
+function isInStartupGrace({ state, env }: Turn): boolean {
   return env.nowMs - state.startedAtMs < startupGraceMs;
 }
 
@@ -142,8 +142,8 @@ function isConnecting({ state, env }: Turn): boolean {
  */
 function peersToAsk(turn: Turn, names: NameState): readonly MemberId[] {
   const { state, env } = turn;
-  const regular = regularPeers(turn).filter(
-    (each) => isConnecting(turn) || isReachable(state, each),
+  const regular = stayConnectedPeers(turn).filter(
+    (each) => isInStartupGrace(turn) || isReachable(state, each),
   );
   if (state.stayConnectedTo === undefined) return regular;
   const owners = [...names.kept.values()]
@@ -152,13 +152,13 @@ function peersToAsk(turn: Turn, names: NameState): readonly MemberId[] {
   const extraPeers = [...new Set(owners)].filter(
     (each) => each !== state.member && !state.stayConnectedTo?.has(each) && seemsAlive(turn, each),
   );
-  return [...regular, ...extraPeers.slice(0, maxDialled)];
+  return [...regular, ...extraPeers.slice(0, maxExtraPeersDialled)];
 }
 
 function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {
-  const peers = regularPeers(turn);
+  const peers = stayConnectedPeers(turn);
   // A cluster of two needs no majority, because each member must be able to start VMs while the other is off.
-  if (currentMembers(turn).length === 2 && !isConnecting(turn)) return true;
+  if (currentMembers(turn).length === 2 && !isInStartupGrace(turn)) return true;
   const inContact = peers.filter(
     (each) => (turn.state.peers.get(each)?.lastHeardMs ?? Number.NEGATIVE_INFINITY) >= sinceMs,
   );
@@ -167,7 +167,7 @@ function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {
   return 2 * inContact.length >= peers.length;
 }
 
-function finish(turn: Turn, names: NameState, lookup: VmLookup): void {
+function finishVmLookup(turn: Turn, names: NameState, lookup: VmLookup): void {
   const { state, env } = turn;
   const localAddresses = localVmAddresses(names, lookup.question.vm);
   lookup.answers = new Map(lookup.answers).set(state.member, localAddresses);

@@ -22,14 +22,14 @@ import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts'
 /** A randomly chosen peer ("neighbour") is replaced if this node cannot reach it within this time. Milliseconds. */
 const neighbourTimeoutMs = 30_000;
 /** The oldest neighbour is replaced by a new random one after about this many heartbeats. */
-const renewalHeartbeats = 10;
+const neighbourRenewalHeartbeats = 10;
 /** A cluster that shrinks below this share of `meshUpTo` is small again. */
 const meshShrinkRatio = 0.75;
 /**
  * During hold-downs, this node stays connected to the guardians of at most this many forgotten members: the latest that
  * it received space from.
  */
-const maxHoldDownOwners = 8;
+const maxHoldDownFormerOwners = 8;
 
 /** Marks the choice of peers as stale, after members, guardians or connections changed. */
 export function markPeersStale({ state }: Turn): void {
@@ -86,7 +86,7 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
     const departedDonors = Object.keys(estateOf(state).in).filter((member) =>
       registers.isGone(member),
     );
-    for (const owner of departedDonors.slice(-maxHoldDownOwners)) {
+    for (const owner of departedDonors.slice(-maxHoldDownFormerOwners)) {
       for (const { member } of registers.latest(owner)?.members ?? []) needed.add(member);
     }
   }
@@ -117,7 +117,7 @@ function pickNeighbours(
   const isRenewalDue = env.nowMs >= state.renewAtMs && picked.length === count;
   if (env.nowMs >= state.renewAtMs) {
     sliceOf(state, 'peering').renewAtMs =
-      env.nowMs + renewalHeartbeats * heartbeatMs * (0.5 + env.random());
+      env.nowMs + neighbourRenewalHeartbeats * heartbeatMs * (0.5 + env.random());
   }
   const wanted = isRenewalDue ? count + 1 : count;
   for (let tries = 8 * count; picked.length < wanted && tries > 0; tries -= 1) {

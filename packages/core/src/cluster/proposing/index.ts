@@ -8,7 +8,7 @@ export {
   applyAnswer,
   beginGoal,
   checkTimeout,
-  createProposing,
+  createProposingState,
   fetchPreviousSeed,
   type GoalOutcome,
   hasNewerGuardians,
@@ -16,5 +16,5 @@ export {
   isBusy,
   shortenBackoff,
   switchGuardians,
-  switchToLatest,
+  switchToLatestGuardians,
 } from './proposing.ts';

@@ -5,16 +5,16 @@ import { type Answer, patience } from '../../register/index.ts';
 import { guardiansProof } from '../reducer/testEntries.ts';
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
-import type { Proposing, Turn } from '../state/index.ts';
+import type { ProposerWithTimer, Turn } from '../state/index.ts';
 import {
   applyAnswer,
   beginGoal,
   checkTimeout,
-  createProposing,
+  createProposingState,
   hasNewerGuardians,
   isBusy,
   shortenBackoff,
-  switchToLatest,
+  switchToLatestGuardians,
 } from './index.ts';
 
 const owner = 'x';
@@ -24,14 +24,14 @@ const tuning = { registerMs: 300, registerMaxMs: 2_000 };
 /** A proposer of one node for the register of `x`. */
 class Work {
   readonly node: TestNode = bootedNode({ tuning });
-  readonly proposing: Proposing;
+  readonly proposing: ProposerWithTimer;
 
   constructor(set: GuardianSet = next) {
-    this.proposing = createProposing(this.node.turn(), owner, 'n', set);
+    this.proposing = createProposingState(this.node.turn(), owner, 'n', set);
   }
 
   /** Returns the messages that are sent to guardians meanwhile. */
-  does(what: (turn: Turn, proposing: Proposing) => unknown): readonly string[] {
+  does(what: (turn: Turn, proposing: ProposerWithTimer) => unknown): readonly string[] {
     const turn = this.node.turn();
     what(turn, this.proposing);
     return describeEffects(turn.effects);
@@ -165,7 +165,7 @@ describe('a proposer whose guardians were replaced', () => {
     expect(isReplaced()).toBe(false);
     work.node.receiveGossip(guardiansProof(owner, next));
     expect(isReplaced()).toBe(true);
-    work.does(switchToLatest);
+    work.does(switchToLatestGuardians);
     expect(isReplaced()).toBe(false);
     expect(work.waits(0)).toEqual(asks('g', 'h', 'i'));
   });

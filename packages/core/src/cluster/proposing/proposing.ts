@@ -2,9 +2,9 @@
  * Runs a proposer for one register: sends its requests to the guardians, feeds it their answers, and retries when they
  * are slow. Only the calling module knows what a change is for.
  *
- * A reconfiguration may be interrupted after the old guardians have decided the Stop (their final value), but before
- * enough of the new ones were seeded with it. The proposer then fetches the Stop again from the old guardians, who keep
- * it permanently. If the replicated set proves the Stop, one of them suffices, since they may no longer have a quorum.
+ * A reconfiguration may be interrupted after the old guardians have decided the reconfiguration (their final value), but before
+ * enough of the new ones were seeded with it. The proposer then fetches the reconfiguration again from the old guardians, who keep
+ * it permanently. If the replicated set proves the reconfiguration, one of them suffices, since they may no longer have a quorum.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -30,21 +30,26 @@ import {
 } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { acceptorKey, registerRules } from '../guarding/index.ts';
-import { hasDrains, isDeleted, isDraining, isReachable } from '../members/index.ts';
-import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
+import { hasActiveDrainOrder, isDraining, isMemberDeleted, isReachable } from '../members/index.ts';
+import {
+  estateOf,
+  type ProposerWithTimer,
+  sendRegisterMessage,
+  type Turn,
+} from '../state/index.ts';
 
 /** The outcome of a proposer's goal (a read, write or reconfiguration); undefined while it is in progress. */
 export type GoalOutcome = ProposerOutcome<Estate> | undefined;
 
 /** A proposer for the register of `owner`, with nothing to do yet. `nonce` must be new. */
-export function createProposing(
+export function createProposingState(
   { state }: Turn,
   owner: MemberId,
   nonce: string,
   set: GuardianSet,
   highestBallot = 0,
   seen?: Seen<Estate>,
-): Proposing {
+): ProposerWithTimer {
   const proposer = openProposer<Estate, Change>(
     owner,
     state.member,
@@ -58,12 +63,16 @@ export function createProposing(
 }
 
 /** True while the proposer works on a read, a write or a change of guardians. */
-export function isBusy({ proposer }: Pick<Proposing, 'proposer'>): boolean {
+export function isBusy({ proposer }: Pick<ProposerWithTimer, 'proposer'>): boolean {
   return proposer.goal !== undefined;
 }
 
 /** Starts a read, write or reconfiguration. */
-export function beginGoal(turn: Turn, proposing: Proposing, goal: Goal<Change>): GoalOutcome {
+export function beginGoal(
+  turn: Turn,
+  proposing: ProposerWithTimer,
+  goal: Goal<Change>,
+): GoalOutcome {
   proposing.pauseMs = turn.state.tuning.registerMs;
   return applyStep(turn, proposing, propose(registerRules(turn), proposing.proposer, goal), true);
 }
@@ -71,19 +80,23 @@ export function beginGoal(turn: Turn, proposing: Proposing, goal: Goal<Change>):
 /** Passes a guardian's answer to the proposer. */
 export function applyAnswer(
   turn: Turn,
-  proposing: Proposing,
+  proposing: ProposerWithTimer,
   from: MemberId,
   answer: Answer<Estate>,
 ): GoalOutcome {
   if (answer.type === 'refused' && answer.because === 'unseeded')
-    onUnseeded(turn, proposing, from, answer);
+    onUnseededGuardian(turn, proposing, from, answer);
   const before = proposing.proposer;
   const step = proposerStep(registerRules(turn), before, { type: 'answer', from, answer });
   return applyStep(turn, proposing, step, step.state.phase.kind !== before.phase.kind);
 }
 
 /** Switches the proposer to another set of guardians. A goal in progress continues there at the next timeout. */
-export function switchGuardians({ env }: Turn, proposing: Proposing, set: GuardianSet): void {
+export function switchGuardians(
+  { env }: Turn,
+  proposing: ProposerWithTimer,
+  set: GuardianSet,
+): void {
   const {
     current: _,
     standing: __,
@@ -106,9 +119,9 @@ export function switchGuardians({ env }: Turn, proposing: Proposing, set: Guardi
  * Records a guardian that never received its epoch's initial value. If the others are fewer than a quorum, fetches that
  * value from the previous guardians at once.
  */
-function onUnseeded(
+function onUnseededGuardian(
   turn: Turn,
-  proposing: Proposing,
+  proposing: ProposerWithTimer,
   from: MemberId,
   answer: Answer<Estate>,
 ): void {
@@ -125,10 +138,10 @@ function onUnseeded(
 }
 
 /**
- * Fetches the Stop (the previous epoch's final value) from the previous guardians, if some current ones were never
+ * Fetches the reconfiguration (the previous epoch's final value) from the previous guardians, if some current ones were never
  * seeded with it.
  */
-export function fetchPreviousSeed(turn: Turn, proposing: Proposing): void {
+export function fetchPreviousSeed(turn: Turn, proposing: ProposerWithTimer): void {
   const { owner, set } = proposing.proposer;
   const { epoch, guardians } = proposing.unseeded;
   if (epoch !== set.epoch || guardians.size === 0) return;
@@ -148,8 +161,8 @@ export function fetchPreviousSeed(turn: Turn, proposing: Proposing): void {
 }
 
 /**
- * Reconstructs the Stop that ended epoch 1, if this node's disk was rolled back to before it. This node alone stored
- * the register then, so no other can supply it. The votes in `reconfigurations` show whether the result is the same Stop.
+ * Reconstructs the reconfiguration that ended epoch 1, if this node's disk was rolled back to before it. This node alone stored
+ * the register then, so no other can supply it. The votes in `reconfigurations` show whether the result is the same reconfiguration.
  */
 function rebuildOwnSeed(
   turn: Turn,
@@ -178,12 +191,15 @@ export function initialCell({ ballot, estate }: Versioned): Cell<Estate> {
  * True if this node knows of a later epoch than the proposer's. If the old guardians still answered as current ones,
  * too many of them were rolled back, and their value is stale.
  */
-export function hasNewerGuardians(turn: Turn, { proposer: { owner, set } }: Proposing): boolean {
+export function hasNewerGuardians(
+  turn: Turn,
+  { proposer: { owner, set } }: ProposerWithTimer,
+): boolean {
   return (latestGuardians(turn, owner)?.epoch ?? 0) > set.epoch;
 }
 
 /** Switches the proposer to the latest guardians that this node knows of. */
-export function switchToLatest(turn: Turn, proposing: Proposing): void {
+export function switchToLatestGuardians(turn: Turn, proposing: ProposerWithTimer): void {
   const latest = latestGuardians(turn, proposing.proposer.owner);
   if (latest !== undefined) switchGuardians(turn, proposing, latest);
 }
@@ -201,9 +217,9 @@ function latestGuardians({ state, env }: Turn, owner: MemberId): GuardianSet | u
 
 /**
  * Switches the proposer back to the latest guardians if the previous epoch's guardians do not answer its request for
- * their Stop. They may have departed.
+ * their reconfiguration. They may have departed.
  */
-function abandonSeedFetch(turn: Turn, proposing: Proposing): void {
+function abandonSeedFetch(turn: Turn, proposing: ProposerWithTimer): void {
   const { owner, set, tries } = proposing.proposer;
   const latest = turn.env.replica.registers.latest(owner);
   if (latest === undefined || tries < patience || set.epoch >= proposing.unseeded.epoch) return;
@@ -212,7 +228,7 @@ function abandonSeedFetch(turn: Turn, proposing: Proposing): void {
 }
 
 /** Asks guardians again that have not answered in time. The pauses double. Ends a hopeless change of guardians at once. */
-export function checkTimeout(turn: Turn, proposing: Proposing): GoalOutcome {
+export function checkTimeout(turn: Turn, proposing: ProposerWithTimer): GoalOutcome {
   const { env, state } = turn;
   if (isEnlistHopeless(turn, proposing)) {
     const exhaustedProposer = { ...proposing.proposer, tries: patience };
@@ -239,18 +255,19 @@ export function checkTimeout(turn: Turn, proposing: Proposing): GoalOutcome {
  * True if a change of guardians waits only for drained or deleted members that are unreachable. The retries would take
  * half a minute, in which the current guardians may be drained and switched off too.
  */
-function isEnlistHopeless({ state }: Turn, { proposer: { phase } }: Proposing): boolean {
-  if (phase.kind !== 'enlisting' || !hasDrains(state)) return false;
+function isEnlistHopeless({ state }: Turn, { proposer: { phase } }: ProposerWithTimer): boolean {
+  if (phase.kind !== 'enlisting' || !hasActiveDrainOrder(state)) return false;
   return phase.next.members
     .filter((each) => !phase.ready.includes(guardianKey(each)))
     .every(
       ({ member }) =>
-        isDeleted(state, member) || (isDraining(state, member) && !isReachable(state, member)),
+        isMemberDeleted(state, member) ||
+        (isDraining(state, member) && !isReachable(state, member)),
     );
 }
 
 /** Shortens the proposer's backoff after a member has reconnected, because that member may be a guardian. */
-export function shortenBackoff({ env, state }: Turn, proposing: Proposing): void {
+export function shortenBackoff({ env, state }: Turn, proposing: ProposerWithTimer): void {
   if (proposing.timeoutAtMs === undefined) return;
   proposing.pauseMs = state.tuning.registerMs;
   proposing.timeoutAtMs = Math.min(proposing.timeoutAtMs, env.nowMs + proposing.pauseMs);
@@ -258,7 +275,7 @@ export function shortenBackoff({ env, state }: Turn, proposing: Proposing): void
 
 function applyStep(
   turn: Turn,
-  proposing: Proposing,
+  proposing: ProposerWithTimer,
   step: ProposerStep<Estate, Change>,
   restartsTimer: boolean,
 ): GoalOutcome {
@@ -267,7 +284,7 @@ function applyStep(
   let message: Extract<Message, { type: 'register' }> | undefined;
   for (const { to, message: ask } of step.effects) {
     if (message?.ask !== ask) message = { type: 'register', ask };
-    deliver(turn, to, message);
+    sendRegisterMessage(turn, to, message);
   }
   if (step.state.goal === undefined) proposing.timeoutAtMs = undefined;
   else if (restartsTimer || proposing.timeoutAtMs === undefined) {

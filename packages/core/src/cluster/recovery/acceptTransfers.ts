@@ -12,14 +12,14 @@ import {
   ackReturnedGrants,
   hasCapacityFor,
   isAcceptableRecord,
-  isPremature,
-  refuseIfTooOld,
+  isGrantTooNewForOldAgents,
+  refuseGrantIfTooOld,
   validBindings,
 } from '../exchange/index.ts';
 import { mayAcceptSpace } from '../register/index.ts';
 import { isCompleteRecord, isInReplica } from '../replication/index.ts';
 import { estateOf, raiseAlarm, type Turn } from '../state/index.ts';
-import { isAccepting, isPublishingRecord, queueIntent } from '../writes/index.ts';
+import { isAcceptancePending, isPublishingRecord, queueIntent } from '../writes/index.ts';
 
 /**
  * Returns true if the record is in the replicated set. Otherwise publishes the record, unless the votes that prove it
@@ -45,8 +45,8 @@ function whyNotAcceptable(turn: Turn, owner: MemberId, entry: OutboxEntry): stri
   if (!mayAcceptSpace(turn)) return "this host's register needs guardians first";
   if (!hasCapacityFor(estateOf(turn.state), [entry]))
     return "this host's register has no room for more durable addresses";
-  if (isPremature(turn, entry)) return 'this host needs the first checkpoint';
-  if (!refuseIfTooOld(turn, owner, entry)) return undefined;
+  if (isGrantTooNewForOldAgents(turn, entry)) return 'this host needs the first checkpoint';
+  if (!refuseGrantIfTooOld(turn, owner, entry)) return undefined;
   return `grant ${entry.counter} of ${owner} is older than the counters that this host keeps`;
 }
 
@@ -54,7 +54,7 @@ function whyNotAcceptable(turn: Turn, owner: MemberId, entry: OutboxEntry): stri
  * The limit on certified records that a register holds until they are published. The whole value is sent when its
  * guardians change.
  */
-const maxUnpublished = 64;
+const maxUnpublishedRecords = 64;
 
 /**
  * Accepts these outbox entries in order. Returns a description of what it still waits for, or undefined when all are
@@ -69,7 +69,7 @@ export function acceptTransfers(
   const { state, env } = turn;
   const accepted = estateOf(state).in[owner] ?? 0;
   let nextCounter = accepted + 1;
-  let freeSlots = maxUnpublished - (estateOf(state).unpublished?.length ?? 0);
+  let freeSlots = maxUnpublishedRecords - (estateOf(state).unpublished?.length ?? 0);
   let waitReason: string | undefined;
   for (const entry of entries) {
     const { counter, record: uncertified, rest, generation } = entry;
@@ -84,7 +84,7 @@ export function acceptTransfers(
     if (counter !== nextCounter) return `grant ${nextCounter} of ${owner} is missing`;
     nextCounter += 1;
     if (record.certificate !== undefined) freeSlots -= 1;
-    if (isAccepting(state, record, owner)) continue;
+    if (isAcceptancePending(state, record, owner)) continue;
     if (freeSlots < 0) return 'earlier transfers must be published first';
     const obstacle = whyNotAcceptable(turn, owner, entry);
     if (obstacle !== undefined) return obstacle;

@@ -19,13 +19,13 @@ import { generationStamp, refuseRequest, whyNoBlockReclaim } from '../exchange/i
 import {
   currentAcceptor,
   isBarredByCensus,
-  maxPartialReclaim,
+  maxPartialReclaimBlocks,
   supportsPartialReclaims,
 } from '../guarding/index.ts';
-import { isOwnSealed, probeContact, seemsAlive } from '../members/index.ts';
+import { isOwnRegisterSealed, probeContact, seemsAlive } from '../members/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
 import { blockKey, estateOf, type RecoveryCase, sliceOf, type Turn } from '../state/index.ts';
-import { isSelfGuardian, type NextStep, startRecovery } from './cases.ts';
+import { isSelfGuardian, type RecoveryCaseStep, startRecovery } from './cases.ts';
 
 /** A guardian drops a request for a block if the requester has not repeated it for this long. */
 const requestLifetimeMs = 2_000;
@@ -89,7 +89,9 @@ export function reclaimBlockFor(
 
 function mayInherit(turn: Turn): boolean {
   const { booted, quarantined, isLeaving } = turn.state;
-  return booted && !quarantined && !isLeaving && hasOwnQuorum(turn.state) && !isOwnSealed(turn);
+  return (
+    booted && !quarantined && !isLeaving && hasOwnQuorum(turn.state) && !isOwnRegisterSealed(turn)
+  );
 }
 
 function whyNoReclaim(turn: Turn, estate: Estate, set: GuardianSet): GrantRefusal | undefined {
@@ -146,12 +148,12 @@ export function reclaimRequestedBlocks(
   turn: Turn,
   { owner, proposing }: RecoveryCase,
   estate: Estate,
-): NextStep | undefined {
+): RecoveryCaseStep | undefined {
   const { state, env } = turn;
   const bodies = [...state.blockReclaims.values()]
     .filter(({ dueMs, atMs }) => dueMs <= atMs && env.nowMs - atMs < requestLifetimeMs)
     .flatMap((block) => partialReclaimBody(estate, state.network, state.member, block) ?? [])
-    .slice(0, maxPartialReclaim);
+    .slice(0, maxPartialReclaimBlocks);
   if (bodies.length === 0 || !mayInherit(turn) || probeContact(turn, owner) !== 'absent')
     return undefined;
   if (whyNoReclaim(turn, estate, proposing.proposer.set) !== undefined) return undefined;

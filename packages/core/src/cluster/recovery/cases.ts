@@ -7,10 +7,10 @@ import { isGuardian, quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { currentAcceptor, isBarredByCensus } from '../guarding/index.ts';
 import { isReachable, type NodeContext } from '../members/index.ts';
-import { createProposing } from '../proposing/index.ts';
+import { createProposingState } from '../proposing/index.ts';
 import {
   type NodeState,
-  type Proposing,
+  type ProposerWithTimer,
   type RecoveryCase,
   type RecoveryKind,
   sliceOf,
@@ -87,11 +87,11 @@ function needsOtherHeir(turn: Turn, owner: MemberId, set: GuardianSet): boolean 
 }
 
 /** Creates a proposer for the owner's register, with these guardians. */
-function createRecoveryProposer(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
+function createRecoveryProposer(turn: Turn, owner: MemberId, set: GuardianSet): ProposerWithTimer {
   const nonce = `${turn.state.bootNonce}.${sliceOf(turn.state, 'recovery').nextRecovery++}`;
   const existing = turn.state.seen.get(owner);
   const seen = existing?.epoch === set.epoch ? existing.seen : undefined;
-  return createProposing(turn, owner, nonce, set, 0, seen);
+  return createProposingState(turn, owner, nonce, set, 0, seen);
 }
 
 /** Restarts the recovery of a register with a fresh proposer, as after a crash, among the latest known guardians. */
@@ -182,7 +182,7 @@ function soleGuardianSet({ env }: Turn, owner: MemberId): GuardianSet | undefine
 }
 
 /** The next step of a recovery case. */
-export type NextStep =
+export type RecoveryCaseStep =
   | { readonly kind: 'write'; readonly changes: readonly Change[] }
   | { readonly kind: 'move'; readonly members: readonly Guardian[] }
   | { readonly kind: 'wait'; readonly reason: string }
@@ -208,7 +208,7 @@ export function maxBackoffMs({ state: { tuning } }: Pick<NodeContext, 'state'>):
  * Drops the cached registers and the recovery cases of retired members. A running `forget` is kept, because it must
  * still report its outcome to the operator.
  */
-export function dropRetired({ state, env }: Turn): void {
+export function dropRetiredMembersState({ state, env }: Turn): void {
   if (env.replica.checkpoint === undefined) return;
   const { endedRegisters, accepted, seen, failedForgets, recoveries, errands } = sliceOf(
     state,

@@ -12,23 +12,27 @@ import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Input } from '../contract/index.ts';
-import { currentAcceptor, forwardHoldDown, isBarredByCensus } from '../guarding/index.ts';
+import { currentAcceptor, forwardHoldDownReport, isBarredByCensus } from '../guarding/index.ts';
 import {
   hasSynchronized,
-  isDeleted,
   isLongSilent,
-  isOwnSealed,
+  isMemberDeleted,
+  isOwnRegisterSealed,
   isReachable,
   mayBeReachable,
   silentMs,
   unreachableMs,
 } from '../members/index.ts';
-import { planReplacement, planSubstitution, readOwnRegister } from '../register/index.ts';
+import {
+  planGuardianReplacement,
+  planGuardianSubstitution,
+  readOwnRegister,
+} from '../register/index.ts';
 import { isCompleteRecord } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { isChangePending, queueIntent } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
-import { noteConfirmation } from './confirmations.ts';
+import { recordForgetConfirmation } from './confirmations.ts';
 import {
   type ForgetRefusal,
   forgetProblem,
@@ -64,7 +68,7 @@ export function checkGuardedRegisters(turn: Turn): void {
  * leave together often grant to each other, and each take-back needs four steps. If this node cannot read a recipient's
  * register early in the leave, it retries only at heartbeats.
  */
-export function settleLeavingGrants(turn: Turn): void {
+export function settleGrantsWhileLeaving(turn: Turn): void {
   const { state, env } = turn;
   if (!state.isLeaving || !state.booted || state.quarantined) return;
   if (
@@ -88,13 +92,16 @@ function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
   // the owner may still run in quarantine, and send occasional messages.
   const hasDeparted = registers.isGone(owner) || estate.sealed === true;
   const isLost =
-    hasDeparted || isLongSilent(turn, owner) || isLongDead(turn, owner) || isDeleted(state, owner);
+    hasDeparted ||
+    isLongSilent(turn, owner) ||
+    isDeadOwnerCheckDue(turn, owner) ||
+    isMemberDeleted(state, owner);
   const hasMissedHeartbeats = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
   if (!isLost && !hasMissedHeartbeats) return;
   dialGuardians(turn, owner);
-  if (!hasDeparted) forwardHoldDown(turn, owner);
+  if (!hasDeparted) forwardHoldDownReport(turn, owner);
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
-    if (to === state.member && !isOwnSealed(turn)) startRecovery(turn, owner, 'collect');
+    if (to === state.member && !isOwnRegisterSealed(turn)) startRecovery(turn, owner, 'collect');
     else if (mayBeReachable(turn, to)) send(turn, to, { type: 'collect', owner });
     // Read the departed recipient's register now, because its guardians may leave as soon as its outbox is empty.
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
@@ -112,7 +119,8 @@ function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
   // Wait until this node itself has tried to reach the owner for the reclaim delay. A guardian that was added after the
   // owner fell silent may never have had contact with it.
   const hasWaited = isReachable(state, owner) || mayBeDead(turn, unreachableMs(turn, owner));
-  const mayReclaim = !hasDeparted && isLongSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
+  const mayReclaim =
+    !hasDeparted && isLongSilent(turn, owner) && hasWaited && !isOwnRegisterSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
   else if (hasGrantsToSettle || hasLostGuardian(turn, owner))
     startRecovery(turn, owner, 'settle', { delayMs });
@@ -133,7 +141,7 @@ function dialGuardians(turn: Turn, owner: MemberId): void {
 
 /**
  * Returns the current guardians of a register that this node guards. Also returns the next guardians if this node has
- * accepted a Stop, because the owner may have died before it seeded them.
+ * accepted a reconfiguration, because the owner may have died before it seeded them.
  */
 function storedGuardianSets(turn: Turn, owner: MemberId): readonly GuardianSet[] {
   const { set, accepted } = currentAcceptor(turn, owner)?.record ?? {};
@@ -147,7 +155,9 @@ function scheduleSubstitution(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (activeGuardianSet(turn, owner) === undefined) return;
   if (
-    storedGuardianSets(turn, owner).every((set) => planSubstitution(turn, owner, set) === undefined)
+    storedGuardianSets(turn, owner).every(
+      (set) => planGuardianSubstitution(turn, owner, set) === undefined,
+    )
   )
     return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
@@ -159,7 +169,7 @@ function scheduleSubstitution(turn: Turn, owner: MemberId): void {
 
 function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
   const set = activeGuardianSet(turn, owner);
-  return set !== undefined && planReplacement(turn, owner, set) !== undefined;
+  return set !== undefined && planGuardianReplacement(turn, owner, set) !== undefined;
 }
 
 /**
@@ -182,7 +192,9 @@ function settleOwnGrants(turn: Turn, entries: Estate['outbox']): void {
     // take-back that is published now could never be completed.
     if (isChangePending(state, 'shut', ({ member }) => member === to)) continue;
     if (env.replica.registers.isGone(to)) {
-      const change = settleGrant(turn, estate, entry, (record) => withOwnVotes(turn, record));
+      const change = settleGrant(turn, estate, entry, (record) =>
+        withOwnGuardiansVotes(turn, record),
+      );
       if (change !== undefined) queueIntent(turn, { kind: 'change', change });
     } else lookUpSilentMember(turn, to);
   }
@@ -192,7 +204,7 @@ function settleOwnGrants(turn: Turn, entries: Estate['outbox']): void {
  * Attaches the votes of this node's guardians to a record that reclaimed its space. Starts a read if it does not have
  * them yet.
  */
-export function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
+export function withOwnGuardiansVotes(turn: Turn, record: SignedRecord): SignedRecord {
   if (isCompleteRecord(record)) return record;
   const { member, register } = turn.state;
   const { epoch = 0, decided } = register.proven ?? {};
@@ -219,7 +231,7 @@ function lookUpSilentMember(turn: Turn, member: MemberId): void {
     Number.isInteger(Math.log2(elapsedIntervals)) ||
     elapsedIntervals % maxIntervalsBetweenReads === 0;
   if (turn.state.accepted.has(member) && !isDue) return;
-  if (mayBeDead(turn, absentMs) && isAtReclaimBoundary(turn, absentMs))
+  if (mayBeDead(turn, absentMs) && isAtReclaimDelayMultiple(turn, absentMs))
     startRecovery(turn, member, 'lookUp');
 }
 
@@ -236,7 +248,7 @@ function mayBeDead({ state }: Turn, silenceMs: number): boolean {
  * reclaim. Finishing the owner's grants and replacing its guardians is still safe: that takes no space from the owner,
  * and needs a quorum.
  */
-function isLongDead(turn: Turn, owner: MemberId): boolean {
+function isDeadOwnerCheckDue(turn: Turn, owner: MemberId): boolean {
   return mayBeDead(turn, silentMs(turn, owner)) && isRecheckDue(turn, owner);
 }
 
@@ -245,18 +257,19 @@ function isLongDead(turn: Turn, owner: MemberId): boolean {
  * accepts nothing more, so rare checks suffice.
  */
 function isRecheckDue(turn: Turn, member: MemberId): boolean {
-  return isAtReclaimBoundary(turn, silentMs(turn, member));
+  return isAtReclaimDelayMultiple(turn, silentMs(turn, member));
 }
 
-function isAtReclaimBoundary({ state }: Turn, silenceMs: number): boolean {
+function isAtReclaimDelayMultiple({ state }: Turn, silenceMs: number): boolean {
   const { heartbeatMs, reclaimMs } = state.tuning;
   return silenceMs % reclaimMs < heartbeatMs * maxCheckGapHeartbeats;
 }
 
 /** Handles a guardian's notice that a transfer to this node waits in the register of `owner`. */
-export function onCollect(turn: Turn, owner: MemberId): void {
+export function onCollectNotice(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  if (!state.booted || state.quarantined || owner === state.member || isOwnSealed(turn)) return;
+  if (!state.booted || state.quarantined || owner === state.member || isOwnRegisterSealed(turn))
+    return;
   // Ignore an owner that was never admitted, because any member could invent an id and prove guardians for it.
   if (env.replica.admissions.wasAdmitted(owner)) startRecovery(turn, owner, 'collect');
 }
@@ -266,7 +279,7 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
   const { member, now, releaseDurable } = input;
   const { registers, view } = turn.env.replica;
   const order = input.order ?? signForgetOrder(turn, member);
-  noteConfirmation(turn, member, now, order);
+  recordForgetConfirmation(turn, member, now, order);
   // A member that has departed and owns nothing needs only the confirmation, also if its register is long deleted.
   if (now && registers.isGone(member) && [...view.ownedBy(member)].length === 0) {
     const isOrdered = hasValidOrder(turn, { owner: member, order });
@@ -281,10 +294,10 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
     sliceOf(turn.state, 'recovery').recoveries.get(member)?.operators.add(turn.state.member);
     return;
   }
-  reportForgetResult(turn, member, problem ?? unguardedReason(turn, member));
+  reportForgetResult(turn, member, problem ?? noGuardiansRefusal(turn, member));
 }
 
-function unguardedReason(turn: Turn, member: MemberId): ForgetRefusal {
+function noGuardiansRefusal(turn: Turn, member: MemberId): ForgetRefusal {
   const { state, env } = turn;
   if (!hasSynchronized(turn)) return forgetRefusal('never-synchronized', {});
   if (isBarredByCensus(state, member)) return forgetRefusal('census-begun', { member });

@@ -9,14 +9,14 @@ import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { Order } from '../../entries/order.ts';
 import type { RecordKind } from '../../entries/types.ts';
-import { maxPins, type Pin, signConfirmation, type Waiver } from '../../membership/pins.ts';
+import { type HoldDownWaiver, maxPins, type Pin, signPinsEnded } from '../../membership/pins.ts';
 import { decodeProof } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
 
 /** Remembers whether the operator's latest command for this member had `--now`. */
-export function noteConfirmation(
+export function recordForgetConfirmation(
   { state, env }: Turn,
   member: MemberId,
   skipsHoldDown: boolean,
@@ -30,7 +30,7 @@ export function noteConfirmation(
 }
 
 /** Keeps the confirmation of a command that has succeeded, and drops that of a refused one. */
-export function settleConfirmation({ state }: Turn, member: MemberId, isDone: boolean): void {
+export function settleForgetConfirmation({ state }: Turn, member: MemberId, isDone: boolean): void {
   const { pendingConfirmations } = sliceOf(state, 'recovery');
   const confirmation = pendingConfirmations.get(member);
   if (confirmation === undefined || confirmation.isForgotten) return;
@@ -39,25 +39,27 @@ export function settleConfirmation({ state }: Turn, member: MemberId, isDone: bo
 }
 
 /** Publishes each confirmation once the replicated set shows that its member has departed. Called in every step. */
-export function publishConfirmations(turn: Turn): void {
+export function publishForgetConfirmations(turn: Turn): void {
   const { state, env } = turn;
   const { pendingConfirmations } = sliceOf(state, 'recovery');
   for (const [member, { order, wasGone: hadDeparted, isForgotten }] of pendingConfirmations) {
     if (!isForgotten || !env.replica.registers.isGone(member)) continue;
     pendingConfirmations.delete(member);
     const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
-    const waivers = hadDeparted ? [...pinWaivers(turn, pins), ...reclaimedFrom(turn, member)] : [];
+    const waivers = hadDeparted
+      ? [...pinWaivers(turn, pins), ...waiversForReclaimedSpace(turn, member)]
+      : [];
     const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / maxPins));
     const entries = Array.from({ length: count }, (_, index) => {
       const batch = waivers.slice(index * maxPins, (index + 1) * maxPins);
-      return signConfirmation(env.signer, state.network, { member, order, waivers: batch });
+      return signPinsEnded(env.signer, state.network, { member, order, waivers: batch });
     });
     if (count > 0) queueIntent(turn, { kind: 'publish', entries });
   }
 }
 
 /** No other member has used a block since it was pinned, so it may leave its hold-down whichever way it has taken. */
-function pinWaivers({ env }: Turn, pins: readonly Pin[]): readonly Waiver[] {
+function pinWaivers({ env }: Turn, pins: readonly Pin[]): readonly HoldDownWaiver[] {
   return pins.flatMap(({ pool, prefix }) => {
     const record = env.replica.view.lookup(pool, prefix)?.record;
     return record === undefined ? [] : [{ prefix, record }];
@@ -72,7 +74,7 @@ const holdDownRecordKinds: ReadonlySet<RecordKind | undefined> = new Set([
 ] as const);
 
 /** The prefixes that heirs took directly from this member, as far as the set still has their records. */
-function reclaimedFrom({ env }: Turn, member: MemberId): readonly Waiver[] {
+function waiversForReclaimedSpace({ env }: Turn, member: MemberId): readonly HoldDownWaiver[] {
   const { view } = env.replica;
   const owners = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
   return [...owners]
@@ -85,7 +87,7 @@ function reclaimedFrom({ env }: Turn, member: MemberId): readonly Waiver[] {
 function reclaimsBy(
   { replica }: Pick<Env, 'replica'>,
   heir: MemberId,
-): readonly (Waiver & { readonly from: MemberId })[] {
+): readonly (HoldDownWaiver & { readonly from: MemberId })[] {
   return (replica.recordsBy?.(heir) ?? []).flatMap((id) => {
     const entry = replica.get(id);
     if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') return [];
@@ -98,7 +100,7 @@ function reclaimsBy(
 }
 
 /** The forgotten members for which `forget --now` would end a hold-down of the pool on this node. */
-export function holdDownFormerOwners(
+export function formerOwnersOfHoldDowns(
   state: NodeState,
   env: Pick<Env, 'replica'>,
   pool: string,

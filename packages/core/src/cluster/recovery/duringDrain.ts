@@ -5,17 +5,17 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
-import { currentAcceptor, isVacated } from '../guarding/index.ts';
+import { currentAcceptor, provesNoContainers } from '../guarding/index.ts';
 import {
   hasRecentlyTimedOut,
   isAbsentDuringDrain,
-  isDeleted,
   isDraining,
-  isOwnSealed,
+  isMemberDeleted,
+  isOwnRegisterSealed,
   isUnreachableFor,
   mayBeReachable,
 } from '../members/index.ts';
-import { hasOwnQuorum, planReplacement } from '../register/index.ts';
+import { hasOwnQuorum, planGuardianReplacement } from '../register/index.ts';
 import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
 
@@ -32,49 +32,57 @@ export function recoverDuringDrain(turn: Turn): void {
     const estate = accepted.cell.value;
     const hasDeparted = env.replica.registers.isGone(owner);
     if (!isAbsentDuringDrain(turn, owner) || (hasDeparted && estate.outbox.length === 0)) continue;
-    if (isDeleted(state, owner)) deliverOutbox(turn, estate);
+    if (isMemberDeleted(state, owner)) deliverOutbox(turn, estate);
     const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
     const mayReclaim =
-      (hasReserve && mayReclaimDeleted(turn, owner)) || maySealVacated(turn, estate);
-    if (mayReclaim || planReplacement(turn, owner, set) !== undefined)
-      startStaggered(turn, owner, set);
+      (hasReserve && mayReclaimFromDeletedMember(turn, owner)) ||
+      maySealDeletedMember(turn, estate);
+    if (mayReclaim || planGuardianReplacement(turn, owner, set) !== undefined)
+      startStaggeredRecovery(turn, owner, set);
   }
-  for (const { to } of estateOf(state).outbox) lookUpDeleted(turn, to);
+  for (const { to } of estateOf(state).outbox) lookUpDeletedMember(turn, to);
 }
 
 /** True if the owner is deleted, and this node is a suitable heir. */
-export function mayReclaimDeleted(turn: Turn, owner: MemberId): boolean {
+export function mayReclaimFromDeletedMember(turn: Turn, owner: MemberId): boolean {
   const { state } = turn;
-  return isDeleted(state, owner) && !isDraining(state) && hasOwnQuorum(state) && !isOwnSealed(turn);
+  return (
+    isMemberDeleted(state, owner) &&
+    !isDraining(state) &&
+    hasOwnQuorum(state) &&
+    !isOwnRegisterSealed(turn)
+  );
 }
 
 /** True if this node may seal a deleted member's register. It waits a heartbeat, because the agent may only be restarting. */
-export function maySealVacated(turn: Turn, estate: Estate): boolean {
+export function maySealDeletedMember(turn: Turn, estate: Estate): boolean {
   const { member: owner, sealed } = estate;
-  if (sealed || !mayReclaimDeleted(turn, owner) || !isVacated(turn, estate)) return false;
+  if (sealed || !mayReclaimFromDeletedMember(turn, owner) || !provesNoContainers(turn, estate))
+    return false;
   return isUnreachableFor(turn, owner, 1) && !hasRecentlyTimedOut(turn, owner);
 }
 
 function deliverOutbox(turn: Turn, { member: owner, outbox }: Estate): void {
   for (const to of new Set(outbox.map((entry) => entry.to))) {
     if (to === turn.state.member) startRecovery(turn, owner, 'collect');
-    else if (isDeleted(turn.state, to)) lookUpDeleted(turn, to);
+    else if (isMemberDeleted(turn.state, to)) lookUpDeletedMember(turn, to);
     else if (mayBeReachable(turn, to)) send(turn, to, { type: 'collect', owner });
   }
 }
 
 /** Reads which grants a deleted member has accepted. It may have been switched off before it could publish them. */
-function lookUpDeleted(turn: Turn, member: MemberId): void {
+function lookUpDeletedMember(turn: Turn, member: MemberId): void {
   const { state } = turn;
-  if (isDeleted(state, member) && !state.accepted.has(member))
+  if (isMemberDeleted(state, member) && !state.accepted.has(member))
     startRecovery(turn, member, 'lookUp');
 }
 
-function startStaggered(turn: Turn, owner: MemberId, { members }: GuardianSet): void {
+function startStaggeredRecovery(turn: Turn, owner: MemberId, { members }: GuardianSet): void {
   const { state, env } = turn;
   const rank = members
     .filter(
-      ({ member }) => member === state.member || (member !== owner && !isDeleted(state, member)),
+      ({ member }) =>
+        member === state.member || (member !== owner && !isMemberDeleted(state, member)),
     )
     .findIndex(({ member }) => member === state.member);
   const delayMs = rank * guardianStaggerMs;

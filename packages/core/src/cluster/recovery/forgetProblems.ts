@@ -3,11 +3,11 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { forgetRefusalText, type RefusalArguments } from '../../diagnostics/index.ts';
 import { isOrdered, type Order } from '../../entries/order.ts';
-import { isOwnSealed, isReachable, mayConnectSoon } from '../members/index.ts';
+import { isOwnRegisterSealed, isReachable, mayConnectSoon } from '../members/index.ts';
 import { guardiansOf, hasOwnQuorum } from '../register/index.ts';
 import type { ReadOnly, RecoveryCase, Turn } from '../state/index.ts';
 
-type Causes = RefusalArguments['refused'];
+type ForgetRefusalArguments = RefusalArguments['refused'];
 
 /**
  * Why a `forget` failed. Decisions read only `cause`, which is absent if the guardians merely did not answer or agree.
@@ -18,14 +18,14 @@ export interface ForgetRefusal {
 }
 
 /** Builds the refusal of a `forget`, with the message that the diagnostics catalogue has for the cause. */
-export function forgetRefusal<Cause extends keyof Causes>(
+export function forgetRefusal<Cause extends keyof ForgetRefusalArguments>(
   cause: Cause,
-  args: Causes[Cause],
+  args: ForgetRefusalArguments[Cause],
 ): ForgetRefusal {
   return { cause, message: forgetRefusalText(cause, args) };
 }
 
-const unforceableCauses: ReadonlySet<string> = new Set<keyof Causes>([
+const unforceableCauses: ReadonlySet<string> = new Set<keyof ForgetRefusalArguments>([
   'still-running',
   'connected',
   'not-operator',
@@ -55,7 +55,7 @@ export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | und
 /** Why this node cannot act on an operator's confirmation that a member is off; undefined if it can. */
 export function preconditionProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
   const { state } = turn;
-  if (isOwnSealed(turn)) return forgetRefusal('ended', {});
+  if (isOwnRegisterSealed(turn)) return forgetRefusal('ended', {});
   if (!state.booted) return forgetRefusal('starting', {});
   if (state.quarantined) return forgetRefusal('quarantined', {});
   if (isReachable(state, member)) {
@@ -80,7 +80,7 @@ export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undef
  * it is running.
  */
 export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal | undefined {
-  if (isOwnSealed(turn)) return forgetRefusal('ended', {});
+  if (isOwnRegisterSealed(turn)) return forgetRefusal('ended', {});
   if (isReachable(turn.state, recovery.owner)) {
     return forgetRefusal('connected', { member: recovery.owner });
   }

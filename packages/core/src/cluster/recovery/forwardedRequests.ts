@@ -132,8 +132,8 @@ export function onForwardedResult(
       if (request.kind === 'forget') closeRequest(turn, request, undefined, result.heir);
       return;
     case 'read': {
-      const read = verifyRead(turn, owner, result);
-      if (read !== undefined && request.kind !== 'forget') processRead(turn, request, read);
+      const read = verifyRegisterRead(turn, owner, result);
+      if (read !== undefined && request.kind !== 'forget') processRegisterRead(turn, request, read);
     }
   }
 }
@@ -141,7 +141,7 @@ export function onForwardedResult(
 /**
  * Verifies a value that a guardian read. Undefined unless a quorum of the guardians that this node knows voted for it.
  */
-function verifyRead(
+function verifyRegisterRead(
   turn: Turn,
   owner: MemberId,
   { epoch, ballot, cell, votes }: Extract<ErrandResult, { outcome: 'read' }>,
@@ -159,7 +159,7 @@ function verifyRead(
  * Accepts the transfers to this node from the register's outbox, and asks the guardian again as long as any remain
  * there.
  */
-function processRead(turn: Turn, request: ForwardedRequest, read: RegisterRead): void {
+function processRegisterRead(turn: Turn, request: ForwardedRequest, read: RegisterRead): void {
   const { env } = turn;
   if (read.decided.cell.value.sealed) recordSeal(turn, read);
   recordAcceptedGrants(turn, read);

@@ -7,15 +7,19 @@
 
 export { ensureInReplica } from './acceptTransfers.ts';
 export { onBlockReclaimRequest, reclaimBlockFor } from './blockReclaim.ts';
-export { dropRecovery, dropRetired, knownGuardians, maxBackoffMs } from './cases.ts';
+export { dropRecovery, dropRetiredMembersState, knownGuardians, maxBackoffMs } from './cases.ts';
 export {
   checkGuardedRegisters,
-  onCollect,
+  onCollectNotice,
   onForget,
-  settleLeavingGrants,
-  withOwnVotes,
+  settleGrantsWhileLeaving,
+  withOwnGuardiansVotes,
 } from './checkGuarded.ts';
-export { holdDownFormerOwners, noteConfirmation, publishConfirmations } from './confirmations.ts';
+export {
+  formerOwnersOfHoldDowns,
+  publishForgetConfirmations,
+  recordForgetConfirmation,
+} from './confirmations.ts';
 export { recoverDuringDrain } from './duringDrain.ts';
 export { forgetProblem, guardiansInContact } from './forgetProblems.ts';
 export { onForwardedResult, sendForwardedRequests } from './forwardedRequests.ts';

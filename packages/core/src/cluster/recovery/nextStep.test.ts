@@ -16,7 +16,7 @@ import {
 } from '../reducer/testEntries.ts';
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { estateOf, type RecoveryCase, sliceOf } from '../state/index.ts';
-import { nextStep } from './nextStep.ts';
+import { nextRecoveryCaseStep } from './nextStep.ts';
 import { decidedCell, describeNextStep, openCase, owner } from './testCase.ts';
 
 const reclaimMs = 10_000;
@@ -83,7 +83,7 @@ describe('a forget', () => {
     const turn = node.turn();
     openCase(turn, 'forget');
     const recovery = turn.state.recoveries.get(owner) as RecoveryCase;
-    const next = (): string => nextStep(node.turn(), recovery, decidedCell()).kind;
+    const next = (): string => nextRecoveryCaseStep(node.turn(), recovery, decidedCell()).kind;
     const allSay = (): void => {
       for (const each of ['a', 'h'])
         recovery.hearing.set(each, { isHeard: false, atMs: node.clock.nowMs });
@@ -105,7 +105,7 @@ describe('a forget', () => {
     openCase(node.turn(), 'forget');
     node.applyRaw({ type: 'tick' });
     const recovery = node.turn().state.recoveries.get(owner) as RecoveryCase;
-    const next = () => nextStep(node.turn(), recovery, decidedCell());
+    const next = () => nextRecoveryCaseStep(node.turn(), recovery, decidedCell());
     recovery.hearing.set('a', { isHeard: false, atMs: node.clock.nowMs + 2_999 });
     node.clock.nowMs += 2_999;
     expect(next()).toMatchObject({

@@ -15,20 +15,24 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { signRecord } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import { durableCount, isReleaseConfirmed } from '../../estate/durable.ts';
+import { durableAddressCount, isReleaseConfirmed } from '../../estate/durable.ts';
 import { applyChange, type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
 import { estateBytes } from '../../register/estateBytes.ts';
 import { maxEstateBytes } from '../../register/estateRules.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
 import { generationStamp, hasCapacityFor } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
-import { isDurableInheritable, isLongSilent, isOwnSealed } from '../members/index.ts';
-import { hasOwnQuorum, planReplacement, planSubstitution } from '../register/index.ts';
+import { canInheritDurableAddresses, isLongSilent, isOwnRegisterSealed } from '../members/index.ts';
+import {
+  hasOwnQuorum,
+  planGuardianReplacement,
+  planGuardianSubstitution,
+} from '../register/index.ts';
 import { isPublished } from '../replication/index.ts';
 import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
 import { reclaimRequestedBlocks } from './blockReclaim.ts';
-import { maxBackoffMs, type NextStep } from './cases.ts';
-import { mayReclaimDeleted, maySealVacated } from './duringDrain.ts';
+import { maxBackoffMs, type RecoveryCaseStep } from './cases.ts';
+import { mayReclaimFromDeletedMember, maySealDeletedMember } from './duringDrain.ts';
 import {
   awaitedGuardians,
   forgetRefusal,
@@ -43,26 +47,26 @@ import {
   withCertificate,
 } from './ownTransfers.ts';
 import { settleGrants } from './settleGrants.ts';
-import { publishUnpublished } from './unpublished.ts';
+import { publishUnpublishedRecords } from './unpublished.ts';
 
 /** Returns the next step of a recovery case. Also queues the writes that the case needs on this node. */
-export function nextStep(
+export function nextRecoveryCaseStep(
   turn: Turn,
   recovery: RecoveryCase,
   decided: DecidedCell<Estate>,
-): NextStep {
+): RecoveryCaseStep {
   const read = { owner: recovery.owner, epoch: recovery.proposing.proposer.set.epoch, decided };
   recordAcceptedGrants(turn, read);
   if (recovery.kind === 'lookUp') return { kind: 'done' };
   const { value } = decided.cell;
   const reclaimStep =
     sealOrReclaim(turn, recovery, value) ?? reclaimRequestedBlocks(turn, recovery, value);
-  const firstStep = reclaimStep ?? publishPendingRecords(turn, value);
-  if (firstStep !== undefined) return firstStep;
+  const reclaimOrPublishStep = reclaimStep ?? publishPendingRecords(turn, value);
+  if (reclaimOrPublishStep !== undefined) return reclaimOrPublishStep;
   const collectStep = collectOwnTransfers(turn, read);
   if (collectStep?.kind === 'write') return collectStep;
   const attachVotes = (record: SignedRecord): SignedRecord => withCertificate(read, record);
-  const settleOthers = (): NextStep | undefined => {
+  const settleGrantsToOthers = (): RecoveryCaseStep | undefined => {
     const settleStep = settleGrants(turn, value, attachVotes);
     if (settleStep?.kind === 'write') return settleStep;
     // Replace unreachable guardians first: the register could lose its quorum while a grant is waited for.
@@ -76,14 +80,14 @@ export function nextStep(
       ? settleStep
       : (replaceGuardians(turn, recovery) ?? settleStep);
   };
-  const next = isOwnerBack(turn, recovery.owner) ? undefined : settleOthers();
+  const next = isOwnerBack(turn, recovery.owner) ? undefined : settleGrantsToOthers();
   // Finish other grants and replace guardians (cases 5 and 6) before waiting for a transfer to this node. That transfer
   // may depend on a record in the same outbox that is addressed to another member.
   if (collectStep !== undefined && (next === undefined || next.kind === 'wait')) return collectStep;
   return (
     next ??
     waitForHeir(turn, recovery, value) ??
-    sealVacated(turn, recovery, value) ?? { kind: 'done', ...heirOf(turn, recovery, decided) }
+    sealDeletedMember(turn, recovery, value) ?? { kind: 'done', ...heirOf(turn, recovery, decided) }
   );
 }
 
@@ -91,7 +95,11 @@ export function nextStep(
  * Keeps a repeated forget waiting until the heir has accepted the space. The space is unusable until then, so the
  * forget must not report success.
  */
-function waitForHeir(turn: Turn, recovery: RecoveryCase, { outbox }: Estate): NextStep | undefined {
+function waitForHeir(
+  turn: Turn,
+  recovery: RecoveryCase,
+  { outbox }: Estate,
+): RecoveryCaseStep | undefined {
   const { registers } = turn.env.replica;
   if (recovery.kind !== 'forget') return undefined;
   // A published record was accepted, even if it is still in the outbox.
@@ -106,21 +114,26 @@ function waitForHeir(turn: Turn, recovery: RecoveryCase, { outbox }: Estate): Ne
 }
 
 /** Returns the step that seals the register of a member being forgotten, or reclaims a silent member's reserve. */
-function sealOrReclaim(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
+function sealOrReclaim(
+  turn: Turn,
+  recovery: RecoveryCase,
+  estate: Estate,
+): RecoveryCaseStep | undefined {
   const { state, env } = turn;
   if (estate.sealed) return undefined;
   const isForget = recovery.kind === 'forget';
   const isOwnerSilent = recovery.kind === 'reclaim' && isLongSilent(turn, recovery.owner);
-  const mayReclaim = isOwnerSilent && hasOwnQuorum(state) && !isOwnSealed(turn);
-  if (!isForget && !mayReclaim && !mayReclaimDeleted(turn, recovery.owner)) return undefined;
+  const mayReclaim = isOwnerSilent && hasOwnQuorum(state) && !isOwnRegisterSealed(turn);
+  if (!isForget && !mayReclaim && !mayReclaimFromDeletedMember(turn, recovery.owner))
+    return undefined;
   const problem = isForget ? sealProblem(turn, recovery) : undefined;
   if (problem !== undefined) return { kind: 'refused', reason: problem };
-  const waitStep = isForget ? awaitContactReports(turn, recovery) : undefined;
-  if (waitStep !== undefined) return waitStep;
+  const awaitReportsStep = isForget ? awaitContactReports(turn, recovery) : undefined;
+  if (awaitReportsStep !== undefined) return awaitReportsStep;
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: missingOrderRefusal(turn, recovery.owner) };
-  const count = isForget ? durableCount(estate) : 0;
-  const keepsDurable = count > 0 && !recovery.releaseDurable && isDurableInheritable(env);
+  const count = isForget ? durableAddressCount(estate) : 0;
+  const keepsDurable = count > 0 && !recovery.releaseDurable && canInheritDurableAddresses(env);
   if (!keepsDurable && !isReleaseConfirmed(count, recovery.releaseDurable))
     return {
       kind: 'refused',
@@ -148,9 +161,14 @@ function sealOrReclaim(turn: Turn, recovery: RecoveryCase, estate: Estate): Next
 }
 
 /** Returns the step that removes a deleted member that has no container. Its blocks in hold-down stay in hold-down. */
-function sealVacated(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
+function sealDeletedMember(
+  turn: Turn,
+  recovery: RecoveryCase,
+  estate: Estate,
+): RecoveryCaseStep | undefined {
   const { state, env } = turn;
-  if (!maySealVacated(turn, estate) || sealProblem(turn, recovery) !== undefined) return undefined;
+  if (!maySealDeletedMember(turn, estate) || sealProblem(turn, recovery) !== undefined)
+    return undefined;
   const waitStep = awaitContactReports(turn, recovery);
   if (waitStep !== undefined) return waitStep;
   const bodies = reclaimBodies(estate, state.network, state.member, 'seal');
@@ -176,7 +194,7 @@ function durableAddressesFit({ state }: Turn, estate: Estate, seal: Change): boo
  * Waits until every reachable guardian has said whether it is in contact with the owner. After three heartbeats, the
  * rest count as hung.
  */
-function awaitContactReports(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
+function awaitContactReports(turn: Turn, recovery: RecoveryCase): RecoveryCaseStep | undefined {
   const { state, env } = turn;
   const missing = awaitedGuardians(turn, recovery);
   recovery.waitsSinceMs = missing.length > 0 ? (recovery.waitsSinceMs ?? env.nowMs) : undefined;
@@ -190,9 +208,9 @@ function awaitContactReports(turn: Turn, recovery: RecoveryCase): NextStep | und
 }
 
 /** Publishes the estate's unpublished records, then drops them from the register. */
-function publishPendingRecords(turn: Turn, estate: Estate): NextStep | undefined {
+function publishPendingRecords(turn: Turn, estate: Estate): RecoveryCaseStep | undefined {
   if (estate.unpublished === undefined) return undefined;
-  const change = publishUnpublished(turn, estate);
+  const change = publishUnpublishedRecords(turn, estate);
   if (change !== undefined) return { kind: 'write', changes: [change] };
   return {
     kind: 'wait',
@@ -208,16 +226,19 @@ function substituteGuardians(
   turn: Turn,
   recovery: RecoveryCase,
   estate: Estate,
-): NextStep | undefined {
+): RecoveryCaseStep | undefined {
   const { kind, owner, proposing } = recovery;
   if (kind === 'forget' || (estate.sealed && estate.outbox.length === 0)) return undefined;
-  const members = planSubstitution(turn, owner, proposing.proposer.set);
+  const members = planGuardianSubstitution(turn, owner, proposing.proposer.set);
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
 /** Returns the step that replaces departed or long-unreachable guardians. It needs a quorum of the current ones. */
-function replaceGuardians(turn: Turn, { owner, proposing }: RecoveryCase): NextStep | undefined {
-  const members = planReplacement(turn, owner, proposing.proposer.set);
+function replaceGuardians(
+  turn: Turn,
+  { owner, proposing }: RecoveryCase,
+): RecoveryCaseStep | undefined {
+  const members = planGuardianReplacement(turn, owner, proposing.proposer.set);
   return members === undefined ? undefined : { kind: 'move', members };
 }
 

@@ -14,12 +14,12 @@ import {
   silentHeartbeats,
 } from '../../register/index.ts';
 import { isPublishingProof, publishProof } from '../guarding/index.ts';
-import { isAbsentDuringDrain, isOwnSealed, silentMs } from '../members/index.ts';
+import { isAbsentDuringDrain, isOwnRegisterSealed, silentMs } from '../members/index.ts';
 import { isInReplica } from '../replication/index.ts';
 import { estateOf, sliceOf, type Turn } from '../state/index.ts';
-import { isAcknowledging, queueIntent } from '../writes/index.ts';
+import { isAcknowledgementPending, queueIntent } from '../writes/index.ts';
 import { acceptTransfers, ensureInReplica } from './acceptTransfers.ts';
-import type { NextStep } from './cases.ts';
+import type { RecoveryCaseStep } from './cases.ts';
 
 /** A register as a quorum of its guardians decided it. */
 export interface RegisterRead {
@@ -50,7 +50,7 @@ export function recordAcceptedGrants(turn: Turn, { owner, decided }: RegisterRea
   const entries = estateOf(turn.state).outbox.filter(
     (entry) => entry.to === owner && entry.counter <= accepted,
   );
-  if (entries.length === 0 || isAcknowledging(turn.state, owner, accepted)) return;
+  if (entries.length === 0 || isAcknowledgementPending(turn.state, owner, accepted)) return;
   for (const { record } of entries) ensureInReplica(turn, record);
   const change = { kind: 'acknowledged' as const, to: owner, counter: accepted };
   queueIntent(turn, { kind: 'change', change });
@@ -61,13 +61,13 @@ export function recordAcceptedGrants(turn: Turn, { owner, decided }: RegisterRea
  * reclaims need fetching. A sealed node accepts nothing: other guardians finish those grants by reading the sealed
  * node's register.
  */
-export function collectOwnTransfers(turn: Turn, read: RegisterRead): NextStep | undefined {
+export function collectOwnTransfers(turn: Turn, read: RegisterRead): RecoveryCaseStep | undefined {
   const { owner, decided } = read;
   const { member } = turn.state;
   const entries = decided.cell.value.outbox.filter(({ to }) => to === member);
   const ownerDelivers =
     isOwnerBack(turn, owner) && entries.every(({ record }) => record.body.kind === 'grant');
-  if (entries.length === 0 || ownerDelivers || isOwnSealed(turn)) return undefined;
+  if (entries.length === 0 || ownerDelivers || isOwnRegisterSealed(turn)) return undefined;
   const attachVotes = (record: SignedRecord): SignedRecord => withCertificate(read, record);
   const waitReason = acceptTransfers(turn, owner, entries, attachVotes);
   const counter = estateOf(turn.state).in[owner] ?? 0;

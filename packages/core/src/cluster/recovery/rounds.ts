@@ -15,14 +15,14 @@ import {
   patience,
   type Seen,
 } from '../../register/index.ts';
-import { publishSeed, reportedContact } from '../guarding/index.ts';
+import { publishSeedProof, reportedContact } from '../guarding/index.ts';
 import {
   applyAnswer,
   beginGoal,
   checkTimeout,
   type GoalOutcome,
   hasNewerGuardians,
-  switchToLatest,
+  switchToLatestGuardians,
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isSelfGuardian, maxBackoffMs, restartRecovery, startRecovery } from './cases.ts';
@@ -32,7 +32,7 @@ import {
   guardiansInContact,
   stillRunningRefusal,
 } from './forgetProblems.ts';
-import { heirOf, nextStep } from './nextStep.ts';
+import { heirOf, nextRecoveryCaseStep } from './nextStep.ts';
 import { recordSeal } from './ownTransfers.ts';
 import { answerReadRequests, failReadRequests, notifyOperators } from './serving.ts';
 
@@ -55,7 +55,7 @@ export function onRecoveryAnswer(turn: Turn, from: MemberId, answer: Answer<Esta
   const recovery = sliceOf(turn.state, 'recovery').recoveries.get(answer.owner);
   if (recovery === undefined) return;
   recordContactReport(turn, recovery, from, answer);
-  onOutcome(turn, recovery, applyAnswer(turn, recovery.proposing, from, answer));
+  onRecoveryOutcome(turn, recovery, applyAnswer(turn, recovery.proposing, from, answer));
 }
 
 function recordContactReport(
@@ -79,13 +79,17 @@ export function advanceRecoveries(turn: Turn): void {
   for (const recovery of [...sliceOf(state, 'recovery').recoveries.values()]) {
     if (recovery.nextAtMs !== undefined && env.nowMs >= recovery.nextAtMs) {
       if (!isSelfGuardian(state, recovery.proposing.proposer.set)) {
-        redirectCase(turn, recovery);
+        redirectRecoveryCase(turn, recovery);
         continue;
       }
       recovery.nextAtMs = undefined;
-      onOutcome(turn, recovery, beginGoal(turn, recovery.proposing, { kind: 'read', proof: true }));
+      onRecoveryOutcome(
+        turn,
+        recovery,
+        beginGoal(turn, recovery.proposing, { kind: 'read', proof: true }),
+      );
     } else if (isReconfigurationStalled(recovery)) restartRecovery(turn, recovery);
-    else onOutcome(turn, recovery, checkTimeout(turn, recovery.proposing));
+    else onRecoveryOutcome(turn, recovery, checkTimeout(turn, recovery.proposing));
   }
 }
 
@@ -101,7 +105,7 @@ function isReconfigurationStalled({ proposing: { proposer } }: RecoveryCase): bo
 /**
  * Closes a recovery case because this node is no longer a guardian, and redirects its open requests to the new ones.
  */
-function redirectCase(turn: Turn, recovery: RecoveryCase): void {
+function redirectRecoveryCase(turn: Turn, recovery: RecoveryCase): void {
   const { owner, kind, now, order, releaseDurable, operators } = recovery;
   const { member } = turn.state;
   const message = `${member} is no longer a guardian of its register`;
@@ -128,23 +132,23 @@ function cacheLastValue(
 }
 
 /** Continues a recovery case after its read or write has succeeded or failed. */
-function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: GoalOutcome): void {
+function onRecoveryOutcome(turn: Turn, recovery: RecoveryCase, outcome: GoalOutcome): void {
   if (outcome === undefined) return;
   const { seed, seen, set } = recovery.proposing.proposer;
   // Cache the proposer's evidence even after a failed round, which may have left a value that only this node's acceptor
   // has.
   if (seen !== undefined) cacheLastValue(turn, recovery.owner, { epoch: set.epoch, seen });
-  if (seed !== undefined) publishSeed(turn, recovery.owner, seed);
+  if (seed !== undefined) publishSeedProof(turn, recovery.owner, seed);
   const isMoved = !isSelfGuardian(turn.state, recovery.proposing.proposer.set);
   if (isMoved && (recovery.kind !== 'forget' || wasReadAsSealed(recovery))) {
     // The register has moved to other guardians, which do the remaining work.
     const { heir } = recovery.lastRead ? heirOf(turn, recovery, recovery.lastRead) : {};
-    return closeCase(turn, recovery, undefined, heir);
+    return closeRecoveryCase(turn, recovery, undefined, heir);
   }
   switch (outcome.kind) {
     case 'decided':
       if (hasNewerGuardians(turn, recovery.proposing)) {
-        switchToLatest(turn, recovery.proposing);
+        switchToLatestGuardians(turn, recovery.proposing);
         return scheduleRetry(turn, recovery, 'its guardians have no record of being replaced');
       }
       recovery.failures = 0;
@@ -159,12 +163,12 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: GoalOutcome): vo
         guardiansInContact(recovery).length > 0 &&
         !wasReadAsSealed(recovery);
       return isOwnerInContact
-        ? closeCase(turn, recovery, stillRunningRefusal(recovery))
+        ? closeRecoveryCase(turn, recovery, stillRunningRefusal(recovery))
         : scheduleRetry(turn, recovery, outcome.reason);
     }
     case 'frozen':
       sliceOf(turn.state, 'recovery').failedForgets.add(recovery.owner);
-      return closeCase(turn, recovery, forgetRefusal('frozen', { member: recovery.owner }));
+      return closeRecoveryCase(turn, recovery, forgetRefusal('frozen', { member: recovery.owner }));
   }
 }
 
@@ -182,7 +186,8 @@ function runNextStep(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Es
   const { owner, proposing } = recovery;
   const read = { owner, epoch: proposing.proposer.set.epoch, decided };
   if (decided.cell.value.sealed) recordSeal(turn, read);
-  const step = answerReadRequests(turn, recovery, read) ?? nextStep(turn, recovery, decided);
+  const step =
+    answerReadRequests(turn, recovery, read) ?? nextRecoveryCaseStep(turn, recovery, decided);
   switch (step.kind) {
     case 'wait':
       recovery.pauseMs = Math.min(recovery.pauseMs * 2, maxBackoffMs(turn));
@@ -191,7 +196,7 @@ function runNextStep(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Es
       const changes: readonly Change[] = step.changes;
       const base = decided.digest;
       recovery.pauseMs = state.tuning.registerMs;
-      return onOutcome(
+      return onRecoveryOutcome(
         turn,
         recovery,
         beginGoal(turn, proposing, { kind: 'write', changes, base }),
@@ -199,12 +204,12 @@ function runNextStep(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Es
     }
     case 'move': {
       const next = { epoch: proposing.proposer.set.epoch + 1, members: step.members };
-      return onOutcome(turn, recovery, beginGoal(turn, proposing, { kind: 'move', next }));
+      return onRecoveryOutcome(turn, recovery, beginGoal(turn, proposing, { kind: 'move', next }));
     }
     case 'refused':
-      return closeCase(turn, recovery, step.reason);
+      return closeRecoveryCase(turn, recovery, step.reason);
     case 'done':
-      return closeCase(turn, recovery, undefined, step.heir);
+      return closeRecoveryCase(turn, recovery, undefined, step.heir);
   }
 }
 
@@ -220,13 +225,14 @@ function scheduleRetry(turn: Turn, recovery: RecoveryCase, reason: string, pause
     if (recovery.kind === 'forget') sliceOf(state, 'recovery').failedForgets.add(recovery.owner);
   }
   const failureLimit = recovery.kind === 'lookUp' ? maxFailedLookups : maxFailures;
-  if (recovery.failures > failureLimit) return closeCase(turn, recovery, { message: reason });
+  if (recovery.failures > failureLimit)
+    return closeRecoveryCase(turn, recovery, { message: reason });
   const waitMs = pauseMs ?? state.tuning.registerMs * patience;
   recovery.nextAtMs = env.nowMs + waitMs * (0.5 + env.random());
 }
 
 /** Closes a recovery case, and reports its outcome to the members and operators that wait for it. */
-function closeCase(
+function closeRecoveryCase(
   turn: Turn,
   recovery: RecoveryCase,
   problem: ForgetRefusal | undefined,

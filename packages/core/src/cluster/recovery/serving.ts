@@ -7,10 +7,10 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
 import { currentAcceptor, isBarredByCensus } from '../guarding/index.ts';
-import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
+import { isOwnRegisterSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
-import { isSelfGuardian, type NextStep, startRecovery } from './cases.ts';
-import { settleConfirmation } from './confirmations.ts';
+import { isSelfGuardian, type RecoveryCaseStep, startRecovery } from './cases.ts';
+import { settleForgetConfirmation } from './confirmations.ts';
 import {
   type ForgetRefusal,
   forgetProblem,
@@ -31,7 +31,7 @@ export function onForwardedRequest(
   const { state, env } = turn;
   const answer = (result: ErrandResult): void =>
     send(turn, from, { type: 'errandDone', owner, result });
-  if (owner === state.member) return answer(ownSealResult(turn));
+  if (owner === state.member) return answer(ownSealedEstateResult(turn));
   const record = currentAcceptor(turn, owner)?.record;
   const isGuardian =
     record !== undefined && isSelfGuardian(state, record.set) && !isBarredByCensus(state, owner);
@@ -52,7 +52,7 @@ export function onForwardedRequest(
   }
   const problem = forgetProblem(turn, owner);
   if (problem !== undefined) {
-    if (isOwnSealed(turn)) return answer({ outcome: 'failed', message: problem.message });
+    if (isOwnRegisterSealed(turn)) return answer({ outcome: 'failed', message: problem.message });
     return answer({ outcome: 'refused', ...problem });
   }
   const { now, releaseDurable, anyway = false } = errand;
@@ -82,7 +82,7 @@ function scheduleRead(turn: Turn, from: MemberId, owner: MemberId, accepted: num
  * Returns this node's own sealed estate with its votes, for a donor that asks which grants it accepted. If the register
  * never had other guardians, no other member can answer.
  */
-function ownSealResult({ state }: Turn): ErrandResult {
+function ownSealedEstateResult({ state }: Turn): ErrandResult {
   const { proven } = state.register;
   if (proven?.decided.cell.value.sealed !== true) {
     return { outcome: 'failed', message: `${state.member} has not left or been forgotten` };
@@ -100,7 +100,7 @@ export function answerReadRequests(
   turn: Turn,
   recovery: RecoveryCase,
   read: RegisterRead,
-): NextStep | undefined {
+): RecoveryCaseStep | undefined {
   const { owner, epoch, decided } = read;
   const { ballot, cell, votes = [] } = decided;
   for (const [to, accepted] of recovery.askers) {
@@ -184,6 +184,6 @@ export function emitForgotten(
   heir?: MemberId,
 ): void {
   const event = { type: 'forgotten' as const, member, outcome, message };
-  settleConfirmation(turn, member, outcome === 'done');
+  settleForgetConfirmation(turn, member, outcome === 'done');
   turn.effects.push({ type: 'event', event: heir === undefined ? event : { ...event, heir } });
 }

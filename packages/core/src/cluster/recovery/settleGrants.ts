@@ -18,11 +18,11 @@ import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, isBelowFloor, type OutboxEntry } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { generationStamp } from '../exchange/index.ts';
-import { isOwnSealed } from '../members/index.ts';
+import { isOwnRegisterSealed } from '../members/index.ts';
 import { isPublished } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { ensureInReplica } from './acceptTransfers.ts';
-import { type NextStep, startRecovery } from './cases.ts';
+import { type RecoveryCaseStep, startRecovery } from './cases.ts';
 
 /** Attaches to a record the guardians' votes that prove it. */
 type AttachVotes = (record: SignedRecord) => SignedRecord;
@@ -34,7 +34,7 @@ export function settleGrants(
   turn: Turn,
   estate: Estate,
   attachVotes: AttachVotes,
-): NextStep | undefined {
+): RecoveryCaseStep | undefined {
   const entry = estate.outbox.find((each) => canSettleGrant(turn, estate, each));
   if (entry === undefined) return undefined;
   const change = settleGrant(turn, estate, entry, attachVotes);
@@ -51,11 +51,11 @@ export function settleGrants(
 export function canSettleGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   const { member, sealed } = estate;
   const { to, counter } = entry;
-  if (isTakenBackInView(turn, estate, entry)) return !(sealed && isOwnSealed(turn));
+  if (isTakenBackInView(turn, estate, entry)) return !(sealed && isOwnRegisterSealed(turn));
   if (isAcceptanceUnknowable(turn, member, entry)) return isAcceptedInView(turn, estate, entry);
   const accepted = turn.state.accepted.get(to)?.[member] ?? 0;
   if (counter <= accepted) return true;
-  return turn.env.replica.registers.isGone(to) && !(sealed && isOwnSealed(turn));
+  return turn.env.replica.registers.isGone(to) && !(sealed && isOwnRegisterSealed(turn));
 }
 
 /**
@@ -114,7 +114,7 @@ function isTakeBackInForce(turn: Turn, { member }: Estate, entry: OutboxEntry): 
  * forged, and is left out.
  */
 export function publishedTakeBacks(turn: Turn, estate: Estate, to: MemberId): readonly Change[] {
-  const accepted = acceptedCount(turn, to, estate.member);
+  const accepted = acceptedGrantCount(turn, to, estate.member);
   return estate.outbox
     .filter((entry) => entry.to === to && entry.counter > accepted)
     .filter((entry) => isTakeBackInForce(turn, estate, entry))
@@ -122,7 +122,7 @@ export function publishedTakeBacks(turn: Turn, estate: Estate, to: MemberId): re
 }
 
 /** How many of the donor's grants the recipient has accepted, as far as this node has read its register. */
-function acceptedCount({ state }: Turn, recipient: MemberId, donor: MemberId): number {
+function acceptedGrantCount({ state }: Turn, recipient: MemberId, donor: MemberId): number {
   return (state.endedRegisters.get(recipient)?.in ?? state.accepted.get(recipient))?.[donor] ?? 0;
 }
 
@@ -151,7 +151,7 @@ export function settleGrant(
     return isInSet ? { kind: 'acknowledged', to, counter } : undefined;
   }
   const sealedRegister = state.endedRegisters.get(to);
-  const accepted = acceptedCount(turn, to, estate.member);
+  const accepted = acceptedGrantCount(turn, to, estate.member);
   if (counter <= accepted) return buildAckChange(turn, estate, { to, accepted }, attachVotes);
   if (sealedRegister === undefined) {
     startRecovery(turn, to, 'lookUp');
@@ -174,7 +174,7 @@ function buildTakeBack(
   const { state, env } = turn;
   const { to, counter } = entry;
   // Space that returns to a sealed register would pass to this node, which is sealed too. Leave it to another guardian.
-  if (estate.sealed && isOwnSealed(turn)) return undefined;
+  if (estate.sealed && isOwnRegisterSealed(turn)) return undefined;
   if (!ensureInReplica(turn, attachVotes(entry.record))) return undefined;
   const { body } = entry.record;
   const takeBackRecord = signRecord(env.signer, successorOf(body, estate.member, 'take-back'));

@@ -6,7 +6,7 @@ import { type Estate, firstEstate } from '../../estate/index.ts';
 import type { DecidedCell } from '../../register/index.ts';
 import type { RecoveryCase, RecoveryKind, Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
-import { nextStep } from './nextStep.ts';
+import { nextRecoveryCaseStep } from './nextStep.ts';
 
 /** The owner of the register under test. */
 export const owner: MemberId = 'x';
@@ -44,7 +44,7 @@ export function describeNextStep(
   for (const { member } of recovery.proposing.proposer.set.members) {
     recovery.hearing.set(member, { isHeard: inContact.includes(member), atMs: turn.env.nowMs });
   }
-  const next = nextStep(turn, recovery, decided);
+  const next = nextRecoveryCaseStep(turn, recovery, decided);
   switch (next.kind) {
     case 'write':
       return `write ${next.changes.map((change) => change.kind).join()}`;

@@ -15,7 +15,7 @@ import { isChangePending, isEntryPending, queueIntent } from '../writes/index.ts
 export function publishOwnRecords(turn: Turn): void {
   const estate = estateOf(turn.state);
   if (estate.unpublished === undefined || turn.state.quarantined) return;
-  const change = publishUnpublished(turn, estate);
+  const change = publishUnpublishedRecords(turn, estate);
   if (change === undefined) return;
   if (!isChangePending(turn.state, 'published')) queueIntent(turn, { kind: 'change', change });
 }
@@ -24,7 +24,10 @@ export function publishOwnRecords(turn: Turn): void {
  * Publishes the estate's `unpublished` records that the replicated set lacks. Once the set has them all, returns the
  * change that drops them from the register.
  */
-export function publishUnpublished(turn: Turn, { unpublished = [] }: Estate): Change | undefined {
+export function publishUnpublishedRecords(
+  turn: Turn,
+  { unpublished = [] }: Estate,
+): Change | undefined {
   const { state } = turn;
   if (unpublished.length === 0) return undefined;
   const missing: readonly SignedEntry[] = unpublished.filter(

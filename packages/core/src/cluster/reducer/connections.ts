@@ -5,9 +5,9 @@ import { acknowledgedCounter } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { resendCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { endBackoff, onDonorDisconnected, resendNow } from '../exchange/index.ts';
+import { endBackoff, onDonorDisconnected, resendGrantsNow } from '../exchange/index.ts';
 import { latestAcceptor, onOwnerDisconnected } from '../guarding/index.ts';
-import { onDrainPeerLost, sendDrainOrder } from '../leaving/index.ts';
+import { onDrainPeerLost, sendDrainOrderIfInForce } from '../leaving/index.ts';
 import {
   isReachable,
   knownMembers,
@@ -15,17 +15,17 @@ import {
   markDisconnected,
   recordNonMember,
 } from '../members/index.ts';
-import { compareNames } from '../names/index.ts';
+import { compareNameTables } from '../names/index.ts';
 import { resetFailedForgets } from '../recovery/index.ts';
 import {
   checkHelloCounters,
-  confirmCopy,
+  confirmCopiedStateDirectory,
   disownedStarts,
   dropFirstStart,
   isUnconfirmedCopy,
   needsOperator,
   onMemberReconnected,
-  recordCopyHello,
+  recordHelloForCopyCheck,
   storesRegisterAlone,
 } from '../register/index.ts';
 import { finishFirstSync, receiveUpdate, syncIfDifferent } from '../replication/index.ts';
@@ -53,11 +53,11 @@ export function requestHellos(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
   if (isUnconfirmedCopy(turn.state) && !isInDoubt && !isStarting) sendHelloToAll(turn);
-  const isDoubtful = register.doubt !== undefined && storesRegisterAlone(turn.state);
+  const isUnguardedInDoubt = register.doubt !== undefined && storesRegisterAlone(turn.state);
   // A retired node sends no `hello`, because no member would answer it.
-  if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member))
+  if ((isStarting || isUnguardedInDoubt) && !isRetired(turn.env.replica, turn.state.member))
     sendHelloToAll(turn);
-  if (isStarting || isDoubtful) dialAllIfIsolated(turn);
+  if (isStarting || isUnguardedInDoubt) dialAllIfIsolated(turn);
 }
 
 /**
@@ -77,7 +77,7 @@ function dialAllIfIsolated(turn: Turn): void {
 
 /** Once a copied state directory may vote, retries its own read, and asks the members that it guards for a rewrite. */
 export function advanceCopyConfirmation(turn: Turn): void {
-  if (!confirmCopy(turn)) return;
+  if (!confirmCopiedStateDirectory(turn)) return;
   onMemberReconnected(turn);
   sendHelloToAll(turn);
 }
@@ -125,8 +125,8 @@ function sendHello(turn: Turn, member: MemberId, extraFields: Pick<Hello, 'asks'
 /** Resumes work with a member that has connected. `wasDialled`: this node dialled it on demand. */
 function resumeWithMember(turn: Turn, member: MemberId, wasDialled: boolean): void {
   onMemberReconnected(turn);
-  resendNow(turn, member);
-  compareNames(turn, member);
+  resendGrantsNow(turn, member);
+  compareNameTables(turn, member);
   if (!wasDialled) pollPinsSoon(turn);
   if (shouldEndBackoff(turn, member, wasDialled)) endBackoff(turn);
 }
@@ -181,8 +181,8 @@ export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.network !== turn.state.network) return;
   if (message.asks) sendHello(turn, from);
   checkHelloCounters(turn, from, message);
-  recordCopyHello(turn, from, message);
-  sendDrainOrder(turn, from);
+  recordHelloForCopyCheck(turn, from, message);
+  sendDrainOrderIfInForce(turn, from);
   resendCooldowns(turn, from);
   // In a small cluster, a joining node need not wait for its first sync. It still waits if a peer is already sending
   // its replicated set, which may be large.

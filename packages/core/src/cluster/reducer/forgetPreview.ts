@@ -6,7 +6,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { censusProblem } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
-import { contactLeftMs, hasRecentlyTimedOut, hasSynchronized } from '../members/index.ts';
+import { hasRecentlyTimedOut, hasSynchronized, msUntilPresumedStopped } from '../members/index.ts';
 import { forgetProblem, knownGuardians } from '../recovery/index.ts';
 import { internalState, type NodeState, type Turn } from '../state/index.ts';
 import { planRemoval } from './removalPlan.ts';
@@ -43,9 +43,9 @@ export function previewForget(
   return {
     obstacle: forgetProblem(turn, member)?.message ?? predictLateRefusal(turn, member, guardians),
     forceObstacle: censusProblem(turn, [member]),
-    forceWith: membersToForce(turn, member, live),
+    forceWith: membersToForceForget(turn, member, live),
     hasGuardians: guardians.some((guardian) => guardian !== member),
-    contactLeftMs: contactLeftMs(turn, member),
+    contactLeftMs: msUntilPresumedStopped(turn, member),
   };
 }
 
@@ -65,7 +65,7 @@ function predictLateRefusal(
     : forgetRefusalText('never-started', { member });
 }
 
-function membersToForce(
+function membersToForceForget(
   turn: Turn,
   member: MemberId,
   live: readonly MemberId[],

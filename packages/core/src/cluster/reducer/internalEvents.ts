@@ -1,6 +1,6 @@
 /** The handlers of internal events, in the order in which they run. */
 
-import { checkDisputes, closeContradictedBlocks, recountUsable } from '../blocks/index.ts';
+import { checkDisputes, closeContradictedBlocks, recountUsableAddresses } from '../blocks/index.ts';
 import { retryDeferredGrants } from '../exchange/index.ts';
 import { retryDeferredEnlist } from '../guarding/index.ts';
 import { reevaluateDrainOrder } from '../leaving/index.ts';
@@ -64,7 +64,7 @@ export function dispatchEvent(turn: Turn, event: InternalEvent): void {
     case 'pools':
     case 'fences':
       // Recount and refill the free addresses, because the change may have left fewer than containers need.
-      recountUsable(turn);
+      recountUsableAddresses(turn);
       return ensureSupply(turn);
     case 'records':
       // Order matters: close disputed blocks, check whether this node's reserve was reclaimed, and only then accept

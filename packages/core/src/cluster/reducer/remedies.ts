@@ -11,9 +11,19 @@ import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { isCensusRunning } from '../census/index.ts';
-import { hasSynchronized, isOwnSealed, isReachable, unreachableMs } from '../members/index.ts';
+import {
+  hasSynchronized,
+  isOwnRegisterSealed,
+  isReachable,
+  unreachableMs,
+} from '../members/index.ts';
 import { awaitsConfirmation, missingGuardians, needsOperator } from '../register/index.ts';
-import { internalState, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
+import {
+  hasUnadoptedCheckpoint,
+  internalState,
+  isSetOutdated,
+  type NodeState,
+} from '../state/index.ts';
 import {
   assessLoss,
   barredMembers,
@@ -38,7 +48,7 @@ export function remediesOf(
   // A node with an outdated checkpoint proposes no steps, because its alarm `checkpoint` says what to do first.
   if (isSetOutdated(state)) return [];
   // A node that has left proposes no recovery steps, because it owns nothing and cannot be an heir.
-  const hasLeft = isOwnSealed(node) || env.replica.registers.isGone(state.member);
+  const hasLeft = isOwnRegisterSealed(node) || env.replica.registers.isGone(state.member);
   return hasLeft || isCensusRunning(node) ? [] : clusterRemedies(node, live);
 }
 
@@ -60,17 +70,20 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
   const absentFor = (ms: number) => absent.filter((member) => unreachableMs(node, member) >= ms);
   const silent = absentFor(silentHeartbeats * heartbeatMs);
   // Joining again would lead to the same offered checkpoint. The alarm `checkpoint` says how to take it.
-  if (!hasSynchronized(node) && mayBeOutdated(internalState(state))) return [];
+  if (!hasSynchronized(node) && hasUnadoptedCheckpoint(internalState(state))) return [];
   if (!hasSynchronized(node)) return remedyStep('synchronize', silent);
   const isWaiting =
-    isBlocked || state.isLeaving || missingGuardians(node).length > 0 || delaysLeave(node, silent);
+    isBlocked ||
+    state.isLeaving ||
+    missingGuardians(node).length > 0 ||
+    absenceDelaysLeftGuardian(node, silent);
   const overdueMembers = isWaiting ? silent : absentFor(reclaimMs);
   const checkSteps = [...remedyStep('check-others', absent), ...remedyStep('reconnect', absent)];
   const reconnect = isBlocked ? checkSteps : remedyStep('reconnect', overdueMembers);
   const { steps, unknown } = planRemoval(node, { live, lost: overdueMembers });
   if (unknown.length > 0) return remedyStep('catch-up', unknown);
   if (!state.booted && !isBlocked)
-    return isContradicted(node) ? [{ action: 'replace', members: [] }] : reconnect;
+    return isContradictedForTooLong(node) ? [{ action: 'replace', members: [] }] : reconnect;
 
   const membersForAction = (action: Removal['action']): readonly MemberId[] =>
     steps.flatMap((each) => (each.action === action && !each.hasFailed ? each.members : []));
@@ -82,7 +95,7 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
   const needsCensus = isBlocked || toForceForget.length > 0;
   // Propose no force-forget while a member has only just stopped answering, because a census must name every
   // unreachable member.
-  if (!needsCensus || silent.length < absent.length || mayBeOutdated(state)) {
+  if (!needsCensus || silent.length < absent.length || hasUnadoptedCheckpoint(state)) {
     const overdue = toForget.filter((each) => overdueMembers.includes(each));
     return [...reconnect, ...removalStep('forget', overdue)];
   }
@@ -92,14 +105,14 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
     return [{ action: 'replace', members: [] }];
   return [
     ...checkSteps,
-    ...remedyStep('power-off', stillRunning(node, toForceForget)),
+    ...remedyStep('power-off', possiblyRunningMembers(node, toForceForget)),
     ...removalStep('forget', toForget),
     ...removalStep('force-forget', toForceForget),
   ];
 }
 
 /** True if a member that has left still runs as a guardian of one of `absent`. It cannot advise their removal itself. */
-function delaysLeave({ state, env }: Node, absent: readonly MemberId[]): boolean {
+function absenceDelaysLeftGuardian({ state, env }: Node, absent: readonly MemberId[]): boolean {
   const { registers } = env.replica;
   return absent
     .flatMap((owner) => registers.latest(owner)?.members ?? [])
@@ -107,7 +120,7 @@ function delaysLeave({ state, env }: Node, absent: readonly MemberId[]): boolean
 }
 
 /** Those of `members` that may still run. One that has left keeps running while it is a guardian, and a retired one may run unseen. */
-function stillRunning(node: Node, members: readonly MemberId[]): readonly MemberId[] {
+function possiblyRunningMembers(node: Node, members: readonly MemberId[]): readonly MemberId[] {
   const { state, env } = node;
   const barred = barredMembers(node);
   return members.filter(
@@ -124,7 +137,7 @@ function remedyStep(action: RecoveryAction, members: readonly MemberId[]): reado
  * disk. Either the disk was rolled back or that member is Byzantine. Proof may never arrive, and rejoining as a new
  * member is safe in both cases.
  */
-function isContradicted({ state, env }: Node): boolean {
+function isContradictedForTooLong({ state, env }: Node): boolean {
   const isOverdue = env.nowMs - state.startedAtMs >= silentHeartbeats * state.tuning.heartbeatMs;
   return isOverdue && awaitsConfirmation(state) && state.register.doubtedBy.size > 0;
 }

@@ -48,8 +48,11 @@ it.each([
   [60_000, ['b', 'c'], 1],
   [60_000, ['b'], 0],
   [5_000, ['b', 'c'], 0],
-])('after %i ms alone, with the machines %j destroyed, %i removal steps may run without an operator', (ms, lost, count) => {
-  expect(unattendedSteps(planRemoval(aloneFor(ms), { lost }).steps, new Set(lost))).toHaveLength(
-    count,
-  );
-});
+])(
+  'after %i ms alone, with the machines %j destroyed, %i removal steps may run without an operator',
+  (ms, lost, count) => {
+    expect(unattendedSteps(planRemoval(aloneFor(ms), { lost }).steps, new Set(lost))).toHaveLength(
+      count,
+    );
+  },
+);

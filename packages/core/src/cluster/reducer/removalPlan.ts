@@ -9,23 +9,23 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { departedPins } from '../blocks/index.ts';
-import { canBeForgotten, hasStrandedSpace, seemsToHaveQuorum } from '../census/index.ts';
+import { canBeForgotten, hasSpaceNeedingCensus, seemsToHaveQuorum } from '../census/index.ts';
 import {
-  contactLeftMs,
   hasSynchronized,
-  isOwnSealed,
+  isOwnRegisterSealed,
   isReachable,
   knownMembers,
-  type Moment,
+  msUntilPresumedStopped,
   type NodeContext,
+  type NodeWithClock,
   seemsAlive,
   silentMs,
 } from '../members/index.ts';
 import { nonVotersIn } from '../register/index.ts';
-import { estateOf, isSetOutdated, mayBeOutdated } from '../state/index.ts';
+import { estateOf, hasUnadoptedCheckpoint, isSetOutdated } from '../state/index.ts';
 
 /** The state and environment of a node, as they are available between two reducer steps. */
-export type Node = NodeContext & Moment;
+export type Node = NodeContext & NodeWithClock;
 
 /** What the caller knows about members, and the reducer does not. */
 export interface RemovalFacts {
@@ -63,7 +63,7 @@ interface RemovalPlan {
   readonly unknown: readonly MemberId[];
 }
 
-const risks = {
+const riskByAction = {
   forget: 'duplicate',
   'force-forget': 'split',
   revoke: 'shut-out',
@@ -75,8 +75,9 @@ export const minSilenceMs: number = 35_000;
 
 /** Plans the removal of the lost members from this node. */
 export function planRemoval(node: Node, facts: RemovalFacts = {}): RemovalPlan {
-  const unknown = unknownAmong(node, facts.live ?? []);
-  if (unknown.length > 0 || !canRemove(node)) return { steps: [], withoutQuorum: [], unknown };
+  const unknown = unknownMembersAmong(node, facts.live ?? []);
+  if (unknown.length > 0 || !canRemoveMembers(node))
+    return { steps: [], withoutQuorum: [], unknown };
   const loss = assessLoss(node, facts.lost);
   const answering = new Set(facts.answering);
   const steps = removalSteps(node, loss).filter(
@@ -99,14 +100,22 @@ export function unattendedSteps<Step extends Removal>(
 }
 
 /** Those of `members` of which this node has no record, neither as current nor as departed members. */
-function unknownAmong({ env }: NodeContext, members: readonly MemberId[]): readonly MemberId[] {
+function unknownMembersAmong(
+  { env }: NodeContext,
+  members: readonly MemberId[],
+): readonly MemberId[] {
   const { admissions, registers } = env.replica;
   return members.filter((each) => !admissions.wasAdmitted(each) && !registers.isGone(each));
 }
 
-function canRemove(node: Node): boolean {
+function canRemoveMembers(node: Node): boolean {
   const { state } = node;
-  return !state.quarantined && !isSetOutdated(state) && !isOwnSealed(node) && hasSynchronized(node);
+  return (
+    !state.quarantined &&
+    !isSetOutdated(state) &&
+    !isOwnRegisterSealed(node) &&
+    hasSynchronized(node)
+  );
 }
 
 /** Which members are missing, and what that means for this node. */
@@ -129,7 +138,8 @@ export function assessLoss(node: Node, lost?: readonly MemberId[]): LossAssessme
   );
   const isAbsent = (each: MemberId): boolean => presumedAbsent.has(each) || !seemsAlive(node, each);
   const absent = involvedMembers(node).filter(isAbsent);
-  const isBlocked = lostGuardians(node, isAbsent).length > 0 || needsAnyMember(node, absent);
+  const isBlocked =
+    lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absent);
   return { lost: lost ?? absent, absent, isAbsent, isBlocked };
 }
 
@@ -147,7 +157,9 @@ function removalSteps(node: Node, loss: LossAssessment): readonly Removal[] {
   const hasQuorum = (each: MemberId): boolean =>
     !isBlocked && seemsToHaveQuorum(node, each, isAbsent);
   const needingCensus = started.filter((each) => !hasQuorum(each) || !canBeForgotten(node, each));
-  const toForceForget = mayBeOutdated(state) ? [] : membersToForce(node, loss, needingCensus);
+  const toForceForget = hasUnadoptedCheckpoint(state)
+    ? []
+    : membersToForceForget(node, loss, needingCensus);
   // A force-forget is refused while a plain `forget` can remove one of its members.
   const toForget = [...new Set([...started, ...(toForceForget.length > 0 ? absent : [])])].filter(
     hasQuorum,
@@ -161,13 +173,13 @@ function removalSteps(node: Node, loss: LossAssessment): readonly Removal[] {
 }
 
 /** The members that one force-forget must name, or none if none is needed. A plain `forget` cannot remove those in `needingCensus`. */
-function membersToForce(
+function membersToForceForget(
   node: Node,
   loss: LossAssessment,
   needingCensus: readonly MemberId[],
 ): readonly MemberId[] {
   const hasDeparted = (each: MemberId): boolean => node.env.replica.registers.isGone(each);
-  const stranded = strandedMembers(node);
+  const stranded = membersWithLeftoverSpace(node);
   // A census that restores a quorum must also name the departed guardians of that register.
   const ownGuardians = lostGuardians(node, loss.isAbsent).filter(hasDeparted);
   const otherGuardians = knownMembers(node)
@@ -196,17 +208,17 @@ function buildRemoval(
   return {
     action,
     members,
-    waitMs: Math.max(0, ...contactCheckedMembers.map((each) => contactWaitMs(node, each))),
+    waitMs: Math.max(0, ...contactCheckedMembers.map((each) => msUntilContactExpires(node, each))),
     silentMs: Math.floor(Math.min(...members.map((each) => silentMs(node, each)))),
-    risk: risks[action],
+    risk: riskByAction[action],
     hasFailed: action === 'forget' && !members.every((each) => canBeForgotten(node, each)),
   };
 }
 
 /** If this node has had no contact with the member, a guardian may have had some just before this node started. */
-function contactWaitMs(node: Node, member: MemberId): number {
+function msUntilContactExpires(node: Node, member: MemberId): number {
   const { peers, tuning } = node.state;
-  if (peers.get(member)?.lastHeardMs !== undefined) return contactLeftMs(node, member);
+  if (peers.get(member)?.lastHeardMs !== undefined) return msUntilPresumedStopped(node, member);
   return Math.ceil((silentHeartbeats + 1) * tuning.heartbeatMs - silentMs(node, member));
 }
 
@@ -252,7 +264,7 @@ function lostGuardians(node: Node, isAbsent: LossAssessment['isAbsent']): readon
 }
 
 /** True while this node waits for any other member to confirm its state, and none is reachable. */
-function needsAnyMember(node: Node, absent: readonly MemberId[]): boolean {
+function lacksMemberToConfirmState(node: Node, absent: readonly MemberId[]): boolean {
   const { booted, needsConfirmation, register, member } = node.state;
   const isUnconfirmed = (!booted && needsConfirmation) || register.doubt !== undefined;
   if (!isUnconfirmed || absent.length === 0) return false;
@@ -269,12 +281,12 @@ export function barredMembers(node: Node): readonly MemberId[] {
 }
 
 /** Departed members whose remaining space only a census can reclaim. */
-function strandedMembers(node: Node): readonly MemberId[] {
+function membersWithLeftoverSpace(node: Node): readonly MemberId[] {
   const { view, registers } = node.env.replica;
   const owners = view.pools.flatMap((pool) => [...view.shares(pool).keys()]);
   const recipients = estateOf(node.state).outbox.map(({ to }) => to);
   const stranded = [...new Set([...owners, ...recipients])].filter((each) =>
-    hasStrandedSpace(node, each),
+    hasSpaceNeedingCensus(node, each),
   );
   // Include the members' earlier heirs. An earlier heir's register may still hold the same space, so the census must
   // bar that heir too.

@@ -15,7 +15,7 @@ import {
   departedPins,
   holdDownLeftMs,
   isHoldDownExtended,
-  isServing,
+  isServingAddresses,
   overdueHoldDowns,
 } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
@@ -28,13 +28,13 @@ import {
   isReachable,
   type NodeContext,
 } from '../members/index.ts';
-import { guardiansInContact, holdDownFormerOwners } from '../recovery/index.ts';
+import { formerOwnersOfHoldDowns, guardiansInContact } from '../recovery/index.ts';
 import {
-  awaitedByCopy,
   guardiansOf,
   hasOwnQuorum,
-  isConfirmed,
   isIsolated,
+  isStartConfirmed,
+  membersAwaitedToConfirmCopy,
   missingGuardians,
 } from '../register/index.ts';
 import {
@@ -54,9 +54,9 @@ import {
   type RecoveryCase,
   type Shortage,
   watermarksOf,
-  withLiveCount,
+  withInUseAddressCount,
 } from '../state/index.ts';
-import { isCommitting, isServingOffline, isTooFragmented } from '../supply/index.ts';
+import { isOpeningBlock, isServingOffline, isTooFragmented } from '../supply/index.ts';
 import { isHelloOverdue, waitingForStart } from './starting.ts';
 
 /** The node's current phase, such as `joining` or `ready`. */
@@ -110,7 +110,7 @@ function isReadyBlock({ phase }: { readonly phase: BlockPhase }): boolean {
  * no such block.
  */
 export function areBlocksConfirmed(state: NodeState): boolean {
-  return (state.booted && state.register.doubt === undefined) || !isServing(state);
+  return (state.booted && state.register.doubt === undefined) || !isServingAddresses(state);
 }
 
 /**
@@ -121,7 +121,7 @@ export function shownHoldings(state: NodeState, nowMs: number): readonly Holding
   const { holdings } = estateOf(state);
   if (isServingOffline(state))
     return holdings.filter(({ pool, prefix }) => isOfflineBlock(state, pool, prefix));
-  return state.booted || isConfirmed(state, nowMs) ? holdings : [];
+  return state.booted || isStartConfirmed(state, nowMs) ? holdings : [];
 }
 
 /**
@@ -135,7 +135,8 @@ export function waitingOf(
   if (state.retryAtMs !== undefined) {
     all.push(waiting('storage', 'retrying', {}));
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
-    const members = env === undefined || isSetOutdated(state) ? [] : awaitedByCopy({ state, env });
+    const members =
+      env === undefined || isSetOutdated(state) ? [] : membersAwaitedToConfirmCopy({ state, env });
     if (members.length > 0) all.push(waiting('start', 'copied', { members }));
     else all.push(waitingForStart(state, env && currentMembers({ state, env })));
   }
@@ -152,7 +153,7 @@ export function waitingOf(
     all.push({ ...waiting('acknowledgement', 'grant', args), many: pluralMessage });
   }
   all.push(...waitingForHandovers(state));
-  for (const pool of state.pools.values()) all.push(...fragmentationWaiting(state, pool));
+  for (const pool of state.pools.values()) all.push(...fragmentationWaitingCodes(state, pool));
   for (const [pool, demand] of state.demands)
     all.push(...waitingForSpace(state, env, pool, demand));
   return all;
@@ -162,7 +163,7 @@ export function waitingOf(
 function allocationMode(state: NodeState): Allocation {
   if (state.quarantined) return 'quarantined';
   if (isIsolated(state)) return 'expired';
-  if (!isServing(state)) return 'no-block';
+  if (!isServingAddresses(state)) return 'no-block';
   if (areBlocksConfirmed(state)) return 'continues';
   if (state.offline?.hasOpenedPins) return 'pinned';
   if (isServingOffline(state)) return 'offline';
@@ -225,7 +226,7 @@ function waitingForAnnouncements(
  * Reports an estate that is too fragmented. Each requested address needs its own block, which splits the prefix around
  * it.
  */
-function fragmentationWaiting(state: NodeState, pool: Pool): readonly Waiting[] {
+function fragmentationWaitingCodes(state: NodeState, pool: Pool): readonly Waiting[] {
   const estate = estateOf(state);
   if (!isTooFragmented(estate, pool)) return [];
   return [waiting('pieces', 'fragmented', { pool: pool.name, fragments: estate.holdings.length })];
@@ -299,9 +300,9 @@ function waitingForSpace(
   const pinned = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
   if (pinned) return [pinned];
   if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
-    return [shortageWaiting(state, pool, latest, latest.shortage, env)];
+    return [shortageWaitingCode(state, pool, latest, latest.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
-  if (ownsAll && free > 0 && isCommitting(internalState(state), name)) return [];
+  if (ownsAll && free > 0 && isOpeningBlock(internalState(state), name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
   const holdDown =
     isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs, env);
@@ -391,17 +392,17 @@ function waitingForHoldDown(
   if (leftMs === undefined) return undefined;
   const args = { ...shortageArgs(state, pool), isRestricted: excluded.length > 0 };
   const extended = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
-  const heldFor = env && holdDownFormerOwners(state, env, pool.name)[0];
+  const formerOwner = env && formerOwnersOfHoldDowns(state, env, pool.name)[0];
   return waiting('space', 'hold-down', {
     ...args,
     ...extended,
-    ...(heldFor && { heldFor }),
+    ...(formerOwner && { heldFor: formerOwner }),
     minutes: Math.ceil(leftMs / 60_000),
   });
 }
 
 /** The waiting code for the shortage that the last survey of owners found. */
-function shortageWaiting(
+function shortageWaitingCode(
   state: NodeState,
   pool: Pool,
   { excluded }: ReadOnly<AddressSearch>,
@@ -424,7 +425,7 @@ function shortageWaiting(
 
 /** All alarms that stand, with the number of addresses that are in use at this moment. */
 export function alarmsOf(state: NodeState): readonly Alarm[] {
-  const activeAlarms = [...state.alarms.values()].map((each) => withLiveCount(state, each));
+  const activeAlarms = [...state.alarms.values()].map((each) => withInUseAddressCount(state, each));
   return isHelloOverdue(state) ? [...activeAlarms, alarm('clone', 'no-hello', {})] : activeAlarms;
 }
 

@@ -7,8 +7,8 @@ import {
   markLateBlocks,
   onCooldowns,
   onDurableChanges,
-  onProbed,
-  onWithheld,
+  onHoldDownProbed,
+  onWithheldAddresses,
   startHoldDowns,
 } from '../blocks/index.ts';
 import {
@@ -35,8 +35,8 @@ import {
   onRefusal,
   onRequest,
   onSurvey,
+  resendGrantsTo,
   resendOverdueGrants,
-  resendTo,
 } from '../exchange/index.ts';
 import { onMigration } from '../fences/index.ts';
 import {
@@ -44,17 +44,22 @@ import {
   onBlockStillUsed,
   onDepartedContact,
   onHeartbeat,
-  onHoldDown,
+  onHoldDownReport,
   onProposerRequest,
   stepAcceptor,
 } from '../guarding/index.ts';
 import { onHandover } from '../handover/index.ts';
-import { beginLeaving, onDrains, orderDrains, reviewDrainGuardians } from '../leaving/index.ts';
+import {
+  beginLeaving,
+  onDrainOrderMessage,
+  orderDrains,
+  reviewDrainGuardians,
+} from '../leaving/index.ts';
 import { onAnnounce, onMembership, recordContact } from '../members/index.ts';
-import { onFindVm, onNames, onStickyRefused, onVmFound } from '../names/index.ts';
+import { onFindVm, onNamesMessage, onStickyRefused, onVmFound } from '../names/index.ts';
 import {
   onBlockReclaimRequest,
-  onCollect,
+  onCollectNotice,
   onForget,
   onForwardedRequest,
   onForwardedResult,
@@ -64,7 +69,7 @@ import {
   hasOwnQuorum,
   onHeartbeatReply,
   onIsolated,
-  onOwnAnswer,
+  onOwnRegisterAnswer,
   onSuspended,
   passesCloneCheck,
   sendLastHeartbeat,
@@ -87,32 +92,32 @@ import {
 import { onAddressRequested, onRequestRefused } from '../requests/index.ts';
 import { isClone, type LocalMessage, type Turn } from '../state/index.ts';
 import {
-  onBlocksChosen,
+  initOfflineState,
+  onBlockPublished,
+  onBlockUsage,
   onBlockWanted,
+  onBlockWiped,
   onOfferRefused,
-  onOfflineStored,
-  onPins,
+  onOfflineBlocksChosen,
+  onOfflineRecordStored,
+  onPinPollRequest,
   onPinsStored,
-  onPublished,
   onSurveyAnswer,
-  onUsage,
-  onWiped,
-  onWithdrawn,
-  startOffline,
+  onWithdrawnFromRunDir,
   withdrawIdleBlocks,
 } from '../supply/index.ts';
 import { applyMembershipProof, onConnected, onDisconnected, onHello } from './connections.ts';
 import { runRegisterTimers } from './timers.ts';
 
 /** Passes an input to the module that handles it. */
-export function route(turn: Turn, input: Input): void {
+export function routeInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'start':
       return onStart(turn, input);
     case 'chosen':
-      return onBlocksChosen(turn, input.blocks);
+      return onOfflineBlocksChosen(turn, input.blocks);
     case 'offlineStored':
-      return onOfflineStored(turn, input.failure);
+      return onOfflineRecordStored(turn, input.failure);
     case 'checkpointStored':
       return onCheckpointStored(turn, input);
     case 'takeCheckpoint':
@@ -161,25 +166,25 @@ export function route(turn: Turn, input: Input): void {
 function onHostInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'usage':
-      return onUsage(turn, input);
+      return onBlockUsage(turn, input);
     case 'durable':
       return onDurableChanges(turn, input.changes);
     case 'withheld':
-      return onWithheld(turn, input);
+      return onWithheldAddresses(turn, input);
     case 'wanted':
       return input.requested === undefined
         ? onBlockWanted(turn, input)
         : onAddressRequested(turn, input.pool, input.requested);
     case 'published':
-      return onPublished(turn, input);
+      return onBlockPublished(turn, input);
     case 'withdrawn':
-      return onWithdrawn(turn, input);
+      return onWithdrawnFromRunDir(turn, input);
     case 'wiped':
-      return onWiped(turn, input);
+      return onBlockWiped(turn, input);
     case 'probed':
       // Ignore the result of a hold-down probe while this node has no quorum. An unanswered probe may then mean that
       // this node is cut off.
-      return hasOwnQuorum(turn.state) ? onProbed(turn, input) : undefined;
+      return hasOwnQuorum(turn.state) ? onHoldDownProbed(turn, input) : undefined;
     case 'orderDrains':
       return orderDrains(turn, input);
     case 'lossAccepted':
@@ -189,7 +194,7 @@ function onHostInput(turn: Turn, input: Input): void {
 
 function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   if (input.isLeaving === true) beginLeaving(turn);
-  startOffline(turn, input);
+  initOfflineState(turn, input);
   startHoldDowns(turn, input.probesHoldDowns);
   start(turn, input);
 }
@@ -206,14 +211,15 @@ export function deliverLocalMessages(turn: Turn): void {
     next !== undefined;
     next = turn.localMessages.shift()
   ) {
-    onRegister(turn, turn.state.member, next);
+    onRegisterMessage(turn, turn.state.member, next);
   }
 }
 
-function onRegister(turn: Turn, from: MemberId, message: LocalMessage): void {
+function onRegisterMessage(turn: Turn, from: MemberId, message: LocalMessage): void {
   if (message.type === 'register' && withholdsVote(turn, from, message.ask)) return;
   if (message.type === 'register') return onProposerRequest(turn, from, message.ask);
-  if (message.answer.owner === turn.state.member) return onOwnAnswer(turn, from, message.answer);
+  if (message.answer.owner === turn.state.member)
+    return onOwnRegisterAnswer(turn, from, message.answer);
   onRecoveryAnswer(turn, from, message.answer);
 }
 
@@ -249,7 +255,7 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'ack':
     case 'resend':
     case 'handOut':
-      return onExchange(turn, input, message);
+      return onExchangeMessage(turn, input, message);
     case 'syncHash':
       return syncIfDifferent(turn, from, message.hash);
     case 'syncVector':
@@ -262,19 +268,19 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
       return onSyncIds(turn, from, message);
     case 'register':
     case 'registerAnswer':
-      return onRegister(turn, from, message);
+      return onRegisterMessage(turn, from, message);
     case 'heartbeat':
       return onHeartbeat(turn, from, message);
     case 'heartbeatReply':
       return onHeartbeatReply(turn, from, message.bootNonce);
     case 'collect':
-      return onCollect(turn, message.owner);
+      return onCollectNotice(turn, message.owner);
     case 'errand':
       return onForwardedRequest(turn, from, message);
     case 'errandDone':
       return onForwardedResult(turn, from, message);
     case 'holdDown':
-      return onHoldDown(turn, from, message);
+      return onHoldDownReport(turn, from, message);
     case 'stillHeard':
       return onDepartedContact(turn, from, message.owner);
     case 'stillUsed':
@@ -288,12 +294,19 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
   }
 }
 
-type OtherMessage = Extract<Message, { type: 'pins' | 'pinsStored' | 'drains' | 'cooldowns' }>;
+type PinDrainOrCooldownMessage = Extract<
+  Message,
+  { type: 'pins' | 'pinsStored' | 'drains' | 'cooldowns' }
+>;
 
-function onOtherMessage(turn: Turn, from: MemberId, message: OtherMessage | NameMessage): void {
-  if (message.type === 'pins') onPins(turn, from, message);
+function onOtherMessage(
+  turn: Turn,
+  from: MemberId,
+  message: PinDrainOrCooldownMessage | NameMessage,
+): void {
+  if (message.type === 'pins') onPinPollRequest(turn, from, message);
   else if (message.type === 'pinsStored') onPinsStored(turn, from, message.id);
-  else if (message.type === 'drains') onDrains(turn, from, message);
+  else if (message.type === 'drains') onDrainOrderMessage(turn, from, message);
   else if (message.type === 'cooldowns') onCooldowns(turn, message);
   else onNameMessage(turn, from, message);
 }
@@ -305,7 +318,7 @@ function onNameMessage(turn: Turn, from: MemberId, message: NameMessage): void {
     case 'handover':
       return onHandover(turn, from, message);
     case 'names':
-      return onNames(turn, from, message);
+      return onNamesMessage(turn, from, message);
     case 'findVm':
       return onFindVm(turn, from, message);
     case 'vmFound':
@@ -313,7 +326,7 @@ function onNameMessage(turn: Turn, from: MemberId, message: NameMessage): void {
   }
 }
 
-type ExchangeType =
+type ExchangeMessageType =
   | 'request'
   | 'grant'
   | 'refusal'
@@ -323,10 +336,10 @@ type ExchangeType =
   | 'resend'
   | 'handOut';
 
-function onExchange(
+function onExchangeMessage(
   turn: Turn,
   { from, blocks }: Extract<Input, { type: 'message' }>,
-  message: Extract<Message, { type: ExchangeType }>,
+  message: Extract<Message, { type: ExchangeMessageType }>,
 ): void {
   switch (message.type) {
     case 'request':
@@ -351,7 +364,7 @@ function onExchange(
     case 'ack':
       return onAck(turn, from, message);
     case 'resend':
-      return resendTo(turn, from, message.after);
+      return resendGrantsTo(turn, from, message.after);
     case 'handOut':
       return onBlockReclaimRequest(turn, from, message);
   }

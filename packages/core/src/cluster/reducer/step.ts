@@ -12,8 +12,8 @@
 
 import { alarm } from '../../diagnostics/index.ts';
 import {
+  applyHoldDownWaivers,
   applyResolutions,
-  applyWaivers,
   commitHeldBlocks,
   isStaleAnswer,
   quarantine,
@@ -25,9 +25,9 @@ import {
   stopIfForceForgotten,
 } from '../census/index.ts';
 import { advanceCheckpoints } from '../checkpoints/index.ts';
-import { flush } from '../commit/index.ts';
+import { startQueuedWrites } from '../commit/index.ts';
 import type { Effect, Env, Input } from '../contract/index.ts';
-import { addRequestedPool, endDeferral, retryDeferredGrants } from '../exchange/index.ts';
+import { addRequestedPool, endExchangeDeferral, retryDeferredGrants } from '../exchange/index.ts';
 import { applyFences } from '../fences/index.ts';
 import { advanceHandovers } from '../handover/index.ts';
 import { advanceLeave, drainUnusedSpace } from '../leaving/index.ts';
@@ -35,7 +35,7 @@ import { announce } from '../members/index.ts';
 import { advanceNames } from '../names/index.ts';
 import { updatePeers } from '../peering/index.ts';
 import { applyPools } from '../pools/index.ts';
-import { publishConfirmations, publishOwnRecords } from '../recovery/index.ts';
+import { publishForgetConfirmations, publishOwnRecords } from '../recovery/index.ts';
 import {
   bootWhenReady,
   disownOtherStarts,
@@ -44,7 +44,7 @@ import {
   isGuardianReviewDue,
   recoverFromIsolation,
   resumeRestoredRegister,
-  rewriteIfRequested,
+  rewriteRegisterIfRequested,
 } from '../register/index.ts';
 import { expireRequests } from '../requests/index.ts';
 import { findAlarm, internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
@@ -57,7 +57,7 @@ import {
 } from '../supply/index.ts';
 import { advanceCopyConfirmation } from './connections.ts';
 import { dispatchEvent } from './internalEvents.ts';
-import { deliverLocalMessages, route } from './routes.ts';
+import { deliverLocalMessages, routeInput } from './routes.ts';
 import { nextWakeMs } from './timers.ts';
 
 /** The state after a step, and the effects for the shell to carry out. */
@@ -76,10 +76,10 @@ export function step(state: NodeState, input: Input, env: Env): StepResult {
     emit: dispatchEvent,
   };
   if (isStaleAnswer(turn.state, input)) return { state, effects: [] };
-  route(turn, input);
+  routeInput(turn, input);
   deliverLocalMessages(turn);
   for (const { isDue = always, run } of stages) if (isDue(turn, input)) run(turn, input);
-  commit(turn);
+  commitQueuedWrites(turn);
   setTimer(turn, input);
   return { state, effects: turn.effects };
 }
@@ -94,7 +94,7 @@ interface Stage {
 
 const always = (): boolean => true;
 
-/** The order of the stages. Each may queue writes for `commit`, which comes after them all. */
+/** The order of the stages. Each may queue writes for `commitQueuedWrites`, which comes after them all. */
 const stages: readonly Stage[] = [
   {
     run: advanceCheckpoints,
@@ -133,7 +133,10 @@ const stages: readonly Stage[] = [
     run: recoverFromIsolation,
     orderReason: 'its read of the register goes before the writes that the stages below queue',
   },
-  { run: rewriteIfRequested, orderReason: 'it waits for no write that the stages below queue' },
+  {
+    run: rewriteRegisterIfRequested,
+    orderReason: 'it waits for no write that the stages below queue',
+  },
   {
     run: applyResolutions,
     orderReason: 'regained blocks are counted before later stages open or request more',
@@ -144,7 +147,7 @@ const stages: readonly Stage[] = [
       'a block with a held address is committed before the stages below count free space',
   },
   {
-    run: applyWaivers,
+    run: applyHoldDownWaivers,
     orderReason: 'the stages above decide whether this node may still end a hold-down',
   },
   {
@@ -200,7 +203,7 @@ const stages: readonly Stage[] = [
     orderReason: 'the answer to a census must reflect every write that this step has queued',
   },
   {
-    run: publishConfirmations,
+    run: publishForgetConfirmations,
     orderReason: 'the census above may have completed the command whose confirmation is published',
   },
   {
@@ -213,11 +216,11 @@ const stages: readonly Stage[] = [
  * Starts the queued writes. It loops because this node may be a guardian of its own register, whose vote arrives within
  * the step and may decide a write.
  */
-function commit(turn: Turn): void {
-  flush(turn);
+function commitQueuedWrites(turn: Turn): void {
+  startQueuedWrites(turn);
   while (turn.localMessages.length > 0) {
     deliverLocalMessages(turn);
-    flush(turn);
+    startQueuedWrites(turn);
   }
 }
 
@@ -240,7 +243,7 @@ function needsUpkeep(input: Input): boolean {
 
 /** Accepts the grants and sends the requests that waited until this node could accept space. */
 function resumeExchange(turn: Turn): void {
-  if (!endDeferral(turn)) return;
+  if (!endExchangeDeferral(turn)) return;
   retryDeferredGrants(turn);
   ensureSupply(turn);
 }

@@ -1,9 +1,9 @@
 /** Builds replicas for the test cluster of `testEntries`. */
-import { type Base, Tombstones } from '../../checkpoint/index.ts';
+import { type CheckpointBase, Tombstones } from '../../checkpoint/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { genesisRecords } from '../../membership/genesis.ts';
-import { adoptCheckpoint, baseAt, currentCut } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, computeBaseAt, currentCut } from '../../replica/checkpoints.ts';
 import { createLedger, createPlainReplica, type PlainReplica } from '../../replica/index.ts';
 import { genesis, network } from './testEntries.ts';
 
@@ -25,7 +25,11 @@ export function moveToGeneration(
   retired: readonly MemberId[] = [],
 ): void {
   const tombstones = new Tombstones().with(retired);
-  const base = { ...(baseAt(replica, currentCut(replica)) as Base), generation, tombstones };
+  const base = {
+    ...(computeBaseAt(replica, currentCut(replica)) as CheckpointBase),
+    generation,
+    tombstones,
+  };
   const id = generation.toString(16).padStart(64, '0');
   const decision = { round: 1, votes: new Map(), bytes: new Uint8Array() };
   adoptCheckpoint(replica, { id, generation, base, ...decision });

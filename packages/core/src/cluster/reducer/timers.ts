@@ -1,11 +1,11 @@
 /** The periodic work on registers, and the time of the next tick. */
 
 import { cooldownsWakeMs, endExpiredHoldDowns, openDeadlineMs } from '../blocks/index.ts';
-import { censusWakeMs, reclaimLeftovers, relayGrants } from '../census/index.ts';
+import { censusWakeMs, reclaimLeftoverSpace, relayGrants } from '../census/index.ts';
 import { checkpointsOnHeartbeat, checkpointsWakeMs } from '../checkpoints/index.ts';
 import type { Env } from '../contract/index.ts';
 import {
-  clearTooOldAlarms,
+  clearGrantTooOldAlarms,
   coalesceHoldings,
   mayResend,
   pruneDepartedPartners,
@@ -14,21 +14,21 @@ import {
 import {
   dropHoldDowns,
   pruneAcceptors,
-  publishOverdueSeeds,
+  publishOverdueSeedProofs,
   reportBlocksInUse,
   reportDepartedContact,
 } from '../guarding/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
 import { drainsWakeMs } from '../leaving/index.ts';
-import { durableAnnounceAtMs, pruneStalePeers } from '../members/index.ts';
+import { durableCountAnnounceAtMs, pruneStalePeers } from '../members/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { markPeersStale } from '../peering/index.ts';
 import {
   advanceRecoveries,
   checkGuardedRegisters,
-  dropRetired,
+  dropRetiredMembersState,
   sendForwardedRequests,
-  settleLeavingGrants,
+  settleGrantsWhileLeaving,
 } from '../recovery/index.ts';
 import {
   checkLogForRollback,
@@ -50,7 +50,7 @@ import { requestHellos } from './connections.ts';
 /** Runs the register timers that are due, and the work of each heartbeat. */
 export function runRegisterTimers(turn: Turn): void {
   retryOwnProposal(turn);
-  publishOverdueSeeds(turn);
+  publishOverdueSeedProofs(turn);
   if (sendHeartbeatIfDue(turn)) {
     confirmIfOnlyMember(turn);
     checkLogForRollback(turn);
@@ -61,12 +61,12 @@ export function runRegisterTimers(turn: Turn): void {
     seedGuardians(turn);
     pruneAcceptors(turn);
     dropHoldDowns(turn);
-    dropRetired(turn);
+    dropRetiredMembersState(turn);
     checkGuardedRegisters(turn);
-    reclaimLeftovers(turn);
+    reclaimLeftoverSpace(turn);
     relayGrants(turn);
     pruneGrantCounters(turn);
-    clearTooOldAlarms(turn);
+    clearGrantTooOldAlarms(turn);
     coalesceHoldings(turn);
     checkpointsOnHeartbeat(turn);
     pruneStalePeers(turn);
@@ -76,7 +76,7 @@ export function runRegisterTimers(turn: Turn): void {
     reportDepartedContact(turn);
     reportBlocksInUse(turn);
   }
-  settleLeavingGrants(turn);
+  settleGrantsWhileLeaving(turn);
   advanceRecoveries(turn);
   sendForwardedRequests(turn);
   endExpiredHoldDowns(turn);
@@ -121,9 +121,9 @@ export function nextWakeMs(state: State, env: Env): number {
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
   atMs = Math.min(atMs, state.proposeAtMs ?? atMs);
-  const announceAtMs = durableAnnounceAtMs(state, env);
+  const announceAtMs = durableCountAnnounceAtMs(state, env);
   if (announceAtMs > env.nowMs) atMs = Math.min(atMs, announceAtMs);
-  atMs = Math.min(atMs, unguardedWakeMs(state, env));
+  atMs = Math.min(atMs, guardianWaitEndMs(state, env));
   const firstSyncEndMs = firstSyncDeadlineMs(state) ?? 0;
   if (firstSyncEndMs > env.nowMs) atMs = Math.min(atMs, firstSyncEndMs);
   for (const { to } of estateOf(state).outbox) {
@@ -155,7 +155,7 @@ function leavingWakeMs(state: State, { nowMs, replica }: Env): number {
 }
 
 /** The time at which a node that needs space stops waiting for guardians. */
-function unguardedWakeMs(state: State, env: Env): number {
+function guardianWaitEndMs(state: State, env: Env): number {
   const waitMs = state.isExchangeDeferred ? guardiansWaitMs({ state, env }) : 0;
   return waitMs > 0 ? env.nowMs + waitMs : Number.POSITIVE_INFINITY;
 }

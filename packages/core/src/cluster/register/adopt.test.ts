@@ -6,7 +6,7 @@ import { restoreProof } from '../reducer/testEntries.ts';
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import type { Turn } from '../state/index.ts';
-import { adoptRead } from './adopt.ts';
+import { adoptReadValue } from './adopt.ts';
 
 /** What guardians decided. */
 function decided(value: Estate): DecidedCell<Estate> {
@@ -17,7 +17,7 @@ function decided(value: Estate): DecidedCell<Estate> {
 /** What a node does when it finds this in its register. */
 function finds(node: TestNode, change: Partial<Estate>): readonly string[] {
   const turn = node.turn();
-  adoptRead(turn, decided({ ...node.estate, ...change }));
+  adoptReadValue(turn, decided({ ...node.estate, ...change }));
   return describeEffects(turn.effects);
 }
 
@@ -55,7 +55,7 @@ describe('a value that a node reads from its register', () => {
       const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
       const emit: Turn['emit'] = (_, { type }) => happened.push(type);
       const guardians = setOf(epoch, 'b', 'c', 'e');
-      adoptRead({ ...node.turn(), emit }, decided({ ...node.estate, guardians }));
+      adoptReadValue({ ...node.turn(), emit }, decided({ ...node.estate, guardians }));
       return happened;
     };
     expect(told(3)).toEqual(['guardians']);

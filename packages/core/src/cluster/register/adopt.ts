@@ -13,7 +13,7 @@ import { recordOtherStart } from './clones.ts';
 import { storesRegisterAlone } from './quorum.ts';
 
 /** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
-function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
+function adoptEstate(turn: Turn, decided: DecidedCell<Estate>): void {
   const { ballot, cell } = decided;
   const { state } = turn;
   const { register } = sliceOf(state, 'register');
@@ -60,7 +60,7 @@ function checkForClone(turn: Turn, { bootNonce }: Estate): void {
  * Stops voting as a guardian if the register was last written by a start that this state directory has no record of.
  * The disk was then rolled back or a clone ran, so its copies of other members' registers cannot be trusted.
  */
-function checkNonce(turn: Turn, { bootNonce }: Estate): void {
+function stopVotingIfNonceUnknown(turn: Turn, { bootNonce }: Estate): void {
   const { nonces } = turn.state;
   if (bootNonce === '' || nonces.length === 0 || nonces.includes(bootNonce)) return;
   // The nonce that this node has already stored is no sign of a new rollback. The node reads it again after a census
@@ -72,31 +72,31 @@ function checkNonce(turn: Turn, { bootNonce }: Estate): void {
 }
 
 /** Adopts this node's decided proposal and queues it for storage. Its consequences wait until it is stored. */
-export function adoptDecided(turn: Turn, decided: DecidedCell<Estate>): void {
+export function adoptDecidedProposal(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
   const applied = register.writing;
   register.writing = undefined;
-  if (applied === undefined) return adoptRead(turn, decided);
+  if (applied === undefined) return adoptReadValue(turn, decided);
   const entries = applied.flatMap(({ change }) =>
     change?.kind === 'accept' ? [change.record] : [],
   );
-  adopt(turn, decided);
+  adoptEstate(turn, decided);
   register.decided.push({ applied, entries });
 }
 
 /**
  * Adopts a decided value from a read. Its writer may be this node, an heir, a guardian or another start of this node.
  */
-export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
+export function adoptReadValue(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
   const isFirst = !register.isRead;
   register.isRead = true;
   // Only other guardians can confirm that this node was not forgotten while it was suspended. Its own disk cannot.
   if (register.doubt === 'read' && !storesRegisterAlone(turn.state)) register.doubt = undefined;
-  if (isFirst) checkNonce(turn, decided.cell.value);
+  if (isFirst) stopVotingIfNonceUnknown(turn, decided.cell.value);
   const isKnown = !isFirst && isSameValue(register.value, decided);
   register.mayHoldUnknownCommits ||= !isKnown;
-  adopt(turn, decided);
+  adoptEstate(turn, decided);
   // Store the value only if it is new. A peer that triggers reads must not be able to trigger a disk write each time.
   if (!isKnown) register.decided.push({ applied: [], entries: [] });
 }

@@ -11,7 +11,12 @@ import { fromHex, toHex } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
-import { type DisownedStart, type Input, type Message, maxDisowned } from '../contract/index.ts';
+import {
+  type DisownedStart,
+  type Input,
+  type Message,
+  maxDisownedStarts,
+} from '../contract/index.ts';
 import { stepAcceptors } from '../guarding/index.ts';
 import { connectedPeers, noteAwaitsOperator } from '../members/index.ts';
 import { isClone, send, sliceOf, type Turn } from '../state/index.ts';
@@ -19,7 +24,7 @@ import { storesRegisterAlone } from './quorum.ts';
 import { awaitOperator, storeCloneRecord } from './unconfirmed.ts';
 
 /** Loads what earlier starts stored about clones, and applies the operator's adoption. */
-export function startClones(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
+export function loadCloneRecord(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   const { clones } = sliceOf(turn.state, 'register');
   const { bootNonce, earlierStarts = [] } = input;
   clones.record = input.clones ?? clones.record;
@@ -44,7 +49,7 @@ function signingBytes({ state }: Turn, start: string): Uint8Array {
 export function recordOtherStart({ state }: Turn, start: string): void {
   const { otherStarts, ownStarts } = sliceOf(state, 'register').clones;
   if (start === '' || ownStarts.includes(start) || otherStarts.has(start)) return;
-  if (otherStarts.size < maxDisowned) otherStarts.set(start, false);
+  if (otherStarts.size < maxDisownedStarts) otherStarts.set(start, false);
 }
 
 /** Notes that a peer is in contact with another start of this node. */
@@ -109,7 +114,7 @@ function storeDisowned(turn: Turn, statement: DisownedStart): void {
   const others = record.disowned.filter(
     ({ member }) => member !== statement.member && !turn.env.replica.registers.isGone(member),
   );
-  const latest = [...disownedStarts(turn, statement.member), statement].slice(-maxDisowned);
+  const latest = [...disownedStarts(turn, statement.member), statement].slice(-maxDisownedStarts);
   storeCloneRecord(turn, { ...record, disowned: [...others, ...latest] });
 }
 
@@ -139,7 +144,7 @@ function notifyClone(turn: Turn, member: MemberId): void {
 }
 
 /** The start that sent a message, if the message names it. */
-function senderStart(message: Message): string | undefined {
+function senderBootNonce(message: Message): string | undefined {
   if (message.type === 'hello' || message.type === 'heartbeat') return message.bootNonce;
   if (message.type === 'register' && 'ballot' in message.ask) return message.ask.ballot.bootNonce;
   return undefined;
@@ -147,7 +152,7 @@ function senderStart(message: Message): string | undefined {
 
 /** Learns what a member's message says about clones. Returns false if its sender or this node is one. */
 export function passesCloneCheck(turn: Turn, from: MemberId, message: Message): boolean {
-  if (isDisowned(turn, from, senderStart(message))) {
+  if (isDisowned(turn, from, senderBootNonce(message))) {
     notifyClone(turn, from);
     return false;
   }

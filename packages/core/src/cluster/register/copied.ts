@@ -23,7 +23,7 @@ import { guardiansOf, storesRegisterAlone } from './quorum.ts';
 import { markCopyConfirmed } from './unconfirmed.ts';
 
 /** Two quorums of this many guardians may share only one of them. */
-const fragileGuardianCount = 3;
+const fragileQuorumGuardianCount = 3;
 
 /** True until peers or an operator have confirmed a state directory that may be a copy. */
 export function isUnconfirmedCopy(state: NodeState): boolean {
@@ -49,7 +49,10 @@ function silentPeers(node: NodeContext): readonly MemberId[] {
   const all = storesRegisterAlone(node.state) ? currentMembers(node) : members;
   const peers = all.filter((each) => each !== member && !hasDeparted(node, each));
   const silent = peers.filter((each) => !copied?.isCopyBySender.has(each));
-  const needed = Math.max(fragileGuardianCount - 1, members.includes(member) ? quorum - 1 : quorum);
+  const needed = Math.max(
+    fragileQuorumGuardianCount - 1,
+    members.includes(member) ? quorum - 1 : quorum,
+  );
   return peers.length - silent.length >= needed ? [] : silent;
 }
 
@@ -60,7 +63,10 @@ function requiredGuardians(node: NodeContext, key: string): readonly MemberId[] 
   const ballotAtStart = copied?.ballots.get(key);
   if (ballotAtStart === undefined || record?.accepted === undefined) return [];
   const { owner, set, accepted, abstains } = record;
-  if (set.members.length !== fragileGuardianCount || !sameBallot(accepted.ballot, ballotAtStart))
+  if (
+    set.members.length !== fragileQuorumGuardianCount ||
+    !sameBallot(accepted.ballot, ballotAtStart)
+  )
     return [];
   const isEpochOver = (node.env.replica.registers.latest(owner)?.epoch ?? 0) > set.epoch;
   if (isEpochOver || abstains !== undefined) return [];
@@ -69,7 +75,7 @@ function requiredGuardians(node: NodeContext, key: string): readonly MemberId[] 
 }
 
 /** The members that this node's copied state directory still waits for. */
-export function awaitedByCopy(node: NodeContext): readonly MemberId[] {
+export function membersAwaitedToConfirmCopy(node: NodeContext): readonly MemberId[] {
   const { copied, acceptors, member } = internalState(node.state);
   if (copied === undefined) return [];
   if (!copied.hasEnoughHellos) return silentPeers(node);
@@ -96,7 +102,7 @@ export function withholdsVote(turn: Turn, from: MemberId, request: Ask<Estate, C
 }
 
 /** Counts a peer's `hello`. If the peer is a copied guardian of this node, plans the rewrite that makes it current. */
-export function recordCopyHello(
+export function recordHelloForCopyCheck(
   turn: Turn,
   from: MemberId,
   { isCopied }: Extract<Message, { type: 'hello' }>,
@@ -108,15 +114,16 @@ export function recordCopyHello(
 }
 
 /** Rewrites this node's register for a copied guardian, as soon as no write is under way. */
-export function rewriteIfRequested(turn: Turn): void {
+export function rewriteRegisterIfRequested(turn: Turn): void {
   if (turn.state.wantsRewrite && mayOpenBlocks(turn.state)) readOwnRegister(turn);
 }
 
 /** Advances the confirmation. Returns true when the node begins to vote, and so can accept its owners' rewrites. */
-export function confirmCopy(turn: Turn): boolean {
+export function confirmCopiedStateDirectory(turn: Turn): boolean {
   const slice = sliceOf(turn.state, 'register');
   const { copied } = slice;
-  if (copied === undefined || copied.needsOperator || awaitedByCopy(turn).length > 0) return false;
+  if (copied === undefined || copied.needsOperator || membersAwaitedToConfirmCopy(turn).length > 0)
+    return false;
   if (copied.hasEnoughHellos) {
     if (slice.booted) markCopyConfirmed(turn);
     return false;

@@ -13,7 +13,7 @@ import {
   activeMembers,
   isCordoned,
   isDrainingOrDeleted,
-  isOnlyOneStaying,
+  isOnlyOneMemberStaying,
   isReachable,
   seemsAlive,
   unreachableMs,
@@ -46,7 +46,7 @@ export function chooseDrainGuardians(
   const cordoned = answering.filter(({ member }) => isCordoned(state, member));
   const keepsMinGuardians =
     staying.length + answering.length >= minGuardians && staying.length + cordoned.length >= 2;
-  if (isOnlyOneStaying(state) && !keepsMinGuardians) return toGuardians(staying);
+  if (isOnlyOneMemberStaying(state) && !keepsMinGuardians) return toGuardians(staying);
   const cordonScore = (candidate: Candidate): number => Number(cordoned.includes(candidate));
   const reachableScore = ({ member }: Candidate): number => Number(isReachable(state, member));
   const incumbentScore = ({ member }: Candidate): number =>

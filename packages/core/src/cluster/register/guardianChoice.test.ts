@@ -3,7 +3,7 @@ import { setOf } from '../../register/fixtures.ts';
 import { Random } from '../../testing/chance/index.ts';
 import { announcements, sealProof } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
-import { planReplacement } from './guardianChoice.ts';
+import { planGuardianReplacement } from './guardianChoice.ts';
 
 const many = Array.from({ length: 300 }, (_, at) => `m${at}`);
 
@@ -19,7 +19,7 @@ it.each([1, 2, 3, 4, 5, 6])(
     node.connect('d', 'e');
     const look = (): readonly string[] | undefined => {
       const turn = node.turn();
-      const found = planReplacement(turn, 'b', setOf(2, 'a', 'c', 'd', 'e'));
+      const found = planGuardianReplacement(turn, 'b', setOf(2, 'a', 'c', 'd', 'e'));
       const called = turn.effects.flatMap((effect) => (effect.type === 'send' ? [effect.to] : []));
       node.connect(...called);
       return found?.map(({ member }) => member);

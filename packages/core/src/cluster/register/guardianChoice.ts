@@ -4,20 +4,24 @@ import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { getOrCompute, memoized } from '../../memoized.ts';
-import { fillGuardians, largeSetSize, smallSetSize } from '../../register/guardians.ts';
+import {
+  fillGuardians,
+  largeGuardianSetSize,
+  smallGuardianSetSize,
+} from '../../register/guardians.ts';
 import { type Candidate, chooseGuardians, quorumOf, sameSet } from '../../register/index.ts';
-import { mayMoveForDrain } from '../guarding/index.ts';
+import { mayChangeGuardiansForDrain } from '../guarding/index.ts';
 import {
   activeMembers,
   awaitsOperator,
   connectedPeers,
   currentMembers,
-  hasDrains,
+  hasActiveDrainOrder,
   hasJustReconnected,
   isCordoned,
   isDraining,
   isDrainingOrDeleted,
-  isOwnSealed,
+  isOwnRegisterSealed,
   isReachable,
   seemsAlive,
   silentMs,
@@ -25,11 +29,16 @@ import {
 } from '../members/index.ts';
 import { dialExpiryHeartbeats, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { chooseDrainGuardians } from './drainGuardians.ts';
-import { isLongLost, isLongUnreachable, isUnreachable, withoutFlapping } from './lostGuardians.ts';
-import { withoutDeclined } from './nonVoting.ts';
+import {
+  isDepartedOrLongAbsent,
+  isLongUnreachable,
+  isUnreachable,
+  withoutFlappingCandidates,
+} from './lostGuardians.ts';
+import { withoutDecliningCandidates } from './nonVoting.ts';
 
 /** The cluster size from which guardians store a register, instead of its owner alone. */
-export const minGuardedMembers = 3;
+export const minMembersForGuardians = 3;
 
 /**
  * How long an owner waits for a drawn member to connect, in milliseconds. A joining node draws from all members: if it
@@ -56,21 +65,22 @@ export function wantedGuardians(
   { lost = [], isConnectedOnly = false }: DrawOptions = {},
 ): readonly Guardian[] {
   const { state } = turn;
-  const isNew = isUnguarded(owner, current);
+  const isOwnerUnguarded = isUnguarded(owner, current);
   const isOwn = owner === state.member;
   // This node is still dialing the members that it drew last, so it prefers them to a new draw.
-  const preferred = [...(isNew ? [] : current), ...(isOwn ? state.register.drawn : [])];
+  const preferred = [...(isOwnerUnguarded ? [] : current), ...(isOwn ? state.register.drawn : [])];
   const alwaysSampled = [
     ...preferred.map(({ member }) => member),
     ...(isConnectedOnly ? connectedPeers(turn) : []),
   ];
   const mayConnect = (member: MemberId): boolean =>
     !isConnectedOnly &&
-    (isWorthDialling(turn, member) || (isNew && silentMs(turn, member) < connectTimeoutMs));
+    (isWorthDialling(turn, member) ||
+      (isOwnerUnguarded && silentMs(turn, member) < connectTimeoutMs));
   const candidates: Candidate[] = [];
   for (const member of isOwn ? sampleMembers(turn, alwaysSampled) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
-    if (member === state.member && !isOwn && isOwnSealed(turn)) continue;
+    if (member === state.member && !isOwn && isOwnRegisterSealed(turn)) continue;
     const isCurrent = current.some((each) => each.member === member);
     if (!isCurrent && awaitsOperator(state, member)) continue;
     const isAvailable =
@@ -81,16 +91,20 @@ export function wantedGuardians(
   }
   const staying = candidates.filter(({ member }) => !isDraining(state, member));
   // A joining node accepts overloaded members too: it has no space until it has guardians.
-  const underloaded = isNew ? staying : withoutOverloaded(turn, staying, current);
+  const underloaded = isOwnerUnguarded ? staying : withoutOverloaded(turn, staying, current);
   const eligible = isOwn
-    ? filterOwnCandidates(turn, underloaded, lost.length > 0 ? smallSetSize : minGuardedMembers)
+    ? filterOwnCandidates(
+        turn,
+        underloaded,
+        lost.length > 0 ? smallGuardianSetSize : minMembersForGuardians,
+      )
     : underloaded;
-  if (hasDrains(state) && eligible.length < minGuardedMembers) {
+  if (hasActiveDrainOrder(state) && eligible.length < minMembersForGuardians) {
     const draining = candidates.filter(({ member }) => isDraining(state, member));
     return chooseDrainGuardians(turn, owner, { staying: eligible, draining }, current);
   }
   // Prefer the current guardians, because the random choice differs from node to node and after every join.
-  return chooseGuardians(eligible, owner, drawSeed(turn, owner), preferred);
+  return chooseGuardians(eligible, owner, seedForGuardianDraw(turn, owner), preferred);
 }
 
 /**
@@ -102,10 +116,14 @@ function filterOwnCandidates(
   all: readonly Candidate[],
   minCount: number,
 ): readonly Candidate[] {
-  return withoutFlapping(
+  return withoutFlappingCandidates(
     turn,
-    withoutDeclined(turn, withoutRelieved(turn, all, smallSetSize), minCount),
-    smallSetSize,
+    withoutDecliningCandidates(
+      turn,
+      withoutOverloadedPick(turn, all, smallGuardianSetSize),
+      minCount,
+    ),
+    smallGuardianSetSize,
   );
 }
 
@@ -131,14 +149,14 @@ export function isUnguarded(owner: MemberId, current: readonly Guardian[]): bool
   return current.some(({ member }) => member === owner);
 }
 
-/** Caches the seeds of `drawSeed`: a node draws guardians at every heartbeat, and a signature is expensive. */
+/** Caches the seeds of `seedForGuardianDraw`: a node draws guardians at every heartbeat, and a signature is expensive. */
 const seedCache = new WeakMap<Signer, (text: string) => string>();
 
 /**
  * The seed for drawing an owner's guardians. It is this node's secret, so an attacker cannot craft a member id that
  * will be drawn.
  */
-function drawSeed({ state, env }: Turn, owner: MemberId): string {
+function seedForGuardianDraw({ state, env }: Turn, owner: MemberId): string {
   const signText = getOrCompute(seedCache, env.signer, (signer) =>
     memoized(16, (text) => toHex(signer.sign(utf8(text)))),
   );
@@ -176,7 +194,7 @@ function sampleMembers(turn: Turn, preferred: readonly MemberId[]): Iterable<Mem
   const living = activeMembers(turn);
   if (living.length <= sampleSize) return living;
   const staying = living.filter((member) => !isDraining(turn.state, member));
-  if (staying.length < minGuardedMembers)
+  if (staying.length < minMembersForGuardians)
     staying.push(...living.filter((member) => isCordoned(turn.state, member)));
   const sample = new Set(preferred);
   for (const member of sample) if (!living.includes(member)) sample.delete(member);
@@ -206,7 +224,7 @@ export function pickOverloadedGuardian(turn: Turn): void {
     return isOverloaded && env.random() < (registerCount - maxGuardedRegisters) / registerCount;
   });
   sliceOf(state, 'register').register.relieved =
-    isLargeCluster(state) && !hasDrains(state) ? overloaded?.member : undefined;
+    isLargeCluster(state) && !hasActiveDrainOrder(state) ? overloaded?.member : undefined;
 }
 
 /** True if a guardian should get no more registers. Never in a small cluster, which may have no alternative. */
@@ -223,11 +241,13 @@ function withoutOverloaded(
   const underloaded = all.filter(
     (each) => current.some(({ member }) => member === each.member) || !isAtCapacity(turn, each),
   );
-  return hasDrains(turn.state) && underloaded.length <= largeSetSize ? all : underloaded;
+  return hasActiveDrainOrder(turn.state) && underloaded.length <= largeGuardianSetSize
+    ? all
+    : underloaded;
 }
 
 /** The candidates without the overloaded guardian that `pickOverloadedGuardian` picked, if at least `minCount` remain. */
-function withoutRelieved(
+function withoutOverloadedPick(
   { state }: Turn,
   candidates: readonly Candidate[],
   minCount: number,
@@ -242,7 +262,7 @@ function withoutRelieved(
  * Returns the owner's set of guardians with other members in place of unreachable guardians. It shrinks only from six
  * to four. Undefined when no guardian is unreachable, no quorum is left, or there are too few other members.
  */
-export function planSubstitution(
+export function planGuardianSubstitution(
   turn: Turn,
   owner: MemberId,
   set: GuardianSet,
@@ -260,7 +280,9 @@ export function planSubstitution(
   const hasEnoughCandidates = staying.length + connected.length >= length;
   const members = fillGuardians(staying, hasEnoughCandidates ? connected : others, length);
   if (members.length === length) return members;
-  return staying.length === smallSetSize ? fillGuardians(staying, [], smallSetSize) : undefined;
+  return staying.length === smallGuardianSetSize
+    ? fillGuardians(staying, [], smallGuardianSetSize)
+    : undefined;
 }
 
 /**
@@ -298,16 +320,16 @@ function substituteCandidates(
  * Chooses a new, possibly smaller set of guardians once a guardian has departed or was unreachable for the reclaim
  * delay, or for a drain. Returns undefined if there is no such reason, or if too few other members are connected.
  */
-export function planReplacement(
+export function planGuardianReplacement(
   turn: Turn,
   owner: MemberId,
   set: GuardianSet,
 ): readonly Guardian[] | undefined {
   const isLost = ({ member }: Guardian): boolean =>
-    member !== turn.state.member && isLongLost(turn, member);
-  if (!set.members.some(isLost) && !mayMoveForDrain(turn, owner, set)) return undefined;
+    member !== turn.state.member && isDepartedOrLongAbsent(turn, member);
+  if (!set.members.some(isLost) && !mayChangeGuardiansForDrain(turn, owner, set)) return undefined;
   const members = wantedGuardians(turn, owner, set.members);
-  const minCount = hasDrains(turn.state) ? 1 : minGuardedMembers;
+  const minCount = hasActiveDrainOrder(turn.state) ? 1 : minMembersForGuardians;
   if (members.length < minCount || sameSet({ ...set, members }, set)) return undefined;
   return areConnected(turn, members) ? members : undefined;
 }

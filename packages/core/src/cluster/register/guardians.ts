@@ -7,14 +7,18 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
-import { largeSetSize, minMembersForLargeSet, smallSetSize } from '../../register/guardians.ts';
+import {
+  largeGuardianSetSize,
+  minMembersForLargeSet,
+  smallGuardianSetSize,
+} from '../../register/guardians.ts';
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import {
   hasSynchronized,
-  isDeleted,
   isDrainingOrDeleted,
-  isOnlyOneStaying,
+  isMemberDeleted,
+  isOnlyOneMemberStaying,
 } from '../members/index.ts';
 import { isBusy, shortenBackoff } from '../proposing/index.ts';
 import { isLargeCluster, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
@@ -22,10 +26,14 @@ import {
   areConnected,
   connectTimeoutMs,
   isUnguarded,
-  minGuardedMembers,
+  minMembersForGuardians,
   wantedGuardians,
 } from './guardianChoice.ts';
-import { isLongLost, noteReplaced, unreachableGuardians } from './lostGuardians.ts';
+import {
+  isDepartedOrLongAbsent,
+  recordReplacedGuardians,
+  unreachableGuardians,
+} from './lostGuardians.ts';
 import { hasNonVoter } from './nonVoting.ts';
 import { changeGuardians } from './own.ts';
 import { storesRegisterAlone } from './quorum.ts';
@@ -55,14 +63,15 @@ export function ensureGuardians(turn: Turn): void {
   if (isPublishingProof(state, state.member)) return;
   if (awaitsCheckpoint(turn)) return;
   register.isSetStale = false;
-  const awaited = pendingGuardians(turn);
-  if (awaited === undefined) register.lookAtMs = Number.POSITIVE_INFINITY;
+  const awaitedGuardians = pendingGuardians(turn);
+  if (awaitedGuardians === undefined) register.lookAtMs = Number.POSITIVE_INFINITY;
   const { member, store } = state;
   const current = register.proposing?.proposer.set ?? { epoch: 1, members: [{ member, store }] };
   const lost = unreachableGuardians(turn, current);
-  const members = changedGuardians(turn, current, lost, awaited);
-  if (members !== undefined && !areConnected(turn, members, awaited !== undefined)) {
-    if (awaited === undefined) scheduleRedraw(turn, members, isUnguarded(member, current.members));
+  const members = changedGuardians(turn, current, lost, awaitedGuardians);
+  if (members !== undefined && !areConnected(turn, members, awaitedGuardians !== undefined)) {
+    if (awaitedGuardians === undefined)
+      scheduleRedraw(turn, members, isUnguarded(member, current.members));
     return;
   }
   // Clear the candidate guardians, or this node would keep waiting for them after their deadline.
@@ -70,7 +79,7 @@ export function ensureGuardians(turn: Turn): void {
   if (members === undefined) return;
   register.abstaining.clear();
   register.relieved = undefined;
-  noteReplaced(turn, lost, members);
+  recordReplacedGuardians(turn, lost, members);
   changeGuardians(turn, members);
 }
 
@@ -95,10 +104,13 @@ function changedGuardians(
     isLargeCluster(turn.state) && lost.length === 0 && areGuardiansHealthy(turn, current);
   if (isIntact && !mayImproveGuardians(turn, current)) return undefined;
   const members = awaited ?? nextGuardians(turn, current, lost);
-  const isSame = sameSet({ ...current, members }, current) && !hasNonVoter(turn, current);
-  if (members.length === 0 || isSame) return undefined;
-  const shrinks = members.length < minGuardedMembers && current.members.length >= minGuardedMembers;
-  return shrinks && needsGuardians(turn) && !isOnlyOneStaying(turn.state) ? undefined : members;
+  const isSetUnchanged = sameSet({ ...current, members }, current) && !hasNonVoter(turn, current);
+  if (members.length === 0 || isSetUnchanged) return undefined;
+  const shrinks =
+    members.length < minMembersForGuardians && current.members.length >= minMembersForGuardians;
+  return shrinks && needsGuardians(turn) && !isOnlyOneMemberStaying(turn.state)
+    ? undefined
+    : members;
 }
 
 /**
@@ -112,18 +124,18 @@ function nextGuardians(
   lost: readonly MemberId[],
 ): readonly Guardian[] {
   const { member, register } = turn.state;
-  const draw = (isConnectedOnly: boolean): readonly Guardian[] => {
+  const drawGuardians = (isConnectedOnly: boolean): readonly Guardian[] => {
     if (lost.length > 0) {
       const others = wantedGuardians(turn, member, current, { lost, isConnectedOnly });
-      if (others.length >= Math.min(smallSetSize, current.length)) return others;
+      if (others.length >= Math.min(smallGuardianSetSize, current.length)) return others;
     }
     return wantedGuardians(turn, member, current, { isConnectedOnly });
   };
-  const connected = register.drawn.length > 0 ? draw(true) : [];
-  const isEnough =
-    connected.length >= Math.max(smallSetSize, current.length) &&
+  const connected = register.drawn.length > 0 ? drawGuardians(true) : [];
+  const areEnoughConnected =
+    connected.length >= Math.max(smallGuardianSetSize, current.length) &&
     !connected.some((each) => lost.includes(each.member));
-  return isEnough ? connected : draw(false);
+  return areEnoughConnected ? connected : drawGuardians(false);
 }
 
 /**
@@ -136,10 +148,12 @@ function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
   const isHealthy = ({ member, store }: Guardian): boolean =>
     member !== relieved &&
     members.get(member)?.store === store &&
-    !isLongLost(turn, member) &&
+    !isDepartedOrLongAbsent(turn, member) &&
     !isDrainingOrDeleted(turn.state, member);
   return (
-    set.members.length >= smallSetSize && set.members.every(isHealthy) && !hasNonVoter(turn, set)
+    set.members.length >= smallGuardianSetSize &&
+    set.members.every(isHealthy) &&
+    !hasNonVoter(turn, set)
   );
 }
 
@@ -149,7 +163,7 @@ function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
  */
 function mayImproveGuardians({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;
-  const isSmall = members.length < largeSetSize;
+  const isSmall = members.length < largeGuardianSetSize;
   if (isSmall && replica.present.size >= minMembersForLargeSet) return true;
   const ownZone = replica.members.get(state.member)?.zone;
   // Assume that if this node has no zone, the other members have none either, and skip counting them.
@@ -186,10 +200,10 @@ function scheduleRedraw(
 function pendingGuardians({ state, env }: Turn): readonly Guardian[] | undefined {
   const { drawn, lookAtMs } = state.register;
   const { registers } = env.replica;
-  const isExpired = drawn.length === 0 || env.nowMs >= lookAtMs || !isLargeCluster(state);
+  const isDrawExpired = drawn.length === 0 || env.nowMs >= lookAtMs || !isLargeCluster(state);
   const isUnfit = ({ member }: Guardian): boolean =>
-    registers.isGone(member) || isDeleted(state, member);
-  return isExpired || drawn.some(isUnfit) ? undefined : drawn;
+    registers.isGone(member) || isMemberDeleted(state, member);
+  return isDrawExpired || drawn.some(isUnfit) ? undefined : drawn;
 }
 
 /** True if the guardians should be reconsidered: the membership changed, or drawn guardians did not connect in time. */

@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
-import { isServing } from '../blocks/index.ts';
+import { isServingAddresses } from '../blocks/index.ts';
 import { ownHoldDownReport, stepAcceptors } from '../guarding/index.ts';
 import { raiseAlarm, send, sliceOf, type Turn } from '../state/index.ts';
 import { recordCloneReport, recordOtherStart } from './clones.ts';
@@ -19,7 +19,7 @@ export function sendHeartbeatIfDue(turn: Turn): boolean {
   stepAcceptors(turn, { type: 'heartbeat' });
   // A quarantined node sends heartbeats as long as it still allocates, as after a wipe, so that it does not appear
   // dead.
-  if (state.booted && (!state.isInDoubt || isServing(state))) sendHeartbeat(turn, false);
+  if (state.booted && (!state.isInDoubt || isServingAddresses(state))) sendHeartbeat(turn, false);
   return true;
 }
 

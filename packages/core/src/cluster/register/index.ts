@@ -15,18 +15,18 @@ export {
   passesCloneCheck,
 } from './clones.ts';
 export {
-  awaitedByCopy,
-  confirmCopy,
+  confirmCopiedStateDirectory,
   isUnconfirmedCopy,
-  recordCopyHello,
-  rewriteIfRequested,
+  membersAwaitedToConfirmCopy,
+  recordHelloForCopyCheck,
+  rewriteRegisterIfRequested,
   withholdsVote,
 } from './copied.ts';
 export {
-  minGuardedMembers,
+  minMembersForGuardians,
   pickOverloadedGuardian,
-  planReplacement,
-  planSubstitution,
+  planGuardianReplacement,
+  planGuardianSubstitution,
 } from './guardianChoice.ts';
 export {
   ensureGuardians,
@@ -47,20 +47,20 @@ export { nonVotersIn } from './nonVoting.ts';
 export {
   closeOwnRegister,
   mayWriteRegister,
-  onOwnAnswer,
+  onOwnRegisterAnswer,
   onRegisterStored,
   onRegisterStoreFailed,
   openInitialAcceptor,
-  openUnknownCommits,
+  openRediscoveredBlocks,
   proposeChanges,
   proposeToSelf,
   readOwnRegister,
   retryOwnProposal,
   seedGuardians,
-  takeDecided,
+  takeDecidedWrites,
 } from './own.ts';
 export { type Guardians, guardiansOf, hasOwnQuorum, storesRegisterAlone } from './quorum.ts';
-export { hasLostQuorum, resumeRestoredRegister, signLostQuorum } from './restored.ts';
+export { hasLostQuorum, resumeRestoredRegister, signLostQuorumStatement } from './restored.ts';
 export { checkLogForRollback, checkRecordsForRollback } from './rollback.ts';
 export {
   awaitsConfirmation,
@@ -68,12 +68,12 @@ export {
   bootWhenReady,
   checkHelloCounters,
   confirmIfOthersDeleted,
-  isConfirmed,
+  isStartConfirmed,
   onRegisterProof,
   requireConfirmation,
   rereadIfReclaimed,
   start,
   waiveConfirmation,
 } from './start.ts';
-export { isOnlyMachineChanged, needsOperator } from './unconfirmed.ts';
+export { isQuarantinedForMachineId, needsOperator } from './unconfirmed.ts';
 export { guardiansWaitMs, lacksGuardians, mayAcceptSpace, missingGuardians } from './unguarded.ts';

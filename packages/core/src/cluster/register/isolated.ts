@@ -17,10 +17,10 @@ export function isIsolated({ alarms }: NodeState): boolean {
 
 /** True while a quorum is reachable and has confirmed this start. A node without guardians is its own quorum. */
 export function hasConfirmedQuorum(state: NodeState): boolean {
-  return storesRegisterAlone(state) || (isConfirmed(state) && hasOwnQuorum(state));
+  return storesRegisterAlone(state) || (isBootedWithoutDoubt(state) && hasOwnQuorum(state));
 }
 
-function isConfirmed({ booted, register }: NodeState): boolean {
+function isBootedWithoutDoubt({ booted, register }: NodeState): boolean {
   return booted && register.doubt === undefined;
 }
 
@@ -40,7 +40,7 @@ export function recoverFromIsolation(turn: Turn): void {
   const { state } = turn;
   if (!isIsolated(state)) return;
   if (state.register.doubt === 'new') readOwnRegister(turn);
-  if (isConfirmed(state) || state.isInDoubt) clearAlarm(turn, 'isolated', '');
+  if (isBootedWithoutDoubt(state) || state.isInDoubt) clearAlarm(turn, 'isolated', '');
 }
 
 /**

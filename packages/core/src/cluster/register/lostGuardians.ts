@@ -25,7 +25,7 @@ export function isLongUnreachable(turn: Turn, member: MemberId): boolean {
  * True for a member that has departed, is revoked, or was unreachable for the reclaim delay. Such a guardian is removed
  * even if that leaves fewer guardians.
  */
-export function isLongLost(turn: Turn, member: MemberId): boolean {
+export function isDepartedOrLongAbsent(turn: Turn, member: MemberId): boolean {
   const { registers, admissions } = turn.env.replica;
   return (
     registers.isGone(member) || !admissions.isAdmitted(member) || isLongUnreachable(turn, member)
@@ -40,17 +40,17 @@ export function unreachableGuardians(turn: Turn, set: GuardianSet): readonly Mem
   const { state, env } = turn;
   const members = set.members.map(({ member }) => member);
   const sinceMs = env.nowMs - Math.min(redialMs, state.tuning.heartbeatMs);
-  const stable = members.filter((member) => {
+  const stableGuardians = members.filter((member) => {
     if (awaitsOperator(state, member)) return false;
     const { connected = false, connectedAtMs = 0 } = state.peers.get(member) ?? {};
     return member === state.member || (connected && connectedAtMs <= sinceMs);
   });
-  if (stable.length < quorumOf(set)) return [];
+  if (stableGuardians.length < quorumOf(set)) return [];
   return members.filter((member) => isUnreachable(turn, member));
 }
 
 /** Remembers for two reclaim delays which of the `lost` guardians are not in the `next` set. */
-export function noteReplaced(
+export function recordReplacedGuardians(
   { state, env }: Turn,
   lost: readonly MemberId[],
   next: readonly Guardian[],
@@ -71,7 +71,7 @@ export function noteReplaced(
  * Filters out candidates that were repeatedly replaced as unreachable guardians, unless fewer than `minCount` would
  * remain. The exclusion lasts for one reclaim delay.
  */
-export function withoutFlapping<G extends Guardian>(
+export function withoutFlappingCandidates<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],
   minCount: number,

@@ -7,7 +7,7 @@
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
 import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
 import type { GoalOutcome } from '../proposing/index.ts';
-import { type NodeState, type Proposing, sliceOf, type Turn } from '../state/index.ts';
+import { type NodeState, type ProposerWithTimer, sliceOf, type Turn } from '../state/index.ts';
 
 /**
  * Records whether the answering guardian still votes. The caller has checked that the answer came from the guardian
@@ -36,9 +36,9 @@ export function recordVotingStatus(
  * If a reconfiguration failed because some new guardians did not confirm that they are ready, excludes those for the
  * reclaim delay. Otherwise one Byzantine or hung member could keep a joining node from ever getting guardians.
  */
-export function excludeUnready(
+export function excludeUnreadyCandidates(
   { state, env }: Turn,
-  phase: Proposing['proposer']['phase'],
+  phase: ProposerWithTimer['proposer']['phase'],
   outcome: GoalOutcome,
 ): GoalOutcome {
   if (phase.kind !== 'enlisting' || outcome?.kind !== 'unreachable') return outcome;
@@ -57,7 +57,7 @@ export function excludeUnready(
  * Returns the candidates for guardian, without those that refused to enlist or recently did not answer. If fewer than
  * `minCount` remain, it leaves out only those that refused.
  */
-export function withoutDeclined<G extends Guardian>(
+export function withoutDecliningCandidates<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],
   minCount: number,

@@ -24,22 +24,22 @@ import {
   acceptorKey,
   addAcceptor,
   dropUnusedAcceptor,
-  publishSeed,
+  publishSeedProof,
   registerRules,
 } from '../guarding/index.ts';
-import { hasDrains } from '../members/index.ts';
+import { hasActiveDrainOrder } from '../members/index.ts';
 import {
   applyAnswer,
   beginGoal,
   checkTimeout,
-  createProposing,
+  createProposingState,
   fetchPreviousSeed,
   type GoalOutcome,
   hasNewerGuardians,
   initialCell,
   isBusy,
   switchGuardians,
-  switchToLatest,
+  switchToLatestGuardians,
 } from '../proposing/index.ts';
 import { isCompleteRecord, isInReplica } from '../replication/index.ts';
 import {
@@ -48,15 +48,15 @@ import {
   estateOf,
   type InFlightWrite,
   type NodeState,
-  type Proposing,
-  type StoredProof,
+  type ProofOfPersist,
+  type ProposerWithTimer,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
 import { requeueIntents } from '../writes/index.ts';
-import { adoptDecided, adoptRead } from './adopt.ts';
+import { adoptDecidedProposal, adoptReadValue } from './adopt.ts';
 import { recordCloneReport } from './clones.ts';
-import { excludeUnready, recordVotingStatus } from './nonVoting.ts';
+import { excludeUnreadyCandidates, recordVotingStatus } from './nonVoting.ts';
 
 /** A failed reconfiguration is retried after this long, and sooner during a drain. Milliseconds. */
 const reconfigureRetryMs = 5_000;
@@ -84,7 +84,7 @@ export function openOwnRegister(turn: Turn): void {
   }
   register.self = undefined;
   const { counter } = register.value.ballot;
-  register.proposing = createProposing(turn, member, state.bootNonce, latest, counter);
+  register.proposing = createProposingState(turn, member, state.bootNonce, latest, counter);
   readOwnRegister(turn);
 }
 
@@ -101,7 +101,7 @@ export function readOwnRegister(turn: Turn): void {
   const read: Goal<Change> = needsProof ? { kind: 'read', proof: true } : { kind: 'read' };
   const goal = slice.wantsRewrite ? rewriteGoal : read;
   slice.wantsRewrite = false;
-  onOutcome(turn, proposing, beginGoal(turn, proposing, goal));
+  onOwnGoalOutcome(turn, proposing, beginGoal(turn, proposing, goal));
 }
 
 /**
@@ -121,8 +121,8 @@ function hasUnacceptedReclaim(turn: Turn): boolean {
 /** True when a write may be proposed to the guardians now. */
 export function mayWriteRegister({ register }: NodeState): boolean {
   const { proposing, isRead, writing } = register;
-  const isKnown = proposing?.proposer.current !== undefined;
-  if (proposing === undefined || !isKnown || !isRead) return false;
+  const isCurrentCellKnown = proposing?.proposer.current !== undefined;
+  if (proposing === undefined || !isCurrentCellKnown || !isRead) return false;
   return !isBusy(proposing) && writing === undefined;
 }
 
@@ -142,7 +142,7 @@ export function proposeChanges(
   if (proposing === undefined || base === undefined)
     throw new Error('register: a write before a read');
   const goal: Goal<Change> = { kind: 'write', changes, base };
-  onOutcome(turn, proposing, beginGoal(turn, proposing, goal));
+  onOwnGoalOutcome(turn, proposing, beginGoal(turn, proposing, goal));
 }
 
 /**
@@ -152,11 +152,11 @@ export function proposeChanges(
 export function changeGuardians(turn: Turn, members: GuardianSet['members']): void {
   const proposing = sliceOf(turn.state, 'register').register.proposing ?? openInitialAcceptor(turn);
   const next = { epoch: proposing.proposer.set.epoch + 1, members };
-  onOutcome(turn, proposing, beginGoal(turn, proposing, { kind: 'move', next }));
+  onOwnGoalOutcome(turn, proposing, beginGoal(turn, proposing, { kind: 'move', next }));
 }
 
 /** Moves the register from plain local storage into a local acceptor, whose signed votes other members can verify. */
-export function openInitialAcceptor(turn: Turn): Proposing {
+export function openInitialAcceptor(turn: Turn): ProposerWithTimer {
   const { state } = turn;
   const { member, store } = state;
   const { register } = sliceOf(state, 'register');
@@ -164,19 +164,19 @@ export function openInitialAcceptor(turn: Turn): Proposing {
   const guardian = { member, store };
   addAcceptor(state, bornRecord(registerRules(turn), member, guardian, cell));
   const set = { epoch: 1, members: [guardian] };
-  const proposing = createProposing(turn, member, state.bootNonce, set, cell.version);
+  const proposing = createProposingState(turn, member, state.bootNonce, set, cell.version);
   register.self = undefined;
   register.proposing = proposing;
   return proposing;
 }
 
 /** Handles a guardian's answer about this node's own register. */
-export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
+export function onOwnRegisterAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing === undefined || answer.guardian.member !== from) return;
   recordVotingStatus(turn, proposing.proposer.set, answer);
   if (answer.type === 'refused' && answer.because === 'nonce') recordCloneReport(turn);
-  onOutcome(turn, proposing, applyAnswer(turn, proposing, from, answer));
+  onOwnGoalOutcome(turn, proposing, applyAnswer(turn, proposing, from, answer));
 }
 
 /** Retries this node's unanswered requests to its guardians. If they were replaced, it asks their successors. */
@@ -186,7 +186,11 @@ export function retryOwnProposal(turn: Turn): void {
   if (proposing === undefined) return;
   followProvenGuardians(turn, proposing);
   const { phase } = proposing.proposer;
-  onOutcome(turn, proposing, excludeUnready(turn, phase, checkTimeout(turn, proposing)));
+  onOwnGoalOutcome(
+    turn,
+    proposing,
+    excludeUnreadyCandidates(turn, phase, checkTimeout(turn, proposing)),
+  );
   // Reread the register if the proposer knows no decided value, which can happen after a failed change of guardians.
   if (proposing.proposer.current === undefined) register.wantsRead = true;
   if (register.doubt !== undefined && !isBusy(proposing)) register.wantsRead = true;
@@ -203,7 +207,7 @@ const maxSeedFetchTries = 6;
  * Switches to the latest guardians that the replicated set proves. An heir or a guardian may have moved the register to
  * them while this node was suspended or cut off.
  */
-function followProvenGuardians(turn: Turn, proposing: Proposing): void {
+function followProvenGuardians(turn: Turn, proposing: ProposerWithTimer): void {
   const { state, env } = turn;
   const latestProvenSet = env.replica.registers.latest(state.member);
   if (latestProvenSet === undefined || latestProvenSet.epoch <= proposing.proposer.set.epoch)
@@ -229,24 +233,24 @@ export function seedGuardians(turn: Turn): void {
 }
 
 /** Handles the outcome of a read, a write or a change of guardians on this node's own register. */
-function onOutcome(turn: Turn, proposing: Proposing, outcome: GoalOutcome): void {
+function onOwnGoalOutcome(turn: Turn, proposing: ProposerWithTimer, outcome: GoalOutcome): void {
   if (outcome === undefined) return;
   const { register } = sliceOf(turn.state, 'register');
   const { seed } = proposing.proposer;
-  if (seed !== undefined) publishSeed(turn, turn.state.member, seed);
+  if (seed !== undefined) publishSeedProof(turn, turn.state.member, seed);
   switch (outcome.kind) {
     case 'decided':
       if (register.writing === undefined && hasNewerGuardians(turn, proposing))
-        return rereadFromLatest(turn, proposing);
-      return adoptDecided(turn, outcome.value);
+        return rereadFromLatestGuardians(turn, proposing);
+      return adoptDecidedProposal(turn, outcome.value);
     case 'conflict':
     case 'uncertain': {
       const retryIntents = register.writing?.map((each) => each.intent) ?? [];
       register.writing = undefined;
       requeueIntents(turn, retryIntents);
       return hasNewerGuardians(turn, proposing)
-        ? rereadFromLatest(turn, proposing)
-        : adoptRead(turn, outcome.value);
+        ? rereadFromLatestGuardians(turn, proposing)
+        : adoptReadValue(turn, outcome.value);
     }
     case 'unreachable':
       return postponeReconfiguration(turn);
@@ -263,8 +267,8 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: GoalOutcome): void
  * Rereads this node's register from the latest guardians, after former guardians answered as if they had never been
  * replaced. Example: a quorum of the former guardians was restored from day-old snapshots.
  */
-function rereadFromLatest(turn: Turn, proposing: Proposing): void {
-  switchToLatest(turn, proposing);
+function rereadFromLatestGuardians(turn: Turn, proposing: ProposerWithTimer): void {
+  switchToLatestGuardians(turn, proposing);
   sliceOf(turn.state, 'register').register.wantsRead = true;
 }
 
@@ -287,7 +291,7 @@ function revertToLocalStorage(state: NodeState): void {
 /** Keeps the current guardians and schedules a retry, because some of the proposed guardians did not answer. */
 function postponeReconfiguration({ state, env }: Turn): void {
   const { register } = sliceOf(state, 'register');
-  const pauseMs = hasDrains(state) ? state.tuning.registerMs : reconfigureRetryMs;
+  const pauseMs = hasActiveDrainOrder(state) ? state.tuning.registerMs : reconfigureRetryMs;
   register.moveAtMs = env.nowMs + pauseMs * (1 + env.random());
   register.isSetStale = true;
   revertToLocalStorage(state);
@@ -297,7 +301,7 @@ function postponeReconfiguration({ state, env }: Turn): void {
 // guardians, their votes decide the write first, and the node stores it afterwards.
 
 /** Removes and returns the writes that guardians decided and this node has not stored yet, for the next persist. */
-export function takeDecided({ state }: Turn): readonly DecidedWrite[] {
+export function takeDecidedWrites({ state }: Turn): readonly DecidedWrite[] {
   const { register } = sliceOf(state, 'register');
   const { decided } = register;
   register.decided = [];
@@ -331,7 +335,7 @@ export function onRegisterStoreFailed({ state }: Turn, { isSelf, decided }: InFl
  * Opens committed blocks that this start does not remember committing: a value read from the guardians may include a
  * write that seemed lost. Waits until that value is stored here.
  */
-export function openUnknownCommits(turn: Turn, durable: StoredProof): void {
+export function openRediscoveredBlocks(turn: Turn, durable: ProofOfPersist): void {
   const { register } = sliceOf(turn.state, 'register');
   if (!register.mayHoldUnknownCommits || register.decided.length > 0) return;
   register.mayHoldUnknownCommits = false;

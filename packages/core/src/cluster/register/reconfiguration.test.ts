@@ -36,7 +36,7 @@ function goBack(node: SimNode, isSo: () => boolean): void {
   node.start();
 }
 
-// Only the owner's disk had the Stop, and the set has only its votes. With seeds 3 and 5, the owner gets a `hello` before they are published.
+// Only the owner's disk had the reconfiguration, and the set has only its votes. With seeds 3 and 5, the owner gets a `hello` before they are published.
 it.each([1, 2, 3, 5])(
   'a rolled-back owner seeds a guardian that was also rolled back, seed %i',
   (seed) => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type Base, buildCheckpoint } from '../../checkpoint/index.ts';
+import { buildCheckpoint, type CheckpointBase } from '../../checkpoint/index.ts';
 import { heldPrefixes } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { enlistedRecord, guardianKey } from '../../register/index.ts';
-import { adoptCheckpoint, baseAt, currentCut } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, computeBaseAt, currentCut } from '../../replica/checkpoints.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import {
   founder,
@@ -17,7 +17,7 @@ import {
 } from '../reducer/testEntries.ts';
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
-import { hasLostQuorum, signLostQuorum } from './restored.ts';
+import { hasLostQuorum, signLostQuorumStatement } from './restored.ts';
 
 const four = setOf(2, 'b', 'c', 'd', 'e');
 
@@ -56,7 +56,7 @@ describe("in a census, a node's register", () => {
       false,
       true,
     ]);
-    expect(signLostQuorum(turn).epoch).toBe(3);
+    expect(signLostQuorumStatement(turn).epoch).toBe(3);
   });
 
   it('cannot lose its quorum if it has no guardians', () => {
@@ -64,19 +64,19 @@ describe("in a census, a node's register", () => {
   });
 
   it('is reported as having lost its quorum in the last epoch that the node knows of', () => {
-    expect(signLostQuorum(waiting().turn())).toMatchObject({
+    expect(signLostQuorumStatement(waiting().turn())).toMatchObject({
       member: founder,
       epoch: 2,
       store: 'sa',
     });
-    expect(signLostQuorum(bootedNode().turn()).epoch).toBe(1);
+    expect(signLostQuorumStatement(bootedNode().turn()).epoch).toBe(1);
   });
 
   it('is reported as having lost its quorum in the next epoch if the node was already enlisted for it', () => {
     const node = new TestNode({ past: { guardians: four } });
     const guardian = { member: founder, store: 'sa' };
     node.start({ acceptors: [enlistedRecord(founder, guardian, setOf(3, 'a', 'b', 'c'), four)] });
-    expect(signLostQuorum(node.turn()).epoch).toBe(3);
+    expect(signLostQuorumStatement(node.turn()).epoch).toBe(3);
   });
 });
 
@@ -144,7 +144,7 @@ describe('a register that a census returns to its owner', () => {
       const past = { guardians: setOf(2, 'c', 'd'), holdings: [grantedHolding(accepted)] };
       const node = new TestNode({ member: 'b', past });
       node.preload(...records);
-      const base = baseAt(node.replica, currentCut(node.replica)) as Base;
+      const base = computeBaseAt(node.replica, currentCut(node.replica)) as CheckpointBase;
       adoptCheckpoint(node.replica, buildCheckpoint(base, 1, new Map()));
       node.start();
       node.receiveGossip(restoreProof('b', 2, 'c'));

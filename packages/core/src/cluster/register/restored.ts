@@ -19,7 +19,7 @@ import {
 import type { OwnershipView } from '../../ownership/types.ts';
 import { bornRecord, guardianKey, quorumOf, type Stuck, signStuck } from '../../register/index.ts';
 import { acceptorKey, addAcceptor, registerRules } from '../guarding/index.ts';
-import { createProposing } from '../proposing/index.ts';
+import { createProposingState } from '../proposing/index.ts';
 import { estateOf, sliceOf, type Turn } from '../state/index.ts';
 import { requeueIntents } from '../writes/index.ts';
 import { readOwnRegister } from './own.ts';
@@ -40,9 +40,11 @@ export function hasLostQuorum({ state, env }: Turn, owners: readonly MemberId[])
   if (proposing === undefined) return false;
   const { registers } = env.replica;
   const proposerSet = proposing.proposer.set;
-  const proven = registers.latest(state.member) ?? proposerSet;
+  const provenSet = registers.latest(state.member) ?? proposerSet;
   const set =
-    proven.epoch > Math.max(proposerSet.epoch, proposing.unseeded.epoch) ? proven : proposerSet;
+    provenSet.epoch > Math.max(proposerSet.epoch, proposing.unseeded.epoch)
+      ? provenSet
+      : proposerSet;
   const isLost = ({ member, store }: Guardian): boolean =>
     owners.includes(member) ||
     registers.isGone(member) ||
@@ -54,7 +56,7 @@ export function hasLostQuorum({ state, env }: Turn, owners: readonly MemberId[])
  * Signs this node's statement that its register has lost its quorum. It names the latest epoch known from the disk or
  * the replicated set.
  */
-export function signLostQuorum({ state, env }: Turn): Stuck {
+export function signLostQuorumStatement({ state, env }: Turn): Stuck {
   const { network, member, register, keptEpochs, store } = state;
   const knownEpoch = register.proposing?.proposer.set.epoch ?? 1;
   const proven = env.replica.registers.latest(member)?.epoch ?? 1;
@@ -90,7 +92,7 @@ function restoreRegister(turn: Turn, set: GuardianSet): void {
   const retryIntents = register.writing?.map(({ intent }) => intent) ?? [];
   register.writing = undefined;
   requeueIntents(turn, retryIntents);
-  register.proposing = createProposing(
+  register.proposing = createProposingState(
     turn,
     member,
     state.bootNonce,
@@ -108,12 +110,12 @@ function restoreRegister(turn: Turn, set: GuardianSet): void {
  * replicated set yet.
  */
 function stillOwnedEstate(view: OwnershipView, estate: Estate): Estate {
-  const parts = estate.holdings.flatMap((each) => remainderOf(view, estate.member, each));
+  const parts = estate.holdings.flatMap((each) => stillOwnedParts(view, estate.member, each));
   const holdings = parts.filter((each) => {
     if (!hasTakenEffect(view, each)) return true;
     return view.lookup(each.pool, each.prefix)?.owner === estate.member;
   });
-  const current = holdings.map((each) => asCoalesced(view, estate.member, each));
+  const current = holdings.map((each) => withCoalescedRecord(view, estate.member, each));
   return { ...estate, holdings: normalise(current) };
 }
 
@@ -127,7 +129,11 @@ function hasTakenEffect(view: OwnershipView, holding: Holding): boolean {
 /**
  * The parts of a holding that the member still owns: a write that this node never stored may have granted some of it.
  */
-function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): readonly Holding[] {
+function stillOwnedParts(
+  view: OwnershipView,
+  member: MemberId,
+  holding: Holding,
+): readonly Holding[] {
   const { pool, prefix, record } = holding;
   if (view.status(record) !== 'active' || view.lookup(pool, prefix) !== undefined) return [holding];
   return [...view.ownedBy(member)]
@@ -139,7 +145,7 @@ function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): r
  * Updates a holding to a later `coalesce` record in the view, which a guardian may have published without this node
  * knowing that it was decided. A grant from the earlier record would contradict it.
  */
-function asCoalesced(view: OwnershipView, member: MemberId, holding: Holding): Holding {
+function withCoalescedRecord(view: OwnershipView, member: MemberId, holding: Holding): Holding {
   const viewEntry = view.lookup(holding.pool, holding.prefix);
   if (viewEntry?.owner !== member || viewEntry.version <= holding.version) return holding;
   const { record, version } = viewEntry;

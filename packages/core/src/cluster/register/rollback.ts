@@ -36,7 +36,7 @@ export function arePeerCountersAhead(
  * quarantine itself.
  */
 export function checkRollbackAtStart(turn: Turn): void {
-  if (!isStoredLocally(turn)) return;
+  if (!isRegisterOnlyLocal(turn)) return;
   const { replica } = turn.env;
   // Load only the records that this node signed. No others prove a rollback, and each entry may cost a disk read.
   const ids = replica.recordsBy?.(turn.state.member) ?? replica.ids();
@@ -48,7 +48,7 @@ export function checkRollbackAtStart(turn: Turn): void {
 }
 
 /** True while this node stores its register alone, so that no guardian could correct a rollback. */
-function isStoredLocally({ state: { register } }: Turn): boolean {
+function isRegisterOnlyLocal({ state: { register } }: Turn): boolean {
   return register.proposing === undefined && !register.isGivenUp;
 }
 
@@ -59,7 +59,7 @@ function isStoredLocally({ state: { register } }: Turn): boolean {
 export function checkRecordsForRollback(turn: Turn, records: readonly SignedRecord[]): void {
   const { state } = turn;
   const { member } = state;
-  if (!isStoredLocally(turn)) return;
+  if (!isRegisterOnlyLocal(turn)) return;
   const lostRecord = records.find(
     ({ body, writer }) =>
       writer === member &&
@@ -86,7 +86,7 @@ export function checkLogForRollback(turn: Turn): void {
   const { state, env } = turn;
   const [doubter] = state.register.doubtedBy;
   if (doubter === undefined || state.quarantined) return;
-  if (!env.replica.isFromPast || !isStoredLocally(turn)) return;
+  if (!env.replica.isFromPast || !isRegisterOnlyLocal(turn)) return;
   quarantinePermanently(
     turn,
     doubter,

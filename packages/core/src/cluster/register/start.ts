@@ -18,22 +18,28 @@ import {
 } from '../blocks/index.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { addAcceptor, recordOwnerContact } from '../guarding/index.ts';
-import { connectedPeers, currentMembers, isDeleted } from '../members/index.ts';
+import { connectedPeers, currentMembers, isMemberDeleted } from '../members/index.ts';
 import { initSync } from '../replication/index.ts';
-import { estateOf, type NodeState, type StoredProof, sliceOf, type Turn } from '../state/index.ts';
+import {
+  estateOf,
+  type NodeState,
+  type ProofOfPersist,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { isChangePending, queueIntent } from '../writes/index.ts';
-import { startClones } from './clones.ts';
+import { loadCloneRecord } from './clones.ts';
 import { awaitsHellos } from './copied.ts';
 import { abortFirstReconfiguration, openOwnRegister, readOwnRegister } from './own.ts';
 import { storesRegisterAlone } from './quorum.ts';
 import { arePeerCountersAhead, checkLogForRollback, checkRollbackAtStart } from './rollback.ts';
-import { checkCopyAtStart, markCopyConfirmed } from './unconfirmed.ts';
+import { checkForCopiedState, markCopyConfirmed } from './unconfirmed.ts';
 
-type Start = Extract<Input, { type: 'start' }>;
+type StartInput = Extract<Input, { type: 'start' }>;
 type Hello = Extract<Message, { type: 'hello' }>;
 
 /** Loads the state from the disk, and begins to verify that it is current. */
-export function start(turn: Turn, input: Start): void {
+export function start(turn: Turn, input: StartInput): void {
   const { state, env } = turn;
   const { nowMs } = env;
   const slice = sliceOf(state, 'register');
@@ -44,8 +50,8 @@ export function start(turn: Turn, input: Start): void {
   slice.nonces = input.nonces ?? [input.register.estate.bootNonce];
   for (const record of input.acceptors ?? []) addAcceptor(state, record);
   recordFoundBlocks(turn, input.found ?? []);
-  startClones(turn, input);
-  checkCopyAtStart(turn, input);
+  loadCloneRecord(turn, input);
+  checkForCopiedState(turn, input);
   updateHoldDownTimers(turn);
   openOwnRegister(turn);
   checkRollbackAtStart(turn);
@@ -54,8 +60,8 @@ export function start(turn: Turn, input: Start): void {
   slice.needsConfirmation = storesAlone && otherMembers(turn).length > 0;
   // Wait for peers before booting, because a rolled-back disk may predate the register's move to guardians. A guardian
   // publishes the proof of that move within `listenMs`.
-  const isFirst = estateOf(state).bootNonce === '';
-  if (storesAlone && !isFirst) slice.listensUntilMs = nowMs + state.tuning.listenMs;
+  const isFirstStart = estateOf(state).bootNonce === '';
+  if (storesAlone && !isFirstStart) slice.listensUntilMs = nowMs + state.tuning.listenMs;
 }
 
 /** The other members, according to this node's replicated set. */
@@ -67,7 +73,7 @@ function otherMembers(turn: Turn): readonly MemberId[] {
  * True once this start may trust its register: it was read from the guardians, another member confirmed it, or no other
  * member is known after a short time of listening.
  */
-export function isConfirmed(state: NodeState, nowMs: number): boolean {
+export function isStartConfirmed(state: NodeState, nowMs: number): boolean {
   if (awaitsHellos(state)) return false;
   if (!state.register.isRead || nowMs < state.listensUntilMs) return false;
   return !state.needsConfirmation || !storesRegisterAlone(state);
@@ -87,16 +93,16 @@ export function bootWhenReady(turn: Turn): void {
   const { state } = turn;
   // A proof that the register has guardians may have arrived while the boot nonce was being stored locally. That write
   // is then void.
-  if (hasUnnoticedGuardians(turn)) onRegisterProof(turn, state.member);
-  if (state.booted || state.isInDoubt || !isConfirmed(state, turn.env.nowMs)) return;
+  if (isUnawareOfGuardians(turn)) onRegisterProof(turn, state.member);
+  if (state.booted || state.isInDoubt || !isStartConfirmed(state, turn.env.nowMs)) return;
   if (estateOf(state).sealed || state.bootNonce === '') return;
   if (isChangePending(state, 'boot')) return;
   queueIntent(turn, { kind: 'change', change: { kind: 'boot', bootNonce: state.bootNonce } });
 }
 
 /** Marks this start as booted and opens its blocks, now that its boot nonce is in the register. */
-export function boot(turn: Turn, durable: StoredProof): void {
-  if (hasUnnoticedGuardians(turn)) return;
+export function boot(turn: Turn, durable: ProofOfPersist): void {
+  if (isUnawareOfGuardians(turn)) return;
   sliceOf(turn.state, 'register').booted = true;
   openAllBlocks(turn, durable);
 }
@@ -104,7 +110,7 @@ export function boot(turn: Turn, durable: StoredProof): void {
 /**
  * True if this node believes that it stores its register alone, but the replicated set proves that it has guardians.
  */
-function hasUnnoticedGuardians({ state, env }: Turn): boolean {
+function isUnawareOfGuardians({ state, env }: Turn): boolean {
   return (
     state.register.self !== undefined && env.replica.registers.latest(state.member) !== undefined
   );
@@ -172,7 +178,10 @@ export function confirmIfOthersDeleted(turn: Turn): void {
     env.replica.registers.latest(owner)?.members.every(({ member }) => member === state.member) ===
     true;
   const others = otherMembers(turn);
-  if (others.length > 0 && others.every((each) => isDeleted(state, each) && isOnlyGuardianOf(each)))
+  if (
+    others.length > 0 &&
+    others.every((each) => isMemberDeleted(state, each) && isOnlyGuardianOf(each))
+  )
     sliceOf(state, 'register').needsConfirmation = false;
 }
 

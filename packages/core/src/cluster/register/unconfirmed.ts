@@ -12,7 +12,7 @@ import type { Alarm, CloneRecord, Input } from '../contract/index.ts';
 import { internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** Decides whether this start's state directory is unconfirmed, and who can confirm it. */
-export function checkCopyAtStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
+export function checkForCopiedState(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   const { isClone, isUnconfirmed } = turn.state.clones.record;
   if (isClone) awaitOperator(turn, alarm('clone', 'disowned', {}));
   else if (input.suspicion !== undefined)
@@ -60,7 +60,7 @@ export function needsOperator(state: NodeState): boolean {
 }
 
 /** True if a changed machine id is the only reason for this node's quarantine. */
-export function isOnlyMachineChanged(state: NodeState): boolean {
+export function isQuarantinedForMachineId(state: NodeState): boolean {
   if (!needsOperator(state) || internalState(state).clones.record.isClone) return false;
   return [...state.alarms.values()].every(
     ({ countsLive, cause }) => !countsLive || cause === 'machine-changed',

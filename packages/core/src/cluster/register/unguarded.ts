@@ -8,16 +8,16 @@
 import type { MemberId } from '../../crypto/types.ts';
 import {
   activeMembers,
-  isDeleted,
-  isOnlyOneStaying,
+  isMemberDeleted,
+  isOnlyOneMemberStaying,
   isReachable,
-  type Moment,
   type NodeContext,
-  reachesCordoned,
+  type NodeWithClock,
+  reachesCordonedMember,
   unreachableMs,
 } from '../members/index.ts';
 import { isLargeCluster } from '../state/index.ts';
-import { minGuardedMembers } from './guardianChoice.ts';
+import { minMembersForGuardians } from './guardianChoice.ts';
 
 /**
  * A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds.
@@ -27,20 +27,20 @@ const firstGuardianTimeoutMs = 3_000;
 /** True if this node stores its register alone although it knows three members or more. */
 export function lacksGuardians(node: NodeContext): boolean {
   const guardianCount = node.state.register.proposing?.proposer.set.members.length ?? 1;
-  return guardianCount < minGuardedMembers && needsGuardians(node);
+  return guardianCount < minMembersForGuardians && needsGuardians(node);
 }
 
 /**
- * True if `activeMembers` would list at least `minGuardedMembers`, unless all but one of them drain and none that answers
+ * True if `activeMembers` would list at least `minMembersForGuardians`, unless all but one of them drain and none that answers
  * is merely cordoned. It stops counting there, because every status report asks.
  */
 export function needsGuardians({ state, env }: NodeContext): boolean {
-  if (isOnlyOneStaying(state) && !reachesCordoned(state)) return false;
+  if (isOnlyOneMemberStaying(state) && !reachesCordonedMember(state)) return false;
   const { present, admissions } = env.replica;
   const living = new Set([state.member]);
   for (const member of present.keys()) {
-    if (admissions.isAdmitted(member) && !isDeleted(state, member)) living.add(member);
-    if (living.size >= minGuardedMembers) return true;
+    if (admissions.isAdmitted(member) && !isMemberDeleted(state, member)) living.add(member);
+    if (living.size >= minMembersForGuardians) return true;
   }
   return false;
 }
@@ -49,18 +49,18 @@ export function needsGuardians({ state, env }: NodeContext): boolean {
  * How much longer this node waits for guardians before it accepts space, in milliseconds. It is infinite while enough
  * members are connected.
  */
-export function guardiansWaitMs(node: NodeContext & Moment): number {
+export function guardiansWaitMs(node: NodeContext & NodeWithClock): number {
   if (!lacksGuardians(node)) return 0;
   const members = activeMembers(node);
   const absent = members.filter((member) => !isReachable(node.state, member));
-  const shortfall = minGuardedMembers - (members.length - absent.length);
+  const shortfall = minMembersForGuardians - (members.length - absent.length);
   if (shortfall <= 0) return Number.POSITIVE_INFINITY;
   const absentTimesMs = absent.map((member) => unreachableMs(node, member)).sort((a, b) => a - b);
   return Math.max(0, firstGuardianTimeoutMs - (absentTimesMs[shortfall - 1] as number));
 }
 
 /** True unless this node must wait for guardians before its register gains space. */
-export function mayAcceptSpace(node: NodeContext & Moment): boolean {
+export function mayAcceptSpace(node: NodeContext & NodeWithClock): boolean {
   return guardiansWaitMs(node) === 0;
 }
 

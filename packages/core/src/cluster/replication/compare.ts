@@ -18,12 +18,12 @@ import {
  * A peer loses its turn to sync if it sends no further part within this time. A large cluster also pauses this long
  * between peers. Milliseconds.
  */
-const partTimeoutMs = 1_000;
+const diffPartTimeoutMs = 1_000;
 /**
  * The longest time for which this node syncs with one peer while others wait. A Byzantine peer could otherwise trickle
  * parts forever. Milliseconds.
  */
-const maxSyncTurnMs = 10_000;
+const maxSyncPerPeerMs = 10_000;
 
 /**
  * Requests missing entries from a peer whose replicated set has a different hash. If this node is syncing with another
@@ -83,13 +83,13 @@ export function firstSyncDeadlineMs(state: NodeState): number | undefined {
   if (connectedAtMs !== undefined && internalState(state).checkpoints?.jobs.length)
     return Number.POSITIVE_INFINITY;
   // Extend the wait while parts of a large replicated set or checkpoint are still arriving.
-  const partEndsMs = Math.max(
+  const nextPartDeadlineMs = Math.max(
     state.diffFrom?.untilMs ?? 0,
     state.checkpoints?.download?.untilMs ?? 0,
   );
   return connectedAtMs === undefined
     ? undefined
-    : Math.max(connectedAtMs + firstSyncTimeoutMs, partEndsMs);
+    : Math.max(connectedAtMs + firstSyncTimeoutMs, nextPartDeadlineMs);
 }
 
 /** Syncs with the next queued peer whose set still differs. */
@@ -125,19 +125,19 @@ function startSync(turn: Turn, peer: MemberId): void {
 
 function awaitDiffFrom({ state, env }: Turn, peer: MemberId, isWhole: boolean = false): void {
   const { diffFrom, differing } = state;
-  const isSameTurn =
+  const continuesSameSync =
     diffFrom?.peer === peer && (env.nowMs < diffFrom.untilMs || differing.size > 0);
-  const sinceMs = isSameTurn ? diffFrom.sinceMs : env.nowMs;
-  const untilMs = Math.min(env.nowMs + partTimeoutMs, sinceMs + maxSyncTurnMs);
+  const sinceMs = continuesSameSync ? diffFrom.sinceMs : env.nowMs;
+  const untilMs = Math.min(env.nowMs + diffPartTimeoutMs, sinceMs + maxSyncPerPeerMs);
   sliceOf(state, 'replication').diffFrom = { peer, sinceMs, untilMs, isWhole };
 }
 
 /** The same peer is asked for a diff at most this often. */
-const diffPauseMs = 500;
+const minDiffIntervalMs = 500;
 
 /**
  * Asks a peer for the entries that this node lacks, and returns true if it sent the request. Unless `isUrgent` is set,
- * it asks each peer at most once per `diffPauseMs`.
+ * it asks each peer at most once per `minDiffIntervalMs`.
  */
 export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean {
   const { env, state } = turn;
@@ -145,7 +145,7 @@ export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean
   if (state.peers.get(to)?.connected !== true) return false;
   const { diffsAskedAtMs } = sliceOf(state, 'replication');
   const askedAtMs = diffsAskedAtMs.get(to) ?? Number.NEGATIVE_INFINITY;
-  if (!isUrgent && env.nowMs - askedAtMs < diffPauseMs) return false;
+  if (!isUrgent && env.nowMs - askedAtMs < minDiffIntervalMs) return false;
   diffsAskedAtMs.set(to, env.nowMs);
   sendVector(turn, to, true);
   return true;
@@ -154,7 +154,7 @@ export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean
 /** Sends this node's state vector, which requests the entries that the peer has beyond it. */
 export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
   const { replica } = turn.env;
-  recordSharedLength(turn, to);
+  recordLogLengthForPeer(turn, to);
   send(turn, to, { type: 'syncVector', hash: replica.mark(), vector: replica.vector(), reply });
 }
 
@@ -162,7 +162,7 @@ export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
  * Records the current length of this node's own log. If the peer's vector then turns out to lack nothing, the peer has
  * all those positions.
  */
-export function recordSharedLength({ state, env }: Turn, peer: MemberId): void {
+export function recordLogLengthForPeer({ state, env }: Turn, peer: MemberId): void {
   sliceOf(state, 'replication').shared.set(peer, env.replica.ownPlaces);
 }
 

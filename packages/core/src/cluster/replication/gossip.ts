@@ -47,12 +47,12 @@ function emitGossip({ state, env, effects }: Turn, update: Update): void {
 // because a Byzantine member could feed single nodes entries that others lack.
 
 /** The time without new entries that counts as quiet. Gossip reaches every member within it. Milliseconds. */
-const quietPeriodMs = 1_000;
+const gossipSettleMs = 1_000;
 /**
  * After a sync brought new entries, this node waits at most this long for gossip to pause before it notifies its peers.
  * It is also the shortest time between two such notifications.
  */
-const maxNoticeDelayMs = 10_000;
+const maxSyncNoticeDelayMs = 10_000;
 
 /**
  * Schedules a notice to this node's peers after a sync has brought new entries, so that they can fetch them too.
@@ -63,9 +63,9 @@ export function scheduleSyncNotice({ state, env }: Turn, source: 'gossip' | 'com
   const { tellOn } = state;
   const { nowMs } = env;
   if (tellOn.atMs === undefined && source === 'gossip') return;
-  const deadlineMs = tellOn.atMs === undefined ? nowMs + maxNoticeDelayMs : tellOn.lastMs;
-  const earliestMs = tellOn.toldMs + maxNoticeDelayMs;
-  const atMs = Math.max(earliestMs, Math.min(nowMs + quietPeriodMs, deadlineMs));
+  const deadlineMs = tellOn.atMs === undefined ? nowMs + maxSyncNoticeDelayMs : tellOn.lastMs;
+  const earliestMs = tellOn.toldMs + maxSyncNoticeDelayMs;
+  const atMs = Math.max(earliestMs, Math.min(nowMs + gossipSettleMs, deadlineMs));
   sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs: deadlineMs };
 }
 

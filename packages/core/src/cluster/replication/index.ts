@@ -25,7 +25,7 @@ export {
   isCompleteRecord,
   isInReplica,
   isPublished,
-  isSigned,
+  isValidlySignedRecord,
   unprovenReclaims,
 } from './published.ts';
 export { applyUpdate, receiveUpdate } from './receive.ts';

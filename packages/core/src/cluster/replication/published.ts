@@ -24,7 +24,7 @@ export function isCompleteRecord({ body, certificate }: SignedRecord): boolean {
  * True for a record of this cluster with a valid signature. A Byzantine owner can put invalid ones into its own
  * register.
  */
-export function isSigned(
+export function isValidlySignedRecord(
   { state, env }: Pick<Turn, 'state' | 'env'>,
   record: SignedRecord,
 ): boolean {
@@ -43,7 +43,7 @@ export function isInReplica(turn: Turn, record: SignedRecord): boolean {
   const isOverruled = replica.view.status(recordId(record.body)) === 'fallen';
   if (isStored || isOverruled || replica.view.isVouched(record) || isPublished(turn, record))
     return true;
-  return !isSigned(turn, record);
+  return !isValidlySignedRecord(turn, record);
 }
 
 /**

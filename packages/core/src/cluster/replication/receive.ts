@@ -17,20 +17,20 @@ import type { Turn } from '../state/index.ts';
 import { requestDiff } from './compare.ts';
 
 /** The member that a register proof or membership entry concerns. For a vote on authorities, the voter. */
-function subjectOf(entry: SignedRegister | MembershipEntry): MemberId {
+function subjectMemberOf(entry: SignedRegister | MembershipEntry): MemberId {
   if (entry.type === 'register') return entry.body.owner;
   return entry.type === 'authorities' ? entry.writer : entry.body.member;
 }
 
 /** True for an authority's entry about addresses: a pool change, a pool addition or a dispute resolution. */
-function isAuthoritySpaceEntry(
+function isPoolOrResolutionEntry(
   entry: SignedEntry,
 ): entry is SignedProperties | SignedAddition | SignedRuling {
   return entry.type === 'properties' || entry.type === 'addition' || entry.type === 'ruling';
 }
 
 /** True for a proposal of a checkpoint, support for one, or a vote. These change no member. */
-function isVote(entry: SignedEntry): boolean {
+function isCheckpointVoteEntry(entry: SignedEntry): boolean {
   return entry.type === 'register' && entry.body.owner === voteEnvelopeOwner;
 }
 
@@ -47,13 +47,13 @@ export function applyUpdate(turn: Turn, update: Update, sender?: Sender): Receiv
     ({ type }) => type === 'ruling' || type === 'authorities',
   );
   const added = received.added
-    .filter((entry) => !isAuthoritySpaceEntry(entry))
-    .filter((entry) => !isVote(entry));
+    .filter((entry) => !isPoolOrResolutionEntry(entry))
+    .filter((entry) => !isCheckpointVoteEntry(entry));
   for (const entry of added) {
     if (entry.type === 'ownership') records.push(entry);
     else if (entry.type === 'member') members.push(entry.body);
     else {
-      const subject = subjectOf(entry);
+      const subject = subjectMemberOf(entry);
       if (entry.type === 'register') turn.emit(turn, { type: 'proof', owner: subject });
       const announcement = replica.members.get(subject);
       if (announcement !== undefined) members.push(announcement);

@@ -15,7 +15,7 @@ import { queueIntent } from '../writes/index.ts';
 import {
   finishFirstSync,
   onDiffPart,
-  recordSharedLength,
+  recordLogLengthForPeer,
   requestReverseSync,
   sendVector,
 } from './compare.ts';
@@ -25,7 +25,7 @@ import { receiveUpdate } from './receive.ts';
 /** Anti-entropy lists the entry ids of a range ("slice") with up to about this many, and subdivides a larger range. */
 const idsPerSlice = 2048;
 /** The most entry ids that one `syncIds` message lists. */
-const maxIds = 4 * idsPerSlice;
+const maxIdsPerMessage = 4 * idsPerSlice;
 
 /** The size limit of one `syncUpdate` message, in bytes. */
 const maxUpdateBytes = 256 * 1024;
@@ -47,8 +47,8 @@ export function onSyncVector(
   const isSent = sendMissingEntries(turn, from, message.vector);
   if (isBehind && message.reply) requestReverseSync(turn, from, message.hash);
   if (isSent || isBehind) return;
-  recordSharedLength(turn, from);
-  compareSlice(turn, from, '');
+  recordLogLengthForPeer(turn, from);
+  sendSliceIdsOrHashes(turn, from, '');
 }
 
 /** Sends the next part of the entries that a peer's vector lacks. Returns false if it lacks none. */
@@ -73,31 +73,31 @@ export function onSyncUpdate(
   if (hasMore) sendVector(turn, from, false);
 }
 
-const digits = [...'0123456789abcdef'];
+const hexDigits = [...'0123456789abcdef'];
 
 /**
  * Sends a peer the entry ids that start with `slice`. If there are too many, sends the hashes of 16 subranges instead.
  */
-function compareSlice(turn: Turn, to: MemberId, slice: string): void {
+function sendSliceIdsOrHashes(turn: Turn, to: MemberId, slice: string): void {
   const { replica } = turn.env;
   if (replica.size / 16 ** slice.length <= idsPerSlice) return sendIds(turn, to, slice, true);
-  const hashes = digits.map((digit) => replica.sliceHash(slice + digit));
+  const hashes = hexDigits.map((digit) => replica.sliceHash(slice + digit));
   send(turn, to, { type: 'syncSlice', slice, hashes });
 }
 
 /** Compares a peer's hashes of 16 ranges of entry ids with this node's, and continues with a range that differs. */
 export function onSyncSlice(turn: Turn, from: MemberId, message: MessageOfType<'syncSlice'>): void {
   const { replica, random } = turn.env;
-  const parts = digits.map((digit) => message.slice + digit);
+  const parts = hexDigits.map((digit) => message.slice + digit);
   const differingSlices = parts.filter(
     (part, index) => replica.sliceHash(part) !== message.hashes[index],
   );
   const picked = differingSlices[Math.floor(random() * differingSlices.length)];
-  if (picked !== undefined) compareSlice(turn, from, picked);
+  if (picked !== undefined) sendSliceIdsOrHashes(turn, from, picked);
 }
 
 function sendIds(turn: Turn, to: MemberId, slice: string, reply: boolean): void {
-  const ids = turn.env.replica.ids(slice).slice(0, maxIds);
+  const ids = turn.env.replica.ids(slice).slice(0, maxIdsPerMessage);
   send(turn, to, { type: 'syncIds', slice, ids, reply });
 }
 
@@ -110,7 +110,8 @@ export function onSyncIds(turn: Turn, from: MemberId, message: MessageOfType<'sy
   const { replica } = turn.env;
   const missing = replica.ids(message.slice).filter((id) => !peerIds.has(id));
   replica.doubt(missing, turn.state.shared.get(from) ?? 0);
-  if (missing.length > 0) queueIntent(turn, { kind: 'republish', ids: missing.slice(0, maxIds) });
+  if (missing.length > 0)
+    queueIntent(turn, { kind: 'republish', ids: missing.slice(0, maxIdsPerMessage) });
   if (message.reply) sendIds(turn, from, message.slice, false);
 }
 

@@ -8,13 +8,13 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import type { Obstacle } from '../../claims/messages/owners.ts';
+import type { BlockObstacle } from '../../claims/messages/owners.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { usableEstate } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { whyNotAccepting } from '../exchange/index.ts';
+import { whyNotAcceptingGrants } from '../exchange/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
 import { knownGuardians, reclaimBlockFor } from '../recovery/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
@@ -69,7 +69,7 @@ export function onAddressRequested(turn: Turn, name: string, address: Cidr): voi
   requests.set(key, request);
   // Request a sticky address only once from here, because the names module repeats that request.
   if (!isRepeat || !isStickyAwaited(state, name, block)) acquireBlock(turn, pool, block, true);
-  if (localProblem(turn, pool) === undefined) requestFromGuardians(turn, pool, request);
+  if (whyCannotOpenBlock(turn, pool) === undefined) requestFromGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
@@ -77,7 +77,7 @@ function requestFromGuardians(turn: Turn, pool: Pool, request: AddressRequest): 
   const { state, env } = turn;
   const { owner, block } = request;
   if (owner === undefined || owner === state.member) return;
-  if (whyNotAccepting(turn) !== undefined) return;
+  if (whyNotAcceptingGrants(turn) !== undefined) return;
   const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
   const limitMs = isStickyAwaited(state, pool.name, block) ? stickyOwnerTimeoutMs : ownerTimeoutMs;
   request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
@@ -150,7 +150,7 @@ const refusalLifetimeMs = 1_200;
 const disputedMessage = 'its ownership is disputed: see `hedgerow dispute ls`';
 
 /** Replaces the owner's message for the causes that it words in terms of the protocol. */
-const ownerRefusals: ReadonlyMap<string | undefined, string> = new Map([
+const ownerRefusalTexts: ReadonlyMap<string | undefined, string> = new Map([
   ['donor', 'that host is starting, reaches too few others, or cannot write to its database'],
   ['rereading', 'that host is checking which addresses it owns'],
   ['fragmented', "that host's addresses are too scattered for it to split off another"],
@@ -165,7 +165,7 @@ const ownerRefusals: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 /** Returns why this node can open no block of the pool for a requested address, or undefined if it can. */
-function localProblem({ state }: Turn, pool: Pool): string | undefined {
+function whyCannotOpenBlock({ state }: Turn, pool: Pool): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
   if (isOutsideZone(state, pool.name)) return "the pool does not serve this host's zone";
   if (state.isLeaving) return 'this host is leaving the cluster';
@@ -177,19 +177,19 @@ function localProblem({ state }: Turn, pool: Pool): string | undefined {
 }
 
 /** Returns the reason why the block of a requested address is not open on this node yet. */
-function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): Obstacle {
+function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): BlockObstacle {
   const { state, env } = turn;
-  const localReason = localProblem(turn, pool);
+  const localReason = whyCannotOpenBlock(turn, pool);
   if (request.owner === state.member)
-    return { kind: 'own', detail: localReason ?? whyOwnIsClosed(turn, request) };
-  const reason = localReason ?? whyNotAccepting(turn);
+    return { kind: 'own', detail: localReason ?? whyOwnBlockIsNotOpen(turn, request) };
+  const reason = localReason ?? whyNotAcceptingGrants(turn);
   if (reason !== undefined) return { kind: 'requester', detail: reason };
   if (env.replica.view.lookup(pool.name, request.block)?.disputed)
     return { kind: 'refused', detail: disputedMessage };
   return remoteObstacle(turn, request);
 }
 
-function remoteObstacle(turn: Turn, request: AddressRequest): Obstacle {
+function remoteObstacle(turn: Turn, request: AddressRequest): BlockObstacle {
   const { env } = turn;
   const { owner = '', ofOwner, ofGuardian, isUnanswered } = request;
   const isRecent = ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < refusalLifetimeMs;
@@ -208,12 +208,12 @@ function remoteObstacle(turn: Turn, request: AddressRequest): Obstacle {
   }
   if (ofOwner === undefined) return { kind: 'pending' };
   const { cause, message } = ofOwner;
-  const detail = ownerRefusals.get(cause) ?? message;
+  const detail = ownerRefusalTexts.get(cause) ?? message;
   if (cause === 'in-use' || cause === 'hold-down') return { kind: cause };
   return { kind: cause === 'cooldown' ? 'idle' : 'refused', detail };
 }
 
-function whyOwnIsClosed({ state, env }: Turn, { pool, block }: AddressRequest): string {
+function whyOwnBlockIsNotOpen({ state, env }: Turn, { pool, block }: AddressRequest): string {
   const estate = estateOf(state);
   const prefix = prefixOf(block);
   const use = containing(estate.holdings, pool, prefix)?.use;

@@ -1,7 +1,7 @@
 /** The state of work in progress: a proposal, a recovery, a census, or a request for an address. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { Obstacle } from '../../claims/messages/owners.ts';
+import type { BlockObstacle } from '../../claims/messages/owners.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { Change, Estate } from '../../estate/index.ts';
@@ -9,7 +9,7 @@ import type { DecidedCell, ProposerState, Stuck } from '../../register/index.ts'
 import type { CensusAnswer, CensusScope, Piece } from '../contract/index.ts';
 
 /** A proposer for one register, with its retry timer. */
-export interface Proposing {
+export interface ProposerWithTimer {
   proposer: ProposerState<Estate, Change>;
   /** When guardians that have not answered are asked again; undefined while the proposer is idle. */
   timeoutAtMs: number | undefined;
@@ -33,7 +33,7 @@ export type RecoveryKind = 'collect' | 'reclaim' | 'forget' | 'settle' | 'lookUp
 export interface RecoveryCase {
   readonly owner: MemberId;
   kind: RecoveryKind;
-  proposing: Proposing;
+  proposing: ProposerWithTimer;
   /** `forget --now`: skip the hold-down. */
   now: boolean;
   /** When the recovery's next round starts; undefined during a round. */
@@ -128,7 +128,7 @@ export interface CensusPoll {
 }
 
 /** The censuses that a node runs or answers. */
-export interface Censuses {
+export interface CensusState {
   /** The census that this node runs as the heir. */
   taken: Census | undefined;
   /** The census that this node is answering, or answered last. */
@@ -140,7 +140,7 @@ export interface Censuses {
 }
 
 /** The initial state, before any census. */
-export function noCensuses(): Censuses {
+export function initialCensusState(): CensusState {
   return { taken: undefined, answered: undefined, leftovers: '' };
 }
 
@@ -166,7 +166,7 @@ export interface AddressRequest {
   isUnanswered?: boolean;
   ofOwner?: BlockRefusal;
   ofGuardian?: BlockRefusal;
-  obstacle?: Obstacle;
+  obstacle?: BlockObstacle;
 }
 
 /** A block that this node, as a guardian, was asked to reclaim. */

@@ -1,9 +1,9 @@
 /** The state of making and taking checkpoints. None of it is stored. Times are monotonic milliseconds. */
 
-import type { Base, Checkpoint } from '../../checkpoint/index.ts';
+import type { Checkpoint, CheckpointBase } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
-import type { Successor } from '../../replica/adopt.ts';
-import type { CarryOver } from '../../replica/checkpoints.ts';
+import type { SuccessorContent } from '../../replica/adopt.ts';
+import type { CheckpointCarryOver } from '../../replica/checkpoints.ts';
 import type { Work } from '../../work.ts';
 
 /** Which checkpoint a peer has. Before the first, the generation is 0 and the id is empty. */
@@ -16,7 +16,7 @@ export interface CheckpointReport {
 }
 
 /** A checkpoint that is arriving in parts. */
-export interface Download {
+export interface CheckpointDownload {
   readonly peer: MemberId;
   readonly id: string;
   readonly parts: Uint8Array[];
@@ -44,16 +44,16 @@ export interface OfferedCheckpoint {
 }
 
 /** A proposal's base, as this node computed it. `isHarmless` is absent until this node has considered supporting it. */
-export interface ComputedBase {
-  readonly base: Base;
+export interface ComputedProposalBase {
+  readonly base: CheckpointBase;
   isHarmless?: boolean;
 }
 
 /** A node's in-memory state for proposing, downloading and taking checkpoints. */
-export interface Checkpoints {
+export interface CheckpointState {
   /** The checkpoint that each connected peer reports. */
   readonly reports: Map<MemberId, CheckpointReport>;
-  download?: Download | undefined;
+  download?: CheckpointDownload | undefined;
   offered?: OfferedCheckpoint | undefined;
   /**
    * The checkpoint that this node is adopting. It is being stored, or is stored and waits for another disk write to
@@ -74,7 +74,7 @@ export interface Checkpoints {
       }
     | undefined;
   /** The proposed bases that this node has computed, by id. */
-  readonly computed: Map<string, ComputedBase>;
+  readonly computed: Map<string, ComputedProposalBase>;
   /** The voters of every base that was computed in this generation, by its id. */
   readonly voters: Map<string, readonly MemberId[]>;
   /** The ids of the proposed bases that this node has refused to support, so that it does not compute them again. */
@@ -105,12 +105,12 @@ export interface Checkpoints {
 }
 
 /** A long computation. Its result is what the step in which it ends must do. */
-export type Job<Turn> = Work<(turn: Turn) => void>;
+export type CheckpointJob<Turn> = Work<(turn: Turn) => void>;
 
-/** `Checkpoints` with its private fields. */
-export interface CheckpointWork extends Checkpoints {
+/** `CheckpointState` with its private fields. */
+export interface CheckpointWork extends CheckpointState {
   /** The unfinished computations, oldest first. Their type cannot name `Turn`, which contains this state. */
-  readonly jobs: Job<never>[];
+  readonly jobs: CheckpointJob<never>[];
   /** How many entries a job handles in one step. More stall the agent for longer, and fewer cost more steps. */
   itemsPerStep: number;
   /** True once this start has looked up the feature level of every member that it knew. */
@@ -121,12 +121,15 @@ export interface CheckpointWork extends Checkpoints {
   pausedUntilMs: number;
   /** The base that this node has computed for one of its turns to propose. */
   draft?:
-    | { readonly turn: Checkpoints['turn']; readonly computed: ComputedBase | undefined }
+    | {
+        readonly turn: CheckpointState['turn'];
+        readonly computed: ComputedProposalBase | undefined;
+      }
     | undefined;
   /** The content that continues from the checkpoint that this node is adopting, once it is built. */
-  successor?: Successor | undefined;
+  successor?: SuccessorContent | undefined;
   /** What is being stored with that checkpoint. While it is set, no `persist` starts. */
-  carried?: CarryOver | undefined;
+  carried?: CheckpointCarryOver | undefined;
 }
 
 /**
@@ -144,6 +147,6 @@ export function isSetOutdated(state: {
  * True while this node has downloaded a checkpoint, but not adopted it. The checkpoint may be genuine even if one
  * sponsor admitted all its voters.
  */
-export function mayBeOutdated(state: Parameters<typeof isSetOutdated>[0]): boolean {
+export function hasUnadoptedCheckpoint(state: Parameters<typeof isSetOutdated>[0]): boolean {
   return state.checkpoints?.offered !== undefined;
 }

@@ -31,7 +31,7 @@ export interface UnconfirmedCopy {
 }
 
 /** The state of clone detection before the start. */
-export function noClones(): CloneDetection {
+export function initialCloneDetection(): CloneDetection {
   return {
     record: { disowned: [] },
     ownStarts: [],

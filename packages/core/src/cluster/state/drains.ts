@@ -4,7 +4,7 @@ import type { DrainOrder } from '../../entries/drainOrder.ts';
 import type { Piece } from '../contract/index.ts';
 
 /** The latest drain order, and what follows from it. Times are monotonic milliseconds. */
-export interface Drains {
+export interface DrainState {
   order: DrainOrder;
   lapsesAtMs: number;
   /** The current members that the order names in either list. It is empty once the order has lapsed. */
@@ -28,6 +28,6 @@ export interface Drains {
 }
 
 /** A block that has left a draining node's run directory before the end of its cooldown. */
-export interface Cooldown extends Piece {
+export interface BlockCooldown extends Piece {
   readonly untilMs: number;
 }

@@ -8,7 +8,7 @@ import type { HandoverTarget } from '../../estate/types.ts';
 import type { Piece } from '../contract/index.ts';
 
 /** A handover request for which this node, which holds the address, has closed the block. */
-interface ReceivedRequest extends Piece {
+interface ReceivedHandoverRequest extends Piece {
   readonly promisedTo: HandoverTarget;
   /** The run directory has answered that a pod of the requesting VM has the address. */
   isChecked: boolean;
@@ -24,7 +24,7 @@ export interface Earmark extends Piece {
 }
 
 /** A handover request of this node, the migration's target, that the address's holder has not granted yet. */
-interface Request extends Piece {
+interface SentHandoverRequest extends Piece {
   readonly id: string;
   readonly vm: string;
   retryAtMs: number;
@@ -46,9 +46,9 @@ interface IncomingBlock extends Piece {
 }
 
 /** This node's handovers, both as the holder and as the target. */
-export interface Handovers {
-  readonly receivedRequests: Map<string, ReceivedRequest>;
+export interface HandoverState {
+  readonly receivedRequests: Map<string, ReceivedHandoverRequest>;
   readonly earmarks: Map<string, Earmark>;
-  readonly requests: Map<string, Request>;
+  readonly requests: Map<string, SentHandoverRequest>;
   readonly incomingBlocks: Map<string, IncomingBlock>;
 }

@@ -10,22 +10,22 @@ export type {
   Census,
   CensusPoll,
   ForwardedRequest,
-  Proposing,
+  ProposerWithTimer,
   RecoveryCase,
   RecoveryKind,
 } from './cases.ts';
 export {
+  type CheckpointDownload,
+  type CheckpointJob,
   type CheckpointReport,
   type CheckpointWork,
-  type ComputedBase,
-  type Download,
+  type ComputedProposalBase,
+  hasUnadoptedCheckpoint,
   isSetOutdated,
-  type Job,
-  mayBeOutdated,
   type OfferedCheckpoint,
 } from './checkpoints.ts';
-export type { Cooldown, Drains } from './drains.ts';
-export type { Earmark, Handovers } from './handovers.ts';
+export type { BlockCooldown, DrainState } from './drains.ts';
+export type { Earmark, HandoverState } from './handovers.ts';
 export { isSticky, isStickyAwaited, type NameState, type VmLookup } from './names.ts';
 export {
   type AddressSearch,
@@ -47,7 +47,7 @@ export {
   type Shortage,
   type Survey,
 } from './parts.ts';
-export type { ReadOnly, Slices } from './slices.ts';
+export type { ReadOnly, StateSlices } from './slices.ts';
 export {
   backlogBlocks,
   blockKey,
@@ -62,7 +62,7 @@ export {
   mayOpenBlocks,
   type NodeOptions,
   type NodeState,
-  newDemand,
+  newPoolDemand,
   recordedOfflineBlocks,
   type State,
   sliceOf,
@@ -74,17 +74,17 @@ export {
   clearAlarm,
   clearAlarms,
   clearDial,
-  deliver,
   dialExpiryHeartbeats,
   failInvariant,
   findAlarm,
   type InternalEvent,
   isRedialDue,
   type LocalMessage,
+  type ProofOfPersist,
   raiseAlarm,
-  type StoredProof,
   send,
+  sendRegisterMessage,
   stillUsed,
   type Turn,
-  withLiveCount,
+  withInUseAddressCount,
 } from './turn.ts';

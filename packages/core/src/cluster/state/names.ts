@@ -1,7 +1,7 @@
 /** The state of sticky names whose addresses follow them between nodes, and queries on it for other modules. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/agent/observedNames.ts';
+import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import type { VmAddress, VmQuestion, VmReport } from '../../claims/messages/vmLookups.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
@@ -38,7 +38,7 @@ export interface NameState {
   /** The unexpired bindings, one for each name. Each change replaces the map instead of mutating it. */
   kept: ReadonlyMap<string, NameBinding>;
   /** The addresses of sticky names that the agent last found in the run directory, and when it read them. */
-  seen: { readonly addresses: readonly SeenName[]; readonly atMs: number } | undefined;
+  seen: { readonly addresses: readonly ObservedBinding[]; readonly atMs: number } | undefined;
   /** The wall-clock time of the last reading of the run directory that `bindings` reflect. */
   seenAtMs: number;
   readonly awaited: Map<string, AwaitedAddress>;
@@ -64,7 +64,7 @@ export interface NameState {
   readonly sentAtMs: Map<MemberId, number>;
 }
 
-interface HasNames {
+interface WithStickyNames {
   readonly names?: {
     readonly kept: ReadonlyMap<string, unknown>;
     readonly awaited: ReadonlyMap<string, unknown>;
@@ -75,11 +75,11 @@ interface HasNames {
  * True for a block whose one address is kept for a name. It is not free space, and moves only on a request for that
  * very block.
  */
-export function isSticky({ names }: HasNames, pool: string, prefix: Cidr): boolean {
+export function isSticky({ names }: WithStickyNames, pool: string, prefix: Cidr): boolean {
   return names?.kept.has(`${pool} ${prefix}`) === true;
 }
 
 /** True while a container on this node waits for the sticky address of this block. */
-export function isStickyAwaited({ names }: HasNames, pool: string, prefix: Cidr): boolean {
+export function isStickyAwaited({ names }: WithStickyNames, pool: string, prefix: Cidr): boolean {
   return names?.awaited.has(`${pool} ${prefix}`) === true;
 }

@@ -7,7 +7,7 @@ import type { HandoverTarget } from '../../estate/types.ts';
 import type { DecidedCell, SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Message, OfflineMarks, Piece, SurveyAnswer } from '../contract/index.ts';
-import type { Proposing } from './cases.ts';
+import type { ProposerWithTimer } from './cases.ts';
 
 /** A pending write. A grant's prefix and record are computed from the estate at the time of the write. */
 export type Intent =
@@ -67,7 +67,7 @@ export interface OwnRegister {
   /** The register's state while this node stores it alone, as it does initially. One disk write decides a change. */
   self: SelfState | undefined;
   /** The proposer, present while guardians store the register. */
-  proposing: Proposing | undefined;
+  proposing: ProposerWithTimer | undefined;
   /** True once this start has read the decided value. */
   isRead: boolean;
   /**

@@ -1,7 +1,7 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { firstEstate } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
-import { createNode, type NodeState, type Slices, type State, sliceOf } from './index.ts';
+import { createNode, type NodeState, type State, type StateSlices, sliceOf } from './index.ts';
 
 /** True for two types between which the compiler sees no difference, `readonly` included. */
 type IsSame<A, B> =
@@ -32,7 +32,7 @@ describe("a node's state", () => {
   });
 
   it('is writable through sliceOf, for the fields of that slice', () => {
-    expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
+    expectTypeOf<Assignable<StateSlices['blocks']>>().toEqualTypeOf<
       | 'quarantined'
       | 'isInDoubt'
       | 'withheld'

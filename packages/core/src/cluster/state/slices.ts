@@ -19,15 +19,15 @@ import type { Alarm, Input, Message, Piece } from '../contract/index.ts';
 import type {
   AddressRequest,
   BlockReclaim,
-  Censuses,
+  CensusState,
   ForwardedRequest,
   RecoveryCase,
   SealedRegister,
 } from './cases.ts';
-import type { Checkpoints, CheckpointWork } from './checkpoints.ts';
+import type { CheckpointState, CheckpointWork } from './checkpoints.ts';
 import type { CloneDetection, UnconfirmedCopy } from './copies.ts';
-import type { Cooldown, Drains } from './drains.ts';
-import type { Handovers } from './handovers.ts';
+import type { BlockCooldown, DrainState } from './drains.ts';
+import type { HandoverState } from './handovers.ts';
 import type { NameState } from './names.ts';
 import type {
   AddressSearch,
@@ -49,7 +49,7 @@ import type {
  * The writable parts ("slices") of a node's state, one for each module. New fields go here, where no public type shows
  * them.
  */
-export interface Slices extends PublicSlices {
+export interface StateSlices extends PublicSlices {
   readonly fences: WithRequired<'fences', 'fences'>;
   readonly blocks: PublicSlices['blocks'] & {
     /** The causes of extended hold-downs, by `blockKey`. */
@@ -73,11 +73,11 @@ export interface Slices extends PublicSlices {
     readonly blockRequests: Map<string, number>;
     nextBlockRequest: number;
     /** The cooldowns that travel with their blocks, by `blockKey`. Replaced at each change. */
-    cooldowns?: ReadonlyMap<string, Cooldown>;
+    cooldowns?: ReadonlyMap<string, BlockCooldown>;
   };
   readonly leaving: PublicSlices['leaving'] & {
     /** It is absent until this start learns of a drain order. */
-    drains?: Drains;
+    drains?: DrainState;
     /** A drain order whose signer this node does not know as an operator yet, as before its first sync. */
     unverifiedDrains?:
       | { readonly from: MemberId; readonly message: Extract<Message, { type: 'drains' }> }
@@ -114,7 +114,7 @@ export interface Slices extends PublicSlices {
   };
   readonly handover: {
     /** The state of VM address handovers. It is absent until this node first takes part in one. */
-    handovers?: Handovers;
+    handovers?: HandoverState;
   };
 }
 
@@ -124,7 +124,7 @@ type WithRequired<
   Field extends keyof PublicSlices[Module],
 > = PublicSlices[Module] & Required<Pick<PublicSlices[Module], Field>>;
 
-/** The fields that were released as part of `NodeState`. Add new fields to `Slices` instead. */
+/** The fields that were released as part of `NodeState`. Add new fields to `StateSlices` instead. */
 export interface PublicSlices {
   /** The alarms and on-demand dials. Only `raise`, `lower`, `send` and `clearDial` write them. */
   readonly state: {
@@ -348,9 +348,9 @@ export interface PublicSlices {
   };
   readonly checkpoints: {
     /** The state of the work on checkpoints, which is created on first use. */
-    checkpoints?: Checkpoints;
+    checkpoints?: CheckpointState;
   };
-  readonly census: { readonly censuses: Censuses };
+  readonly census: { readonly censuses: CensusState };
   readonly leaving: {
     isLeaving: boolean;
     /**

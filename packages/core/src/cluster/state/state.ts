@@ -13,10 +13,10 @@ import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
 import { completeTuning, type Piece, type Tuning } from '../contract/index.ts';
-import { noCensuses } from './cases.ts';
-import { noClones } from './copies.ts';
+import { initialCensusState } from './cases.ts';
+import { initialCloneDetection } from './copies.ts';
 import type { OwnRegister, PoolDemand } from './parts.ts';
-import type { MergedSlices, PublicSlices, ReadOnly, Slices } from './slices.ts';
+import type { MergedSlices, PublicSlices, ReadOnly, StateSlices } from './slices.ts';
 
 /** The fields of a node's state that never change while it runs. */
 interface FixedState {
@@ -34,7 +34,7 @@ interface FixedState {
 export interface NodeState extends FixedState, ReadOnly<MergedSlices<PublicSlices>> {}
 
 /** A `NodeState` with its private fields. No public type may refer to it. */
-export interface State extends FixedState, ReadOnly<MergedSlices<Slices>> {
+export interface State extends FixedState, ReadOnly<MergedSlices<StateSlices>> {
   /** The node's zone until its first `announce` input. */
   readonly startZone: string;
 }
@@ -48,11 +48,11 @@ export function internalState(state: NodeState): State {
 }
 
 /** Makes a module's slice writable. Only that module may call it. */
-export function sliceOf<Module extends keyof Slices>(
+export function sliceOf<Module extends keyof StateSlices>(
   state: NodeState,
   _module: Module,
-): Slices[Module] {
-  return state as NodeState & Slices[Module];
+): StateSlices[Module] {
+  return state as NodeState & StateSlices[Module];
 }
 
 /** The options of `createNode`. */
@@ -99,11 +99,11 @@ export function createNode(options: NodeOptions): NodeState {
     endedRegisters: new Map(),
     accepted: new Map(),
     seen: new Map(),
-    censuses: noCensuses(),
+    censuses: initialCensusState(),
     requests: new Map(),
     bootNonce: '',
     nonces: [],
-    clones: noClones(),
+    clones: initialCloneDetection(),
     nextRecovery: 1,
     startedAtMs: 0,
     heartbeatAtMs: Number.POSITIVE_INFINITY,
@@ -119,7 +119,7 @@ export function createNode(options: NodeOptions): NodeState {
     retryAtMs: undefined,
     ...initialBlocks(),
     ...initialExchange(genesis),
-    ...initialContacts(),
+    ...initialPeerAndSyncState(),
     ...initialPeering(),
     alarms: new Map(),
     called: new Map(),
@@ -130,7 +130,7 @@ export function createNode(options: NodeOptions): NodeState {
   return state;
 }
 
-function initialBlocks(): Slices['blocks'] {
+function initialBlocks(): StateSlices['blocks'] {
   return {
     blocks: new Map(),
     rests: new Map(),
@@ -146,8 +146,8 @@ function initialBlocks(): Slices['blocks'] {
 }
 
 /** Returns the initial state of the exchange module, before any request or grant. */
-function initialExchange({ pools }: Genesis): Slices['exchange'] {
-  const demands = new Map(pools.map((pool) => [pool.name, newDemand()]));
+function initialExchange({ pools }: Genesis): StateSlices['exchange'] {
+  const demands = new Map(pools.map((pool) => [pool.name, newPoolDemand()]));
   return {
     demands,
     scarceUntilMs: new Map(),
@@ -159,7 +159,7 @@ function initialExchange({ pools }: Genesis): Slices['exchange'] {
 }
 
 /** The initial supply state, with no waiting ADD. */
-function initialSupply(): Slices['supply'] {
+function initialSupply(): StateSlices['supply'] {
   return {
     wanted: new Set(),
     wishes: new Map(),
@@ -174,7 +174,7 @@ function initialSupply(): Slices['supply'] {
 }
 
 /** The initial guardian state, with no registers. */
-function initialGuarding(rules: Rules<Estate, Change> | undefined): Slices['guarding'] {
+function initialGuarding(rules: Rules<Estate, Change> | undefined): StateSlices['guarding'] {
   return {
     acceptors: new Map(),
     keptEpochs: new Map(),
@@ -188,12 +188,12 @@ function initialGuarding(rules: Rules<Estate, Change> | undefined): Slices['guar
 }
 
 /** Returns the initial peering state, in which a node stays connected to all members. */
-function initialPeering(): Slices['peering'] {
+function initialPeering(): StateSlices['peering'] {
   return { stayConnectedTo: undefined, neighbours: [], renewAtMs: 0, arePeersStale: true };
 }
 
 /** The initial state of peers and replication, before any contact. */
-function initialContacts(): Slices['members'] & Slices['replication'] {
+function initialPeerAndSyncState(): StateSlices['members'] & StateSlices['replication'] {
   return {
     announcement: undefined,
     syncAtMs: 0,
@@ -237,7 +237,7 @@ function initialRegister(value: Versioned): OwnRegister {
 }
 
 /** The state of a pool before any request for space. */
-export function newDemand(): PoolDemand {
+export function newPoolDemand(): PoolDemand {
   return {
     round: undefined,
     pausedUntilMs: 0,

@@ -44,7 +44,7 @@ export interface Turn {
 }
 
 /** Sends a register message to a member, which may be this node itself. */
-export function deliver(turn: Turn, to: string, message: LocalMessage): void {
+export function sendRegisterMessage(turn: Turn, to: string, message: LocalMessage): void {
   if (to === turn.state.member) turn.localMessages.push(message);
   else send(turn, to, message);
 }
@@ -109,7 +109,7 @@ export function clearDial({ state }: Turn, member: MemberId): void {
 export function raiseAlarm(turn: Turn, subject: string, alarm: Alarm): void {
   if (findAlarm(turn, alarm.code, subject) !== undefined) return;
   sliceOf(turn.state, 'state').alarms.set(alarmKey(alarm.code, subject), alarm);
-  const reported = withLiveCount(turn.state, alarm);
+  const reported = withInUseAddressCount(turn.state, alarm);
   turn.effects.push({ type: 'event', event: { type: 'alarm', alarm: reported } });
 }
 
@@ -148,7 +148,7 @@ export function failInvariant(violation: Refusal): never {
  * The alarm as it is reported now. With `countsLive`, its message ends with the number of addresses still in use, which
  * falls as containers end.
  */
-export function withLiveCount(state: NodeState, alarm: Alarm): Alarm {
+export function withInUseAddressCount(state: NodeState, alarm: Alarm): Alarm {
   if (alarm.countsLive !== true) return alarm;
   const { code } = alarm;
   const blocks = [...state.blocks.values()].filter(
@@ -178,7 +178,7 @@ export function stillUsed(blocks: Iterable<Pick<BlockUsage, 'used'>>, areLost: b
   return `${countText}${areLost ? adviceText : ''} ${blocksText}`;
 }
 
-/** The brand of `StoredProof`, by which the compiler checks that a write is stored before its consequences. */
+/** The brand of `ProofOfPersist`, by which the compiler checks that a write is stored before its consequences. */
 
 declare const isOnDisk: unique symbol;
 
@@ -186,6 +186,6 @@ declare const isOnDisk: unique symbol;
  * Proof that a write is on disk. Only the commit module creates one, for each `persisted`. Functions that need a
  * durable write take it as an argument, so no code can send or acknowledge a grant, boot, or open a block too early.
  */
-export interface StoredProof {
+export interface ProofOfPersist {
   readonly [isOnDisk]: true;
 }

@@ -2,14 +2,19 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultTuning } from '../contract/index.ts';
 import { idleRate } from '../state/index.ts';
-import { addAllocations, halfLifeMs, leadTimeMs, lowWatermark } from './allocationRate.ts';
+import {
+  addAllocations,
+  headroomHalfLifeMs,
+  lowWatermark,
+  supplyLeadTimeMs,
+} from './allocationRate.ts';
 
 const marks = { lowFree: 16, highFree: 160 };
 const lead = 3_000;
 
 it('the lead time for opening blocks covers an agent restart, or a grant from slow donors', () => {
-  expect(leadTimeMs({ requestTimeoutMs: 1_000 })).toBe(30_000);
-  expect(leadTimeMs({ requestTimeoutMs: 20_000 })).toBe(41_000);
+  expect(supplyLeadTimeMs({ requestTimeoutMs: 1_000 })).toBe(30_000);
+  expect(supplyLeadTimeMs({ requestTimeoutMs: 20_000 })).toBe(41_000);
 });
 
 describe('the estimated demand for addresses', () => {
@@ -43,12 +48,14 @@ describe('the low watermark', () => {
   });
 
   it('halves every five minutes after a burst', () => {
-    expect([markAfter(100, halfLifeMs), markAfter(100, 2 * halfLifeMs)]).toEqual([50, 25]);
+    expect([markAfter(100, headroomHalfLifeMs), markAfter(100, 2 * headroomHalfLifeMs)]).toEqual([
+      50, 25,
+    ]);
   });
 });
 
 describe('the low watermark with default settings', () => {
-  const lead = leadTimeMs(defaultTuning);
+  const lead = supplyLeadTimeMs(defaultTuning);
 
   it('is a steady allocation rate times the lead time, and decays once allocations stop', () => {
     let pace = idleRate;
@@ -57,8 +64,12 @@ describe('the low watermark with default settings', () => {
     const mark = lowWatermark(pace, defaultTuning, end);
     expect(mark).toBeGreaterThanOrEqual((2 * lead) / 1_000);
     expect(mark).toBeLessThan((2 * lead) / 1_000 + 5);
-    expect(lowWatermark(pace, defaultTuning, end + halfLifeMs)).toBe(Math.ceil(pace.headroom / 2));
-    expect(lowWatermark(pace, defaultTuning, end + 20 * halfLifeMs)).toBe(defaultTuning.lowFree);
+    expect(lowWatermark(pace, defaultTuning, end + headroomHalfLifeMs)).toBe(
+      Math.ceil(pace.headroom / 2),
+    );
+    expect(lowWatermark(pace, defaultTuning, end + 20 * headroomHalfLifeMs)).toBe(
+      defaultTuning.lowFree,
+    );
   });
 
   it('stays between lowFree and highFree for any demand, even if the clock jumps', () => {

@@ -1,15 +1,15 @@
 /**
  * Estimates a pool's allocation rate on this node, and how many free addresses it calls for.
  *
- * Invariant: `level` is about the number of allocations within the last `leadTimeMs`; `headroom` is the highest level so
- * far, halved every `halfLifeMs`. So a steady r allocations a second call for r times the lead time, and a burst of n
+ * Invariant: `level` is about the number of allocations within the last `supplyLeadTimeMs`; `headroom` is the highest level so
+ * far, halved every `headroomHalfLifeMs`. So a steady r allocations a second call for r times the lead time, and a burst of n
  * calls for another n, for some minutes.
  */
 import type { Tuning } from '../contract/index.ts';
 import type { AllocationRate } from '../state/index.ts';
 
 /** The number of extra free addresses that a burst of allocations calls for halves after this time. */
-export const halfLifeMs = 300_000;
+export const headroomHalfLifeMs = 300_000;
 /** The interval at which the agent counts allocated addresses. */
 export const usageEveryMs = 1_000;
 
@@ -21,7 +21,7 @@ const agentDowntimeMs = 30_000;
  * agent restart. They must also last until a new block arrives, even if the usage report is stale and two donors time
  * out.
  */
-export function leadTimeMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): number {
+export function supplyLeadTimeMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): number {
   return Math.max(agentDowntimeMs, usageEveryMs + 2 * requestTimeoutMs);
 }
 
@@ -42,7 +42,7 @@ export function addAllocations(
 
 /** Returns how many free addresses the recent allocation rate calls for. */
 function headroomAt({ headroom, atMs }: AllocationRate, nowMs: number): number {
-  return headroom * 2 ** (-Math.max(0, nowMs - atMs) / halfLifeMs);
+  return headroom * 2 ** (-Math.max(0, nowMs - atMs) / headroomHalfLifeMs);
 }
 
 /**

@@ -95,7 +95,7 @@ export function excludesMostBlocks(pool: Pool, excluded: readonly Prefix[]): boo
  * Returns a lower bound on the free addresses outside `excluded`. It counts only blocks that are open or opening, and
  * were opened after `sinceMs`.
  */
-export function countFreeOutside(
+export function countFreeNotExcluded(
   state: State,
   pool: Pool,
   excluded: readonly Prefix[],
@@ -118,7 +118,7 @@ export function countFreeOutside(
 }
 
 /** True while a block of the pool is being committed or opened. */
-export function isCommitting(state: State, pool: string): boolean {
+export function isOpeningBlock(state: State, pool: string): boolean {
   if (isChangePending(state, 'commit', (change) => change.pool === pool)) return true;
   for (const block of state.blocks.values()) {
     if (block.phase === 'opening' && block.pool === pool) return true;
@@ -127,14 +127,14 @@ export function isCommitting(state: State, pool: string): boolean {
 }
 
 /** Notes that `count` ADDs wait for addresses outside `excluded`. */
-export function noteBacklog(
+export function recordWaitingAdds(
   { state, env }: Turn,
   pool: Pool,
   excluded: readonly Prefix[],
   count: number,
 ): void {
   const { backlogs } = sliceOf(state, 'supply');
-  const shortfall = count > 1 ? count - countFreeOutside(state, pool, excluded) : 0;
+  const shortfall = count > 1 ? count - countFreeNotExcluded(state, pool, excluded) : 0;
   const needed = blocksNeeded(pool, shortfall);
   if (needed > 1) backlogs.set(pool.name, { blocks: needed, atMs: env.nowMs });
   else backlogs.delete(pool.name);
@@ -158,7 +158,7 @@ const burstWindowMs = 1_000;
  * misses plugins of older releases, and a burst may continue. So if blocks are small, the node gets at least as many as
  * just came into use. With single-address blocks that number doubles while a burst lasts.
  */
-export function batchSize(state: State, pool: Pool, nowMs: number): number {
+export function blockBatchSize(state: State, pool: Pool, nowMs: number): number {
   const maxBlocks =
     maxBatchAddresses / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let recentlyUsed = 0;

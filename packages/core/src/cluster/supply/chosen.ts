@@ -23,7 +23,7 @@ import { hasUsableAddress } from './blockRequests.ts';
 import { pinnedBlocksOf } from './offlineUse.ts';
 
 /** Replaces the program's choice. A node that started without `chosenBlocks` ignores it. */
-export function onBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void {
+export function onOfflineBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void {
   const { offline } = sliceOf(state, 'supply');
   if (offline?.chosen !== undefined) offline.chosen = blocks;
 }
@@ -32,7 +32,7 @@ export function onBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void 
  * The blocks of a pool that the program cannot add to its choice, as merged prefixes: those that it has, and those with
  * an address that the pool keeps from allocation. The program's own allocator would not know of such an address.
  */
-export function ineligibleBlocks(state: NodeState, pool: Pool): readonly Cidr[] {
+export function unchoosableBlocks(state: NodeState, pool: Pool): readonly Cidr[] {
   const poolLayout = bookPool(pool);
   const chosen = (state.offline?.chosen ?? []).filter((block) => block.pool === pool.name);
   const prefixes = [
@@ -47,8 +47,8 @@ export function ineligibleBlocks(state: NodeState, pool: Pool): readonly Cidr[] 
 }
 
 /** An open block of the pool that the program can add to its choice now, if there is one. */
-export function eligibleBlock(state: NodeState, pool: Pool): Piece | undefined {
-  const ineligible = ineligibleBlocks(state, pool).map(prefixOf);
+export function findChoosableBlock(state: NodeState, pool: Pool): Piece | undefined {
+  const ineligible = unchoosableBlocks(state, pool).map(prefixOf);
   const block = [...state.blocks.values()]
     .filter((each) => each.pool === pool.name && each.phase === 'open')
     .find(({ prefix }) => hasUsableAddress(pool, prefix, ineligible));

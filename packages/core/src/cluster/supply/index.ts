@@ -7,17 +7,22 @@
  */
 
 export { usageEveryMs } from './allocationRate.ts';
-export { isCommitting } from './blockRequests.ts';
-export { eligibleBlock, ineligibleBlocks, onBlocksChosen, usableChosenBlocks } from './chosen.ts';
-export { offlineCount } from './offlineCount.ts';
+export { isOpeningBlock } from './blockRequests.ts';
 export {
-  onOfflineStored,
-  startOffline,
+  findChoosableBlock,
+  onOfflineBlocksChosen,
+  unchoosableBlocks,
+  usableChosenBlocks,
+} from './chosen.ts';
+export { wantedOfflineBlockCount } from './offlineCount.ts';
+export {
+  initOfflineState,
+  onOfflineRecordStored,
   updateOfflineRecord,
 } from './offlineRecord.ts';
 export {
-  isCutOff,
   isServingOffline,
+  lacksPeersToConfirm,
   offlineBlocksOf,
   offlineValidity,
   pinnedBlocksOf,
@@ -26,7 +31,7 @@ export {
 export {
   advancePinning,
   membersBlockingPins,
-  onPins,
+  onPinPollRequest,
   onPinsStored,
   pinsWakeMs,
   pollPinsSoon,
@@ -42,11 +47,11 @@ export {
 } from './survey.ts';
 export {
   ensureSupply,
+  onBlockPublished,
+  onBlockUsage,
   onBlockWanted,
-  onPublished,
-  onUsage,
-  onWiped,
-  onWithdrawn,
+  onBlockWiped,
+  onWithdrawnFromRunDir,
   withdrawIdleBlocks,
 } from './watermarks.ts';
 export { shedOutOfZoneSpace } from './zones.ts';

@@ -4,7 +4,7 @@
  * Guarantee: an automatically chosen ("fitted") number is never below the number of offline blocks recorded on disk,
  * apart from those that move for a fixed address. Static blocks do not count.
  */
-import { capacityOf, isStatic, retainedOfflineBlocks } from '../blocks/index.ts';
+import { capacityOf, isStaticBlock, retainedOfflineBlocks } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 
@@ -12,7 +12,7 @@ import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
  * A node automatically keeps at most this share of a pool's blocks as offline blocks, because it never grants them to
  * other nodes.
  */
-const maxPoolShare = 1 / 8;
+const maxOfflineShareOfPool = 1 / 8;
 /** In a pool with at most this many addresses, a node keeps no offline blocks automatically. */
 const smallPoolAddresses = 256;
 
@@ -21,13 +21,13 @@ const smallPoolAddresses = 256;
  * an upper limit. The node then adds one block at a time while its containers, with the previous addresses that
  * it remembers for them, would fill those that it has, or while a container runs in another block.
  */
-export function offlineCount(state: NodeState, name: string): number {
+export function wantedOfflineBlockCount(state: NodeState, name: string): number {
   const { count = 0, isFitted, chosen } = state.offline ?? {};
   if (chosen) return chosen.filter((block) => block.pool === name).length;
   const pool = state.pools.get(name);
   if (!isFitted || pool === undefined) return count;
   const offlineBlocks = retainedOfflineBlocks(state).filter(
-    (block) => block.pool === name && !isStatic(state, block),
+    (block) => block.pool === name && !isStaticBlock(state, block),
   );
   const { blocks, addresses } = capacityOf(pool);
   // A pool of single-address blocks counts as small, because its addresses must stay free to move between nodes.
@@ -35,7 +35,7 @@ export function offlineCount(state: NodeState, name: string): number {
     addresses <= smallPoolAddresses ||
     addresses <= blocks ||
     sliceOf(state, 'supply').small.has(name);
-  const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * maxPoolShare));
+  const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * maxOfflineShareOfPool));
   if (offlineBlocks.length >= limit) return Math.min(count, offlineBlocks.length);
   let freeAddresses = 0;
   for (const { prefix } of offlineBlocks) {
@@ -46,16 +46,16 @@ export function offlineCount(state: NodeState, name: string): number {
     freeAddresses += block.usable;
   }
   for (const block of state.blocks.values())
-    if (block.pool === name && !isStatic(state, block))
+    if (block.pool === name && !isStaticBlock(state, block))
       freeAddresses -= Math.max(block.used, block.previous ?? 0);
   return (
     offlineBlocks.length +
-    (freeAddresses > 0 && !hasContainerOutside(state, name, offlineBlocks) ? 0 : 1)
+    (freeAddresses > 0 && !usesNonOfflineBlock(state, name, offlineBlocks) ? 0 : 1)
   );
 }
 
 /** True if a container runs outside the offline blocks, so that its address would not return after a boot without peers. */
-function hasContainerOutside(
+function usesNonOfflineBlock(
   state: NodeState,
   name: string,
   offlineBlocks: readonly Piece[],

@@ -12,15 +12,15 @@ import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   hasDurableAddress,
-  isStatic,
-  reopenWithdrawn,
+  isStaticBlock,
+  reopenWithdrawnBlock,
   retainedOfflineBlocks,
   usableEstate,
 } from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
 import { grantEarmarkedBlock } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { isOnlyMachineChanged } from '../register/index.ts';
+import { isQuarantinedForMachineId } from '../register/index.ts';
 import {
   blockKey,
   clearAlarm,
@@ -35,7 +35,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
-import { offlineCount } from './offlineCount.ts';
+import { wantedOfflineBlockCount } from './offlineCount.ts';
 import { pinnableBlocks } from './pinning.ts';
 
 /** The most static offline blocks of one pool. It leaves room for other blocks in a pin statement. */
@@ -52,7 +52,10 @@ function renewIntervalMs({ tuning }: NodeState): number {
 /**
  * Loads the configured number of offline blocks and their stored record. Without either, a node has no offline state.
  */
-export function startOffline({ state, env }: Turn, input: Extract<Input, { type: 'start' }>): void {
+export function initOfflineState(
+  { state, env }: Turn,
+  input: Extract<Input, { type: 'start' }>,
+): void {
   const { offlineBlocks: count = 0, offlineMarks: stored } = input;
   if (count === 0 && (stored?.blocks.length ?? 0) === 0) return;
   // Allow some slack, because after a reboot the hardware clock may lag behind the previous boot's system clock.
@@ -76,17 +79,17 @@ export function updateOfflineRecord(turn: Turn): void {
   const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
   const next = nextOfflineRecord(turn, offline);
-  settleWithdrawn(turn, offline, next?.blocks ?? []);
+  reopenOrReleaseWithdrawn(turn, offline, next?.blocks ?? []);
   if (offline.writing !== undefined || env.nowMs < (offline.retryAtMs ?? 0)) return;
   offline.retryAtMs = undefined;
-  if (next === undefined || !needsWrite(state, offline.stored, next))
+  if (next === undefined || !mustStoreOfflineRecord(state, offline.stored, next))
     return clearAlarm(turn, 'storage', 'offline');
   offline.writing = next;
   turn.effects.push({ type: 'persistOffline', marks: next });
 }
 
 /** Handles the success or failure of storing the record of offline blocks. */
-export function onOfflineStored(turn: Turn, failure: string | undefined): void {
+export function onOfflineRecordStored(turn: Turn, failure: string | undefined): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
   if (offline?.writing === undefined) return;
@@ -99,11 +102,11 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
 }
 
 /** Returns a withdrawn block to the reserve, once it is no longer recorded as an offline block. */
-export function releaseBlock(turn: Turn, block: Piece): void {
+export function returnBlockToReserve(turn: Turn, block: Piece): void {
   // Reopen a block with durable addresses instead. That restores their claims, which the run directory has lost.
   // A leaving node keeps it withdrawn, to pass it on.
   if (hasDurableAddress(turn.state, block))
-    return turn.state.isLeaving ? undefined : reopenWithdrawn(turn, block);
+    return turn.state.isLeaving ? undefined : reopenWithdrawnBlock(turn, block);
   const { pool, prefix } = block;
   if (isOfflineBlock(turn.state, pool, prefix))
     sliceOf(turn.state, 'supply').offline?.withdrawn.set(blockKey(pool, prefix), block);
@@ -114,7 +117,7 @@ export function releaseBlock(turn: Turn, block: Piece): void {
  * Reopens or releases the offline blocks that have left the run directory. A block leaves after an operator has
  * accepted its loss in a wipe, if an earlier start had closed it, or to move. A reopened block is empty.
  */
-function settleWithdrawn(
+function reopenOrReleaseWithdrawn(
   turn: Turn,
   { withdrawn }: OfflineState,
   retained: readonly Piece[],
@@ -127,8 +130,8 @@ function settleWithdrawn(
     // A leaving node does not reopen the block, because it would withdraw it again at once. While such a node is cut
     // off, `retained` still lists its offline blocks.
     if (!state.isLeaving && retained.some((each) => isSameBlock(each, block)))
-      reopenWithdrawn(turn, block);
-    else releaseBlock(turn, block);
+      reopenWithdrawnBlock(turn, block);
+    else returnBlockToReserve(turn, block);
     if (!isOfflineBlock(state, block.pool, block.prefix)) grantEarmarkedBlock(turn, block, true);
   }
 }
@@ -138,7 +141,10 @@ function nextOfflineRecord(turn: Turn, { stored }: OfflineState): OfflineMarks |
   const { state, env } = turn;
   const { wallMs = 0 } = env;
   // An unconfirmed state directory opens no offline block, so a changed machine id need not void the record.
-  if ((state.isInDoubt && !isOnlyMachineChanged(state)) || state.register.doubt !== undefined) {
+  if (
+    (state.isInDoubt && !isQuarantinedForMachineId(state)) ||
+    state.register.doubt !== undefined
+  ) {
     if (stored === undefined) return undefined;
     // Keep the pins after a suspension, because they hold even if this node was forgotten meanwhile.
     const { blocks, start, seenAtMs, pinned } = stored;
@@ -152,7 +158,7 @@ function nextOfflineRecord(turn: Turn, { stored }: OfflineState): OfflineMarks |
   return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed, ...pins };
 }
 
-function needsWrite(
+function mustStoreOfflineRecord(
   state: NodeState,
   stored: OfflineMarks | undefined,
   next: OfflineMarks,
@@ -176,18 +182,23 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
   const owned = usableEstate(turn, 'own', { ...estate, holdings });
   if (state.offline?.chosen)
     return state.offline.chosen.filter(
-      (block) => isOpenIn(owned, block) && mayBeOfflineBlock(turn, block),
+      (block) => isOpenInEstate(owned, block) && mayBeOfflineBlock(turn, block),
     );
-  const retained = recorded.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
+  const retained = recorded.filter(
+    (block) => isOpenInEstate(owned, block) && !isYieldedOrUnusable(turn, block),
+  );
   const nonStaticBlocks = [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
-    const count = offlineCount(state, name);
-    const poolBlocks = retained.filter((block) => block.pool === name && !isStatic(state, block));
+    const count = wantedOfflineBlockCount(state, name);
+    const poolBlocks = retained.filter(
+      (block) => block.pool === name && !isStaticBlock(state, block),
+    );
     if (poolBlocks.length >= count || isDraining(state)) return poolBlocks.slice(0, count);
     const others = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
       .filter(
-        (block) => isOpenIn(owned, block) && !poolBlocks.some((each) => isSameBlock(each, block)),
+        (block) =>
+          isOpenInEstate(owned, block) && !poolBlocks.some((each) => isSameBlock(each, block)),
       )
       .sort(
         (a, b) => Math.sign(b.used) - Math.sign(a.used) || (b.previous ?? 0) - (a.previous ?? 0),
@@ -195,7 +206,7 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
       .map(({ pool, prefix }) => ({ pool, prefix }));
     return [...poolBlocks, ...others].slice(0, count);
   });
-  const chosen = [...nonStaticBlocks, ...chooseStatic(turn, recorded)];
+  const chosen = [...nonStaticBlocks, ...chooseStaticOfflineBlocks(turn, recorded)];
   if (!isDraining(state)) return chosen;
   // A draining node keeps only the offline blocks that containers still use.
   return chosen.filter(({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.used !== 0);
@@ -209,7 +220,7 @@ function mayBeOfflineBlock(turn: Turn, block: Piece): boolean {
 }
 
 /** Chooses the static offline blocks: the current ones, then the others in which a container has a fixed address. */
-function chooseStatic(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
+function chooseStaticOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const { count = 0, isFitted, pins } = state.offline ?? {};
   if (count === 0 || !(isFitted || pins)) return [];
@@ -218,8 +229,8 @@ function chooseStatic(turn: Turn, recorded: readonly Piece[]): readonly Piece[] 
     .filter((block) => !recorded.some((each) => isSameBlock(each, block)))
     .map(({ pool, prefix }) => ({ pool, prefix }));
   const blocks = [...recorded, ...inUse]
-    .filter((block) => isStatic(state, block) && !isYielded(turn, block))
-    .filter((block) => isOpenIn(usableEstate(turn, 'openNamed'), block));
+    .filter((block) => isStaticBlock(state, block) && !isYielded(turn, block))
+    .filter((block) => isOpenInEstate(usableEstate(turn, 'openNamed'), block));
   // Skip sticky pools, because a VM's address must be able to move while it is in use.
   return [...state.pools.values()]
     .filter(({ name, disabled, stickyMs }) => !disabled && !stickyMs && !isOutsideZone(state, name))
@@ -227,7 +238,7 @@ function chooseStatic(turn: Turn, recorded: readonly Piece[]): readonly Piece[] 
 }
 
 /** True if the block is yielded, or all of its addresses are excluded or fenced. */
-function isUnwanted(turn: Turn, block: Piece): boolean {
+function isYieldedOrUnusable(turn: Turn, block: Piece): boolean {
   const { usable } = turn.state.blocks.get(blockKey(block.pool, block.prefix)) ?? {};
   return usable === 0 || isYielded(turn, block);
 }
@@ -239,12 +250,12 @@ function isYielded({ state, env }: Turn, { pool, prefix }: Piece): boolean {
 }
 
 /** True if the estate lists this block as open. */
-export function isOpenIn({ holdings }: Estate, block: Piece): boolean {
+export function isOpenInEstate({ holdings }: Estate, block: Piece): boolean {
   return holdings.some((each) => each.use === 'committed' && isSameBlock(each, block));
 }
 
 /** True while the pool has too few blocks that are, or can become, offline blocks. */
-export function lacksOffline(state: NodeState, { name }: Pool): boolean {
+export function lacksOfflineBlocks(state: NodeState, { name }: Pool): boolean {
   if (state.offline === undefined || state.quarantined) return false;
   if (state.offline.chosen) return false;
   let count = 0;
@@ -252,7 +263,7 @@ export function lacksOffline(state: NodeState, { name }: Pool): boolean {
     if (pool !== name || usable === 0) continue;
     if (phase === 'open' || isOfflineBlock(state, pool, prefix)) count += 1;
   }
-  return count < offlineCount(state, name);
+  return count < wantedOfflineBlockCount(state, name);
 }
 
 /** True if both name the same block. */

@@ -6,7 +6,7 @@
  * confirmation never extends that time. Pinned blocks are exempt from the time limit, and need no clock.
  * A node that has pins opens no other block, so it may boot even after it was forgotten.
  */
-import { isStatic, openUnconfirmed, usableEstate } from '../blocks/index.ts';
+import { isStaticBlock, openOfflineBlockEarly, usableEstate } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import {
   awaitsConfirmation,
@@ -25,7 +25,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOpenIn, isSameBlock } from './offlineRecord.ts';
+import { isOpenInEstate, isSameBlock } from './offlineRecord.ts';
 
 /**
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
@@ -71,13 +71,15 @@ export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): re
   const { stored, chosen, count = 0 } = state.offline ?? {};
   if (stored === undefined || count === 0 || state.isLeaving) return [];
   const owned = usableEstate({ state, env }, 'own');
-  const blocks = stored.blocks.filter((block) => isOpenIn(owned, block));
+  const blocks = stored.blocks.filter((block) => isOpenInEstate(owned, block));
   if (chosen) return blocks.filter((block) => chosen.some((each) => isSameBlock(each, block)));
   const servedPools = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
   return servedPools.flatMap((name) => {
     const poolBlocks = blocks.filter(({ pool }) => pool === name);
-    const nonStaticBlocks = poolBlocks.filter((block) => !isStatic(state, block)).slice(0, count);
-    return [...nonStaticBlocks, ...poolBlocks.filter((block) => isStatic(state, block))];
+    const nonStaticBlocks = poolBlocks
+      .filter((block) => !isStaticBlock(state, block))
+      .slice(0, count);
+    return [...nonStaticBlocks, ...poolBlocks.filter((block) => isStaticBlock(state, block))];
   });
 }
 
@@ -100,7 +102,8 @@ export function updateOfflineUse(turn: Turn): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
-  if (state.booted || (!isCutOff(state) && isContested(turn))) offline.cutOffSinceMs = undefined;
+  if (state.booted || (!lacksPeersToConfirm(state) && doPeersDoubtStart(turn)))
+    offline.cutOffSinceMs = undefined;
   else offline.cutOffSinceMs ??= env.nowMs;
   if (state.booted) {
     offline.untilMs = undefined;
@@ -108,20 +111,20 @@ export function updateOfflineUse(turn: Turn): void {
     return;
   }
   const validity = offlineValidity(state, env);
-  const waitMs = isCutOff(state) ? offlineDelayMs : connectedOfflineDelayMs;
+  const waitMs = lacksPeersToConfirm(state) ? offlineDelayMs : connectedOfflineDelayMs;
   const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= waitMs;
   if (hasWaited && validity.state === 'valid' && openOfflineBlocks(turn))
     offline.untilMs = validity.untilMs;
   else if (offline.untilMs !== undefined) offline.untilMs = 0;
   if (offline.pins && (hasWaited || offline.hasOpenedPins))
-    offline.hasOpenedPins = openPinned(turn);
+    offline.hasOpenedPins = openPinnedBlocks(turn);
 }
 
 /** Opens the pinned blocks, and returns true if any is open. That changes no time limit of other blocks. */
-function openPinned(turn: Turn): boolean {
+function openPinnedBlocks(turn: Turn): boolean {
   const { state, env } = turn;
   const blocks = pinnedBlocksOf(state, env);
-  if (!state.quarantined) for (const block of blocks) openUnconfirmed(turn, block);
+  if (!state.quarantined) for (const block of blocks) openOfflineBlockEarly(turn, block);
   return blocks.some(
     ({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.phase === 'found',
   );
@@ -131,14 +134,14 @@ function openPinned(turn: Turn): boolean {
  * True if the connected peers give a reason to doubt this start: they report another start, or know more than its disk.
  * A missing `hello` is one too, because only the first of two agents with one key receives it.
  */
-function isContested(turn: Turn): boolean {
+function doPeersDoubtStart(turn: Turn): boolean {
   const { state } = turn;
   if (state.clones.hasReceivedHello !== true || hasRecentCloneReport(turn)) return true;
   return state.register.doubtedBy.size > 0 || awaitsConfirmation(state) || isSetOutdated(state);
 }
 
 /** True while too few members are connected to confirm this start. */
-export function isCutOff(state: NodeState): boolean {
+export function lacksPeersToConfirm(state: NodeState): boolean {
   if (storesRegisterAlone(state))
     return state.needsConfirmation && ![...state.peers.values()].some((peer) => peer.connected);
   const { reachable, quorum } = guardiansOf(state);
@@ -158,11 +161,11 @@ function openOfflineBlocks(turn: Turn): boolean {
     (block) => pinned === undefined || pinned.some((each) => isSameBlock(each, block)),
   );
   const keys = new Set(blocks.map(({ pool, prefix }) => blockKey(pool, prefix)));
-  const foundKeys = (): readonly string[] =>
+  const foundBlockKeys = (): readonly string[] =>
     [...state.blocks].flatMap(([key, { phase }]) => (phase === 'found' ? [key] : []));
-  if (!foundKeys().every((key) => keys.has(key))) return false;
-  if (!state.quarantined) for (const block of blocks) openUnconfirmed(turn, block);
-  return foundKeys().length > 0;
+  if (!foundBlockKeys().every((key) => keys.has(key))) return false;
+  if (!state.quarantined) for (const block of blocks) openOfflineBlockEarly(turn, block);
+  return foundBlockKeys().length > 0;
 }
 
 /** True while plugins allocate from offline blocks without a confirmation. */

@@ -26,7 +26,7 @@ import {
 import { isEntryPending, queueIntent } from '../writes/index.ts';
 
 /** The first pause between two rounds of the poll. It doubles up to one heartbeat. Milliseconds. */
-const firstPauseMs = 250;
+const firstPollPauseMs = 250;
 /** How many members one round asks in a large cluster, where each needs a new connection. */
 const maxConcurrentPolls = 16;
 
@@ -38,7 +38,7 @@ function possibleHeirs({ env }: NodeContext): readonly MemberId[] {
   return admissions.members().filter((member) => !registers.isGone(member));
 }
 
-function hashOf(members: readonly MemberId[]): string {
+function memberListHash(members: readonly MemberId[]): string {
   return sha256Hex(utf8(members.join(' ')));
 }
 
@@ -93,11 +93,17 @@ export function advancePinning(turn: Turn): void {
   slice.pinPoll =
     previousPoll?.id === id
       ? previousPoll
-      : { id, storedBy: new Set(), isComplete: false, askAtMs: env.nowMs, pauseMs: firstPauseMs };
-  pollIfDue(turn);
+      : {
+          id,
+          storedBy: new Set(),
+          isComplete: false,
+          askAtMs: env.nowMs,
+          pauseMs: firstPollPauseMs,
+        };
+  pollPinsIfDue(turn);
 }
 
-function pollIfDue(turn: Turn): void {
+function pollPinsIfDue(turn: Turn): void {
   const { state, env } = turn;
   const poll = sliceOf(state, 'supply').pinPoll;
   if (poll === undefined || poll.isComplete || env.nowMs < poll.askAtMs) return;
@@ -105,7 +111,11 @@ function pollIfDue(turn: Turn): void {
   poll.isComplete = awaited.length === 0;
   poll.askAtMs = env.nowMs + poll.pauseMs;
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
-  const question = { type: 'pins', id: poll.id, members: hashOf(possibleHeirs(turn)) } as const;
+  const question = {
+    type: 'pins',
+    id: poll.id,
+    members: memberListHash(possibleHeirs(turn)),
+  } as const;
   const reachable = awaited.filter((member) => mayBeReachable(turn, member));
   for (const member of isLargeCluster(state) ? reachable.slice(0, maxConcurrentPolls) : reachable)
     send(turn, member, question);
@@ -133,8 +143,8 @@ function isGuardianQuorum(state: NodeState, others: ReadonlySet<MemberId>): bool
 export function pollPinsSoon({ state, env }: Turn): void {
   const poll = sliceOf(state, 'supply').pinPoll;
   if (poll === undefined) return;
-  poll.askAtMs = Math.min(poll.askAtMs, env.nowMs + firstPauseMs);
-  poll.pauseMs = firstPauseMs;
+  poll.askAtMs = Math.min(poll.askAtMs, env.nowMs + firstPollPauseMs);
+  poll.pauseMs = firstPollPauseMs;
 }
 
 /** When the poll next has work to do, in monotonic milliseconds. */
@@ -144,13 +154,14 @@ export function pinsWakeMs(state: NodeState): number {
 }
 
 /** Confirms another member's pin statement. If this node lacks it or knows other members, it syncs instead. */
-export function onPins(
+export function onPinPollRequest(
   turn: Turn,
   from: MemberId,
   { id, members }: Extract<Message, { type: 'pins' }>,
 ): void {
   const isKnown = turn.env.replica.pins?.of(from)?.id === id;
-  if (!isKnown || members !== hashOf(possibleHeirs(turn))) return void requestDiff(turn, from);
+  if (!isKnown || members !== memberListHash(possibleHeirs(turn)))
+    return void requestDiff(turn, from);
   const message = { type: 'pinsStored', id } as const;
   turn.effects.push({ type: 'send', to: from, message, isAfterStore: true });
 }

@@ -1,5 +1,5 @@
 /**
- * Decides what a node does to have enough addresses of a pool. It changes nothing: `ensureSpace` executes the plan.
+ * Decides what a node does to have enough addresses of a pool. It changes nothing: `ensurePoolSupply` executes the plan.
  *
  * The node opens a block of its reserve if it is short of addresses, if the rate of ADDs calls for one, or if it lacks
  * offline blocks. What it asks of other members follows from the first of these cases that applies:
@@ -18,20 +18,20 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { countFreeAddresses, hasOpenOrOpening } from '../blocks/index.ts';
+import { countFreeAddresses, hasOpenOrOpeningBlock } from '../blocks/index.ts';
 import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { fencedPrefixes, idleRate, type State, watermarksOf } from '../state/index.ts';
 import { lowWatermark } from './allocationRate.ts';
 import {
-  batchSize,
+  blockBatchSize,
   blocksNeeded,
   excludesMostBlocks,
   hasHalfPoolInReserve,
   maxBlocksAtOnce,
   pickUsableBlock,
 } from './blockRequests.ts';
-import { lacksOffline } from './offlineRecord.ts';
+import { lacksOfflineBlocks } from './offlineRecord.ts';
 import { isSearching } from './survey.ts';
 
 /** The inputs from which `planSupply` decides whether to open blocks or request space. */
@@ -46,7 +46,7 @@ export interface SupplyContext {
 }
 
 /** The actions that get a node enough free addresses of a pool, in the order in which it takes them. */
-interface Plan {
+interface SupplyPlan {
   readonly open: readonly Cidr[];
   /** If set, the node requests one specific block. See `specificBlocks.ts`. */
   readonly specificRequest?:
@@ -72,10 +72,10 @@ interface BlockNeed {
 }
 
 /** Decides which blocks of one pool this node should open, and what space it should request from other members. */
-export function planSupply(supply: SupplyContext): Plan {
+export function planSupply(supply: SupplyContext): SupplyPlan {
   const { state, pool, spare, excluded } = supply;
-  const need = assessNeed(supply);
-  const first = nextBlock(supply, need);
+  const need = assessBlockNeed(supply);
+  const first = nextBlockToOpen(supply, need);
   const open = first === undefined ? [] : blocksToOpen(supply, need, first);
   if (state.quarantined) return { open, request: 'wait' };
 
@@ -84,7 +84,7 @@ export function planSupply(supply: SupplyContext): Plan {
   if (!need.isShort || open.length > 0) return { open, request };
 
   const fence = state.fences.get(pool.name);
-  if (fence?.state === 'open' && hasOpenOrOpening(state, pool))
+  if (fence?.state === 'open' && hasOpenOrOpeningBlock(state, pool))
     return { open, specificRequest: { kind: 'unfenced', fence }, request };
 
   const hasReserve = reserve > 0;
@@ -99,27 +99,27 @@ export function planSupply(supply: SupplyContext): Plan {
  * Determines how much the node needs another block. While the pool is out of reserve, a node opens no block ahead of
  * need.
  */
-function assessNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
+function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
   const free = countFreeAddresses(state, pool);
   const watermarks = watermarksOf(state, pool);
   const mayOpenAhead = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
   const hasFewFree = free < watermarks.lowFree;
-  const isNeeded = state.wanted.has(pool.name) || !hasOpenOrOpening(state, pool);
-  const isShort = isNeeded || (mayOpenAhead && hasFewFree);
+  const needsBlockNow = state.wanted.has(pool.name) || !hasOpenOrOpeningBlock(state, pool);
+  const isShortOfAddresses = needsBlockNow || (mayOpenAhead && hasFewFree);
   const threshold = lowWatermark(state.paces.get(pool.name) ?? idleRate, watermarks, nowMs);
   const shortfall = mayOpenAhead ? threshold - free : 0;
-  const needsOffline = mayOpenAhead && lacksOffline(state, pool);
+  const needsOfflineBlock = mayOpenAhead && lacksOfflineBlocks(state, pool);
   return {
-    isShort,
-    shouldOpen: isShort || shortfall > 0 || needsOffline,
+    isShort: isShortOfAddresses,
+    shouldOpen: isShortOfAddresses || shortfall > 0 || needsOfflineBlock,
     shortfall,
     hasFewFree,
-    needsOffline,
+    needsOffline: needsOfflineBlock,
   };
 }
 
 /** The block to open next, if any. */
-function nextBlock(
+function nextBlockToOpen(
   { state, pool, spare, excluded }: SupplyContext,
   need: BlockNeed,
 ): Cidr | undefined {
@@ -127,7 +127,8 @@ function nextBlock(
   let block = need.shouldOpen ? pickUsableBlock(spare, pool, [...excluded, ...fenced]) : undefined;
   // If few addresses are free, open even a block that the waiting ADD cannot use, because it serves other containers.
   if (excluded.length > 0 && need.hasFewFree) block ??= pickUsableBlock(spare, pool, fenced);
-  if (block !== undefined || fenced.length === 0 || hasOpenOrOpening(state, pool)) return block;
+  if (block !== undefined || fenced.length === 0 || hasOpenOrOpeningBlock(state, pool))
+    return block;
   // Open a fenced block, because a node without any block is not ready. Prefer a block that no other node needs.
   const { othersOwn = [] } = state.fences.get(pool.name) ?? {};
   return pickUsableBlock(spare, pool, othersOwn) ?? pickCommit(spare, pool);
@@ -147,7 +148,7 @@ function blocksToOpen(
   // learns of more members.
   const maxBlocks = state.small.has(pool.name) ? 1 : maxBlocksAtOnce;
   const count = isExhausted
-    ? batchSize(state, pool, nowMs)
+    ? blockBatchSize(state, pool, nowMs)
     : Math.min(maxBlocks, blocksNeeded(pool, need.shortfall));
   if (count <= 1) return [first];
   const unusable = [...excluded, ...fencedPrefixes(state, pool.name)];
@@ -168,7 +169,7 @@ function needsRefill(
   if (isOutOfReserve(state, pool.name, nowMs) || isDraining(state)) return false;
   if (reserve - opened < watermarksOf(state, pool).reserveBlocks) return true;
   if (reserve > 0) return false;
-  if (opened === 0 && !hasOpenOrOpening(state, pool)) return true;
+  if (opened === 0 && !hasOpenOrOpeningBlock(state, pool)) return true;
   // Request no space for offline blocks during a migration, because the granted space may be fenced too.
   return need.needsOffline && fencedPrefixes(state, pool.name).length === 0;
 }

@@ -13,7 +13,7 @@ import { isDraining } from '../members/index.ts';
 import { isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 
 /** All members together keep at most this share of a small pool open as spares, or one block each. */
-const spareShare = 1 / 4;
+const maxSpareShareOfPool = 1 / 4;
 
 /** Decides which pools are small for the number of members that they serve. */
 export function updateSmallPools({ state, env }: Turn): void {
@@ -23,9 +23,9 @@ export function updateSmallPools({ state, env }: Turn): void {
   for (const pool of state.pools.values()) {
     const members = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : active);
     const { blocks, addresses } = capacityOf(pool);
-    const sparePerMember = Math.max(1, Math.floor((addresses * spareShare) / members));
-    const isDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
-    if (blocks < members || (isDefault && sparePerMember < state.tuning.lowFree))
+    const sparePerMember = Math.max(1, Math.floor((addresses * maxSpareShareOfPool) / members));
+    const isLowFreeDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
+    if (blocks < members || (isLowFreeDefault && sparePerMember < state.tuning.lowFree))
       small.set(pool.name, sparePerMember);
     else small.delete(pool.name);
   }
@@ -36,7 +36,7 @@ export function updateSmallPools({ state, env }: Turn): void {
  * while it drains, a node gets a block only for a waiting container. It must then count as ready, because Kubernetes
  * would otherwise start no container on it. A joining node first makes one round of requests for space.
  */
-export function updateOnDemand({ state, env }: Turn, pool: Pool): void {
+export function updateReadyWithoutBlock({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');
   if (isOutsideZone(state, pool.name) || isDraining(state)) return void onDemand.add(pool.name);
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};

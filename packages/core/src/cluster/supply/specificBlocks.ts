@@ -33,11 +33,11 @@ const requestLifetimeMs = 2_000;
  * fragment per prefix length between itself and the pool, about fifty in a /64. With a third more the node would accept
  * no grants, and at about ten thousand its guardians would refuse every write.
  */
-const maxPieces = (maxHoldings * 3) / 4;
+const maxHoldingsToOpenBlock = (maxHoldings * 3) / 4;
 
 /** True if opening another block for a requested address might leave the estate too fragmented. */
 export function isTooFragmented(estate: Estate, { prefix, blockLength }: Pool): boolean {
-  return estate.holdings.length + blockLength - prefixOf(prefix).length > maxPieces;
+  return estate.holdings.length + blockLength - prefixOf(prefix).length > maxHoldingsToOpenBlock;
 }
 
 /**
@@ -87,11 +87,11 @@ function openFromReserve(turn: Turn, pool: Pool, block: Cidr): boolean {
 
 /** The least time between two requests for a randomly chosen block. Milliseconds. */
 const requestIntervalMs = 200;
-const maxDraws = 32;
+const maxBlockDraws = 32;
 /**
  * A random block is chosen among this many at the start of a prefix. Blocks far apart would fragment a large prefix.
  */
-const maxSpread = 256;
+const drawWindowBlocks = 256;
 
 /**
  * Requests one block with unfenced addresses outside `excluded`. Blocks inside this node's own range are requested
@@ -164,10 +164,10 @@ function drawBlock(
   unusable: readonly Prefix[],
 ): Cidr | undefined {
   const pick = (count: number): number => Math.floor(env.random() * count);
-  for (let draws = 0; draws < maxDraws && area.length > 0; draws++) {
+  for (let draws = 0; draws < maxBlockDraws && area.length > 0; draws++) {
     const { family, value, length } = area[pick(area.length)] as Prefix;
     const shift = BigInt(bitsOf(family) - pool.blockLength);
-    const index = pick(Math.min(maxSpread, 2 ** Math.max(0, pool.blockLength - length)));
+    const index = pick(Math.min(drawWindowBlocks, 2 ** Math.max(0, pool.blockLength - length)));
     const first = ((value >> shift) + BigInt(index)) << shift;
     const block = formatPrefix({ family, value: first, length: pool.blockLength });
     const owner = env.replica.view.lookup(pool.name, block)?.owner;

@@ -14,10 +14,10 @@ import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, sharesWithin, usableEstate } from '../blocks/index.ts';
-import { type Message, maxSurveyExcluded, type SurveyAnswer } from '../contract/index.ts';
+import { type Message, maxSurveyExclusions, type SurveyAnswer } from '../contract/index.ts';
 import {
   buildSurveyAnswer,
-  deferIfNotAccepting,
+  deferIfNotAcceptingGrants,
   minBatchSize,
   requestSpecificBlock,
   resetBackoff,
@@ -39,11 +39,11 @@ import {
   unusablePrefixes,
 } from '../state/index.ts';
 import {
-  batchSize,
-  countFreeOutside,
+  blockBatchSize,
+  countFreeNotExcluded,
   excludesMostBlocks,
   hasUsableAddress,
-  isCommitting,
+  isOpeningBlock,
   pickUsableBlock,
 } from './blockRequests.ts';
 import { sortOffers } from './offers.ts';
@@ -63,9 +63,9 @@ const offerWaitMs = 100;
  */
 const ownerTimeoutMs = 250;
 /** The most `survey` messages that may be unanswered at a time. In a large cluster, each needs a connection. */
-const maxOutstanding = 16;
+const maxUnansweredQueries = 16;
 /** The most owners that one survey asks for spare blocks. */
-const maxSurveyed = 256;
+const maxSurveyedOwners = 256;
 
 /** Starts or prolongs the search for an address outside `excluded`, for a waiting container. */
 export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly Cidr[]): void {
@@ -138,7 +138,7 @@ export function advanceSearches(turn: Turn): void {
       state.isLeaving ||
       env.nowMs - search.wishedAtMs >= resultRetentionMs;
     const isServed = pool !== undefined && !isOutsideZone(state, pool.name);
-    if (isServed && !isExpired && countFreeOutside(state, pool, excluded) === 0) {
+    if (isServed && !isExpired && countFreeNotExcluded(state, pool, excluded) === 0) {
       advanceSearch(turn, pool, search, [...excluded, ...unusablePrefixes(state, pool.name)]);
       continue;
     }
@@ -170,9 +170,9 @@ function advanceSearch(
   const isDue = isLive && env.nowMs >= search.nextAtMs && search.isRepeated;
   if (search.survey === undefined && !isDue) return;
   const isBlockPending =
-    isCommitting(state, pool.name) ||
+    isOpeningBlock(state, pool.name) ||
     pickUsableBlock(usableEstate(turn, 'open'), pool, excluded) !== undefined;
-  if (isBlockPending || deferIfNotAccepting(turn)) {
+  if (isBlockPending || deferIfNotAcceptingGrants(turn)) {
     search.survey = undefined;
     search.shortage = undefined;
     return;
@@ -180,17 +180,18 @@ function advanceSearch(
   search.survey ??= newSurvey(turn, pool, search, excluded);
   const { survey } = search;
   if (survey.offers.length > 0) search.shortage = undefined;
-  const unanswered = checkUnanswered(turn, search, survey);
+  const unanswered = trackPendingOwners(turn, search, survey);
   const areOffersIn = unanswered === 0 || env.nowMs - survey.startedMs >= offerWaitMs;
   const isRequesting = areOffersIn && requestOfferedBlocks(turn, pool, search, survey, excluded);
   if (isRequesting || survey.offers.length > 0) return;
-  if (queryMoreOwners(turn, pool, survey, maxOutstanding - unanswered) || unanswered > 0) return;
+  if (queryMoreOwners(turn, pool, survey, maxUnansweredQueries - unanswered) || unanswered > 0)
+    return;
   search.survey = undefined;
   search.shortage = explainShortage(turn, pool, survey, excluded);
   if (
     search.shortage &&
     search.shortage.kind !== 'cooldown' &&
-    hasLastResort(turn, pool, excluded)
+    hasStickyFallback(turn, pool, excluded)
   ) {
     search.shortage = undefined;
     search.onlyKeptAtMs = survey.startedMs;
@@ -215,8 +216,8 @@ function newSurvey(
   excluded: readonly Prefix[],
 ): Survey {
   const { state, env } = turn;
-  const area = usableBlocks(bookPool(pool), excluded);
-  const owners = [...sharesWithin(env.replica.view, pool, area).keys()].filter(
+  const usablePrefixes = usableBlocks(bookPool(pool), excluded);
+  const owners = [...sharesWithin(env.replica.view, pool, usablePrefixes).keys()].filter(
     (member) => member !== state.member,
   );
   // Ask connected owners first, and otherwise in random order.
@@ -224,14 +225,14 @@ function newSurvey(
     .filter((member) => mayBeReachable(turn, member))
     .map((member) => ({ member, rank: env.random() - Number(isReachable(state, member)) }))
     .sort((a, b) => a.rank - b.rank)
-    .slice(0, maxSurveyed)
+    .slice(0, maxSurveyedOwners)
     .map(({ member }) => member);
   search.isRepeated = false;
   return {
     id: Math.floor(env.random() * 2 ** 32),
     startedMs: env.nowMs,
     startedWallMs: env.wallMs ?? 0,
-    excluded: mergePrefixes(excluded).slice(0, maxSurveyExcluded).map(formatPrefix),
+    excluded: mergePrefixes(excluded).slice(0, maxSurveyExclusions).map(formatPrefix),
     unasked: unqueriedOwners,
     asked: new Map(),
     answers: new Map(),
@@ -240,7 +241,7 @@ function newSurvey(
 }
 
 /** Notes whether an owner is late in answering the survey, and returns how many owners may still answer. */
-function checkUnanswered(turn: Turn, search: AddressSearch, { asked, answers }: Survey): number {
+function trackPendingOwners(turn: Turn, search: AddressSearch, { asked, answers }: Survey): number {
   const { state, env } = turn;
   const pending = [...asked].filter(([member]) => !answers.has(member));
   if (!search.hasSilent && pending.some(([, atMs]) => env.nowMs - atMs >= ownerTimeoutMs)) {
@@ -281,7 +282,7 @@ function requestOfferedBlocks(
     if (env.nowMs - atMs < answerTimeoutMs(state, donor, 'grant')) pendingCount += 1;
     else slow.set(donor, 'no answer');
   }
-  const count = batchSize(state, pool, env.nowMs) - pendingCount;
+  const count = blockBatchSize(state, pool, env.nowMs) - pendingCount;
   const isBatched = count >= minBatchSize;
   // Drop the offers of blocks that another node has taken meanwhile. A request would go to that node, and the search
   // would wait for the donor's answer until it times out.
@@ -415,19 +416,19 @@ function explainShortage(
 /**
  * An ADD counts as waiting for this long after its last request, which it repeats at least once a second. Milliseconds.
  */
-const waitingExpiryMs = 2_000;
+const waitingAddExpiryMs = 2_000;
 
 /**
  * True if a waiting container could get another name's sticky address as a last resort. An address that is already
  * being fetched counts too, although `names.kept` no longer lists it.
  */
-function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
+function hasStickyFallback({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
   const { names } = state;
   const requestedAtMs = names?.shortages.get(pool.name)?.lastMs;
   if (
     names === undefined ||
     requestedAtMs === undefined ||
-    env.nowMs - requestedAtMs > waitingExpiryMs
+    env.nowMs - requestedAtMs > waitingAddExpiryMs
   )
     return false;
   return [

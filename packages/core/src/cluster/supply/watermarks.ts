@@ -19,11 +19,11 @@ import {
   closeBlock,
   closeUnlistedBlocks,
   countFreeAddresses,
-  isStatic,
-  noteOpened,
-  noteWiped,
-  noteWithdrawn,
+  isStaticBlock,
   quarantine,
+  recordBlockOpened,
+  recordBlockWiped,
+  recordBlockWithdrawn,
   recordUsage,
   usableEstate,
 } from '../blocks/index.ts';
@@ -52,35 +52,35 @@ import {
   watermarksOf,
 } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
-import { addAllocations, leadTimeMs, lowWatermark } from './allocationRate.ts';
+import { addAllocations, lowWatermark, supplyLeadTimeMs } from './allocationRate.ts';
 import {
-  countFreeOutside,
+  countFreeNotExcluded,
   hasUsableAddress,
-  isCommitting,
-  noteBacklog,
+  isOpeningBlock,
   recordBlockRequest,
+  recordWaitingAdds,
   requestExclusions,
 } from './blockRequests.ts';
-import { releaseBlock } from './offlineRecord.ts';
+import { returnBlockToReserve } from './offlineRecord.ts';
 import { planSupply } from './plan.ts';
-import { updateOnDemand, updateSmallPools } from './smallPools.ts';
+import { updateReadyWithoutBlock, updateSmallPools } from './smallPools.ts';
 import { acquireAllowedBlock, acquireUnfencedBlock, openArrivedBlocks } from './specificBlocks.ts';
 import { advanceSearches, beginSearch } from './survey.ts';
 import { shedOutOfZoneSpace } from './zones.ts';
 
 /** A plugin's request that arrives this soon after a block opened is assumed to predate that block. */
-const justOpenedMs = 1_000;
+const justOpenedWindowMs = 1_000;
 
 /**
  * Opens blocks and requests space as `planSupply` decides for one pool, unless the node cannot open a block or is
  * already opening one.
  */
-function ensureSpace(turn: Turn, pool: Pool): void {
+function ensurePoolSupply(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpenBlocks(state) || state.isLeaving) return;
   // Skip a pool whose zones have just changed. `applyPools` applies them later in this step, and then plans again.
   if (env.replica.pools.current.get(pool.name)?.zone?.join() !== pool.zone?.join()) return;
-  updateOnDemand(turn, pool);
+  updateReadyWithoutBlock(turn, pool);
   if (isOutsideZone(state, pool.name)) {
     sliceOf(state, 'supply').wanted.delete(pool.name);
     return clearDonorAnswers(turn, pool.name);
@@ -88,7 +88,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   if (capacityOf(pool).blocks === 0) return clearDonorAnswers(turn, pool.name);
   // A draining node gets a block only for a waiting container.
   if (isDraining(state) && !state.wanted.has(pool.name)) return clearDonorAnswers(turn, pool.name);
-  if (isCommitting(state, pool.name)) return;
+  if (isOpeningBlock(state, pool.name)) return;
   const openableEstate = usableEstate(turn, 'open');
   const excluded = requestExclusions(state, pool.name, env.nowMs);
   const { open, specificRequest, request } = planSupply({
@@ -111,14 +111,14 @@ function ensureSpace(turn: Turn, pool: Pool): void {
 }
 
 /**
- * Runs all supply work: `ensureSpace` for every pool, requests for specific blocks, searches, and grants to other
+ * Runs all supply work: `ensurePoolSupply` for every pool, requests for specific blocks, searches, and grants to other
  * zones.
  */
 export function ensureSupply(turn: Turn): void {
   updateSmallPools(turn);
   openArrivedBlocks(turn);
   advanceSearches(turn);
-  for (const pool of turn.state.pools.values()) ensureSpace(turn, pool);
+  for (const pool of turn.state.pools.values()) ensurePoolSupply(turn, pool);
   shedOutOfZoneSpace(turn);
 }
 
@@ -130,26 +130,26 @@ export function onBlockWanted(turn: Turn, input: Extract<Input, { type: 'wanted'
   const { excluded = [], count = 1 } = input;
   if (capacityOf(pool).blocks === 0) return;
   const prefixes = excluded.map(prefixOf);
-  noteBacklog(turn, pool, prefixes, count);
-  if (countFreeOutside(state, pool, prefixes, env.nowMs - justOpenedMs) >= count) return;
+  recordWaitingAdds(turn, pool, prefixes, count);
+  if (countFreeNotExcluded(state, pool, prefixes, env.nowMs - justOpenedWindowMs) >= count) return;
   if (!state.wanted.has(pool.name)) endBackoff(turn, pool.name);
   sliceOf(state, 'supply').wanted.add(pool.name);
   recordBlockRequest(state, pool.name, excluded, env.nowMs);
   const isBurst = backlogBlocks(state, pool.name, env.nowMs) >= minBatchSize;
   if (isBurst && state.small.has(pool.name)) postponeRefill(turn, pool.name);
   beginSearch(turn, pool, excluded);
-  ensureSpace(turn, pool);
+  ensurePoolSupply(turn, pool);
 }
 
 /** Handles the run directory's count of the addresses in use in each block. A block that is not listed is empty. */
-export function onUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
+export function onBlockUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
   const { state, env } = turn;
   const { paces } = sliceOf(state, 'supply');
   closeUnlistedBlocks(turn, input.blocks);
   for (const [pool, count] of recordUsage(turn, input.blocks)) {
     paces.set(
       pool,
-      addAllocations(allocationRate(state, pool), count, env.nowMs, leadTimeMs(state.tuning)),
+      addAllocations(allocationRate(state, pool), count, env.nowMs, supplyLeadTimeMs(state.tuning)),
     );
   }
 }
@@ -162,11 +162,11 @@ function allocationRate(state: NodeState, pool: string): AllocationRate {
  * Handles the report that a block is open in the run directory. Either it was just published, or it could not be
  * withdrawn because it came into use again.
  */
-export function onPublished(turn: Turn, input: Extract<Input, { type: 'published' }>): void {
+export function onBlockPublished(turn: Turn, input: Extract<Input, { type: 'published' }>): void {
   const { state, env } = turn;
   const { pool: name, prefix } = input;
   grantEarmarkedBlock(turn, input, false);
-  if (!noteOpened(turn, name, prefix)) return;
+  if (!recordBlockOpened(turn, name, prefix)) return;
   const pool = state.pools.get(name);
   if (
     pool !== undefined &&
@@ -196,7 +196,7 @@ export function withdrawIdleBlocks(turn: Turn): void {
       if (block.emptySinceMs === undefined) continue;
       // From the reserve, the previous addresses of stopped containers could go to those of another node.
       if (block.previous && block.usable > 0) continue;
-      if (isOfflineBlock(state, pool.name, block.prefix) && !isStatic(state, block)) continue;
+      if (isOfflineBlock(state, pool.name, block.prefix) && !isStaticBlock(state, block)) continue;
       if (isSticky(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const freeAfter = free - block.usable;
@@ -208,23 +208,26 @@ export function withdrawIdleBlocks(turn: Turn): void {
 }
 
 /** Handles a block's removal from the run directory. If this node owns the block, it returns to the reserve. */
-export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn' }>): void {
-  const isOwn = noteWithdrawn(turn, input.pool, input.prefix);
+export function onWithdrawnFromRunDir(
+  turn: Turn,
+  input: Extract<Input, { type: 'withdrawn' }>,
+): void {
+  const isOwnBlock = recordBlockWithdrawn(turn, input.pool, input.prefix);
   // An address that is kept for a name needs no cooldown.
   const { cooldownMs = 0 } = isSticky(turn.state, input.pool, input.prefix) ? {} : input;
-  if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
-  if (isOwn) releaseBlock(turn, { pool: input.pool, prefix: input.prefix });
-  // An offline block is granted only once the disk no longer lists it: see `settleWithdrawn`.
-  if (isOwn && isOfflineBlock(turn.state, input.pool, input.prefix)) return;
-  grantEarmarkedBlock(turn, input, isOwn);
+  if (isOwnBlock && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
+  if (isOwnBlock) returnBlockToReserve(turn, { pool: input.pool, prefix: input.prefix });
+  // An offline block is granted only once the disk no longer lists it: see `reopenOrReleaseWithdrawn`.
+  if (isOwnBlock && isOfflineBlock(turn.state, input.pool, input.prefix)) return;
+  grantEarmarkedBlock(turn, input, isOwnBlock);
 }
 
 /**
  * Stops using a block whose files were wiped from the run directory, and raises the alarm `wiped`. Containers may still
  * have its addresses.
  */
-export function onWiped(turn: Turn, input: Extract<Input, { type: 'wiped' }>): void {
-  noteWiped(turn, input.pool, input.prefix);
+export function onBlockWiped(turn: Turn, input: Extract<Input, { type: 'wiped' }>): void {
+  recordBlockWiped(turn, input.pool, input.prefix);
   const { pool, prefix, lost } = input;
   quarantine(turn, blockKey(pool, prefix), alarm('wiped', lost, { pool, prefix }));
 }

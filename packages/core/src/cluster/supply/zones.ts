@@ -9,7 +9,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { mayTrade, ofUse, wholeReserve } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { countInZones, servesZone } from '../../pool/zones.ts';
-import { isHalfFull } from '../../replica/limits.ts';
+import { hasUsedHalfOfLimit } from '../../replica/limits.ts';
 import { closeBlock, usableEstate } from '../blocks/index.ts';
 import { whyNotReady } from '../exchange/index.ts';
 import { isReachable, mayBeReachable, probeContact } from '../members/index.ts';
@@ -34,9 +34,9 @@ import { hasOutstandingGrant, isIntentPending, queueIntent } from '../writes/ind
  */
 const grantIntervalMs = 500;
 /** The most grants to one recipient in one register write. */
-const maxBatch = 16;
+const maxGrantsPerBatch = 16;
 /** Once this many changes are queued, the grants of further pools wait. This bounds the duration of a reducer step. */
-const maxQueued = 64;
+const maxQueuedChanges = 64;
 
 /** Closes the empty blocks and grants the reserve of each pool whose zones do not include this node. */
 export function shedOutOfZoneSpace(turn: Turn): void {
@@ -44,17 +44,17 @@ export function shedOutOfZoneSpace(turn: Turn): void {
   if (!mayOpenBlocks(state) || state.quarantined || state.isLeaving) return;
   const pools = [...state.pools.values()].filter(({ name }) => isOutsideZone(state, name));
   if (pools.length === 0) return;
-  closeEmpty(turn);
+  closeEmptyOutOfZoneBlocks(turn);
   if (env.nowMs < state.zoneGrantsAtMs || !hasOwnQuorum(state)) return;
-  if (isHalfFull(env.replica.published(state.member))) return;
+  if (hasUsedHalfOfLimit(env.replica.published(state.member))) return;
   if (isIntentPending(state, ({ kind }) => kind === 'grant')) return;
   for (const pool of pools) {
-    if (state.queue.length >= maxQueued) return;
+    if (state.queue.length >= maxQueuedChanges) return;
     grantReserve(turn, pool);
   }
 }
 
-function closeEmpty(turn: Turn): void {
+function closeEmptyOutOfZoneBlocks(turn: Turn): void {
   const { state } = turn;
   for (const { pool, prefix, phase, used } of state.blocks.values()) {
     if (phase !== 'open' || used > 0 || !isOutsideZone(state, pool)) continue;
@@ -73,11 +73,11 @@ function grantReserve(turn: Turn, pool: Pool): void {
   const recipients = recipientsOf(turn, pool);
   // A grant cannot be cancelled, so it goes only to a member that answers now.
   const to = recipients.find((member) => probeContact(turn, member) !== 'absent');
-  if (to === undefined) return connectToOne(turn, recipients);
+  if (to === undefined) return dialOneMember(turn, recipients);
   sliceOf(state, 'supply').zoneGrantsAtMs = env.nowMs + grantIntervalMs;
   if (probeContact(turn, to) === 'probing') return;
   const queued = state.queue.filter((intent) => intent.kind === 'grant' && intent.to === to);
-  for (const prefix of prefixes.slice(0, maxBatch - queued.length)) {
+  for (const prefix of prefixes.slice(0, maxGrantsPerBatch - queued.length)) {
     const { length } = prefixOf(prefix);
     queueIntent(turn, { kind: 'grant', to, pool: name, length, minLeft: 0, prefix });
   }
@@ -101,7 +101,7 @@ function recipientsOf(turn: Turn, pool: Pool): readonly MemberId[] {
 }
 
 /** In a large cluster, connects to one of these members by sending it a harmless message. */
-function connectToOne(turn: Turn, members: readonly MemberId[]): void {
+function dialOneMember(turn: Turn, members: readonly MemberId[]): void {
   const { state, env } = turn;
   if (!isLargeCluster(state)) return;
   const member = members.find(

@@ -5,8 +5,8 @@ import { grantRecord, pool } from '../reducer/testEntries.ts';
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import {
   hasOutstandingGrant,
-  isAccepting,
-  isAcknowledging,
+  isAcceptancePending,
+  isAcknowledgementPending,
   isChangePending,
   isPublishingRecord,
   queueIntent,
@@ -80,11 +80,13 @@ it('an acknowledgement of a later grant covers the earlier ones', () => {
   const node = bootedNode();
   const change = { kind: 'acknowledged', to: 'b', counter: 2 } as const;
   queueIntent(node.turn(), { kind: 'change', change });
-  const covers = [1, 2, 3].map((counter) => isAcknowledging(node.turn().state, 'b', counter));
+  const covers = [1, 2, 3].map((counter) =>
+    isAcknowledgementPending(node.turn().state, 'b', counter),
+  );
   expect(covers).toEqual([true, true, false]);
 });
 
-it('isPublishingRecord and isAccepting match only the record that is queued', () => {
+it('isPublishingRecord and isAcceptancePending match only the record that is queued', () => {
   const node = bootedNode({ member: 'b' });
   const [one, other] = [grantRecord('10.0.1.0/26', 'b'), grantRecord('10.0.2.0/26', 'b')];
   const { state } = node.turn();
@@ -92,6 +94,9 @@ it('isPublishingRecord and isAccepting match only the record that is queued', ()
   expect([one, other].map((record) => isPublishingRecord(state, record))).toEqual([true, false]);
   const change = { kind: 'accept', from: 'a', counter: 1, record: one } as const;
   queueIntent(node.turn(), { kind: 'change', change });
-  expect([one, other].map((record) => isAccepting(state, record, 'a'))).toEqual([true, false]);
-  expect(isAccepting(state, one, 'c')).toBe(false);
+  expect([one, other].map((record) => isAcceptancePending(state, record, 'a'))).toEqual([
+    true,
+    false,
+  ]);
+  expect(isAcceptancePending(state, one, 'c')).toBe(false);
 });

@@ -96,7 +96,7 @@ export function hasOutstandingGrant(
 }
 
 /** True if a pending write removes from the outbox all grants to the member `to`, at least up to `counter`. */
-export function isAcknowledging(state: NodeState, to: MemberId, counter: number): boolean {
+export function isAcknowledgementPending(state: NodeState, to: MemberId, counter: number): boolean {
   return isChangePending(
     state,
     'acknowledged',
@@ -120,7 +120,7 @@ export function isPublishingRecord(state: NodeState, record: SignedRecord): bool
 }
 
 /** The last counter of a grant from a member whose acceptance is on its way to the register; 0 when there is none. */
-export function lastPendingAccept(state: NodeState, from: MemberId): number {
+export function lastPendingAcceptCounter(state: NodeState, from: MemberId): number {
   let last = 0;
   isIntentPending(state, (intent) => {
     const isAccept = intent.kind === 'change' && intent.change.kind === 'accept';
@@ -148,7 +148,11 @@ export function storedAcceptCounter(state: NodeState, from: MemberId): number {
 }
 
 /** True when a grant's acceptance is already on its way to the register. */
-export function isAccepting(state: NodeState, record: SignedRecord, from: MemberId): boolean {
+export function isAcceptancePending(
+  state: NodeState,
+  record: SignedRecord,
+  from: MemberId,
+): boolean {
   return isChangePending(
     state,
     'accept',

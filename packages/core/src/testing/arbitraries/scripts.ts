@@ -34,12 +34,12 @@ export interface ScriptOptions extends ActionOptions {
   readonly workload?: boolean;
 }
 
-const tenMinutes = 600_000;
+const defaultDurationMs = 600_000;
 const ordinaryEvents = allFaultEvents.filter(({ name }) => !isSpecial(name));
 
 /** Draws one scheduled event, with arguments that fast-check can shrink. */
 export function action(options: ActionOptions = {}): fc.Arbitrary<Action> {
-  const { lastsMs = tenMinutes, faultEvents = ordinaryEvents } = options;
+  const { lastsMs = defaultDurationMs, faultEvents = ordinaryEvents } = options;
   const arbitraries = faultEvents.map((event) =>
     fc.record(
       { atMs: fc.nat(lastsMs), name: fc.constant(event.name), args: argsArbitrary(event) },
@@ -59,7 +59,7 @@ function argsArbitrary({ args, draw }: FaultEvent): fc.Arbitrary<readonly number
  * shorter.
  */
 export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
-  const { nodes = 4, lastsMs = tenMinutes } = options;
+  const { nodes = 4, lastsMs = defaultDurationMs } = options;
   const events = fc.record(
     {
       actions: actionList(options),
@@ -95,7 +95,13 @@ function withSmallCount({ args = [], ...event }: FaultEvent): FaultEvent {
   };
 }
 
-const kinds: readonly NetFaultKind[] = ['lose', 'duplicate', 'reorder', 'delay', 'staleReplay'];
+const netFaultKinds: readonly NetFaultKind[] = [
+  'lose',
+  'duplicate',
+  'reorder',
+  'delay',
+  'staleReplay',
+];
 /** Generated network faults affect only the first messages between two nodes, up to this number. */
 const maxFaultyMessageIndex = 60;
 
@@ -105,7 +111,7 @@ function netFault(nodes: number): fc.Arbitrary<NetFault> {
       from: fc.nat(nodes - 1),
       to: fc.nat(nodes - 1),
       n: fc.nat(maxFaultyMessageIndex),
-      kind: fc.constantFrom(...kinds),
+      kind: fc.constantFrom(...netFaultKinds),
       byMs: fc.nat(60_000),
     },
     { noNullPrototype: true },

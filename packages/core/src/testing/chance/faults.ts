@@ -2,17 +2,17 @@
  * Every fault by name, with its unit and the highest rate it may have. Nothing goes wrong in a simulated cluster that
  * is not in this table.
  *
- * The unit `shareFault` is a fraction of messages, writes or crashes. The unit `hourlyFault` counts occurrences per node and
+ * The unit `share` is a fraction of messages, writes or crashes. The unit `hourly` counts occurrences per node and
  * hour.
  */
 import type { Chance, FaultName, FaultShape, Faults } from '../contract/index.ts';
 
-const shareFault = (max: number, description: string): FaultShape => ({
+const probabilityFault = (max: number, description: string): FaultShape => ({
   unit: 'share',
   most: max,
   says: description,
 });
-const hourlyFault = (max: number, description: string): FaultShape => ({
+const hourlyRateFault = (max: number, description: string): FaultShape => ({
   unit: 'hourly',
   most: max,
   says: description,
@@ -21,181 +21,199 @@ const markSpecial = (shape: FaultShape): FaultShape => ({ ...shape, special: tru
 
 /** The table of faults. */
 export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
-  lose: shareFault(0.5, 'a message is lost'),
-  duplicate: shareFault(0.3, 'a message arrives twice'),
-  reorder: shareFault(0.5, 'a message overtakes earlier ones'),
-  delay: shareFault(0.2, 'a message is up to a minute late'),
-  delayHours: shareFault(0.02, 'a message is up to three hours late'),
-  staleReplay: shareFault(0.05, 'a copy of a message arrives again minutes or hours later'),
-  flood: hourlyFault(20, 'a hundred copies of a recent message arrive at once'),
-  partition: hourlyFault(4, 'two groups of nodes cannot reach each other for a while'),
-  oneWay: hourlyFault(4, 'messages between two nodes are lost in one direction'),
-  disconnect: hourlyFault(20, 'a connection drops and is restored'),
-  crash: hourlyFault(
+  lose: probabilityFault(0.5, 'a message is lost'),
+  duplicate: probabilityFault(0.3, 'a message arrives twice'),
+  reorder: probabilityFault(0.5, 'a message overtakes earlier ones'),
+  delay: probabilityFault(0.2, 'a message is up to a minute late'),
+  delayHours: probabilityFault(0.02, 'a message is up to three hours late'),
+  staleReplay: probabilityFault(0.05, 'a copy of a message arrives again minutes or hours later'),
+  flood: hourlyRateFault(20, 'a hundred copies of a recent message arrive at once'),
+  partition: hourlyRateFault(4, 'two groups of nodes cannot reach each other for a while'),
+  oneWay: hourlyRateFault(4, 'messages between two nodes are lost in one direction'),
+  disconnect: hourlyRateFault(20, 'a connection drops and is restored'),
+  crash: hourlyRateFault(
     20,
     'the agent is killed between two steps; half of the kills also lose unflushed entries of other members',
   ),
-  crashBeforePersist: hourlyFault(20, 'the agent is killed during a write, which is not stored'),
-  crashAfterPersist: hourlyFault(
+  crashBeforePersist: hourlyRateFault(
+    20,
+    'the agent is killed during a write, which is not stored',
+  ),
+  crashAfterPersist: hourlyRateFault(
     20,
     'the agent is killed after a write is stored, before it sends anything',
   ),
-  crashAfterSend: hourlyFault(20, 'the agent is killed part-way through the effects of a write'),
-  reboot: hourlyFault(6, 'the machine reboots and loses its containers'),
-  down: hourlyFault(6, 'the agent is down for minutes while containers start and stop'),
-  slow: hourlyFault(6, 'a node takes up to a second per step for a while'),
-  pause: hourlyFault(6, 'a node is suspended between two steps for up to ten minutes'),
-  join: hourlyFault(2, 'a new member joins'),
-  writeError: shareFault(0.3, 'a database write fails'),
-  diskFull: hourlyFault(6, 'all database writes fail for a while'),
-  clockSkew: hourlyFault(6, "a node's clock runs up to twice as fast or half as fast"),
-  clockJump: hourlyFault(6, "a node's clock jumps ahead by up to a day"),
-  clockFreeze: hourlyFault(6, "a node's clock stops for a while"),
-  forge: hourlyFault(
+  crashAfterSend: hourlyRateFault(
+    20,
+    'the agent is killed part-way through the effects of a write',
+  ),
+  reboot: hourlyRateFault(6, 'the machine reboots and loses its containers'),
+  down: hourlyRateFault(6, 'the agent is down for minutes while containers start and stop'),
+  slow: hourlyRateFault(6, 'a node takes up to a second per step for a while'),
+  pause: hourlyRateFault(6, 'a node is suspended between two steps for up to ten minutes'),
+  join: hourlyRateFault(2, 'a new member joins'),
+  writeError: probabilityFault(0.3, 'a database write fails'),
+  diskFull: hourlyRateFault(6, 'all database writes fail for a while'),
+  clockSkew: hourlyRateFault(6, "a node's clock runs up to twice as fast or half as fast"),
+  clockJump: hourlyRateFault(6, "a node's clock jumps ahead by up to a day"),
+  clockFreeze: hourlyRateFault(6, "a node's clock stops for a while"),
+  forge: hourlyRateFault(
     60,
     'a member sends records with forged signatures, or grants space that it does not own',
   ),
-  oversize: hourlyFault(20, 'a member sends records with values out of bounds'),
-  replayRecord: hourlyFault(60, "a member replays another member's old grant as its own"),
-  greedy: hourlyFault(20, 'a member requests space a hundred times in a row'),
-  lie: hourlyFault(60, 'a member sends false counters, hints, hashes and refusals'),
-  equivocate: markSpecial(hourlyFault(6, 'a member grants the same addresses to two recipients')),
-  lostWrite: markSpecial(hourlyFault(2, 'the disk loses its last confirmed writes')),
-  rollback: markSpecial(hourlyFault(2, 'a node restarts with a rolled-back database')),
-  wipe: markSpecial(hourlyFault(2, 'a node restarts with its key and an empty database')),
-  clone: markSpecial(hourlyFault(2, 'a clone of a node runs beside it')),
-  initTwice: hourlyFault(6, 'a node of another cluster contacts this one'),
-  wipeRun: hourlyFault(1, 'the run directory is removed while containers run'),
-  tornWrite: hourlyFault(
+  oversize: hourlyRateFault(20, 'a member sends records with values out of bounds'),
+  replayRecord: hourlyRateFault(60, "a member replays another member's old grant as its own"),
+  greedy: hourlyRateFault(20, 'a member requests space a hundred times in a row'),
+  lie: hourlyRateFault(60, 'a member sends false counters, hints, hashes and refusals'),
+  equivocate: markSpecial(
+    hourlyRateFault(6, 'a member grants the same addresses to two recipients'),
+  ),
+  lostWrite: markSpecial(hourlyRateFault(2, 'the disk loses its last confirmed writes')),
+  rollback: markSpecial(hourlyRateFault(2, 'a node restarts with a rolled-back database')),
+  wipe: markSpecial(hourlyRateFault(2, 'a node restarts with its key and an empty database')),
+  clone: markSpecial(hourlyRateFault(2, 'a clone of a node runs beside it')),
+  initTwice: hourlyRateFault(6, 'a node of another cluster contacts this one'),
+  wipeRun: hourlyRateFault(1, 'the run directory is removed while containers run'),
+  tornWrite: hourlyRateFault(
     6,
     'power fails during a write: the next start discards the write, or the database is damaged and the node is lost',
   ),
-  surge: hourlyFault(
+  surge: hourlyRateFault(
     4,
     'a node starts up to several hundred containers at once, and stops them minutes later',
   ),
-  die: hourlyFault(2, 'a machine fails permanently, and every register keeps its quorum'),
-  forget: hourlyFault(20, 'an operator forgets a dead member'),
-  restore: hourlyFault(
+  die: hourlyRateFault(2, 'a machine fails permanently, and every register keeps its quorum'),
+  forget: hourlyRateFault(20, 'an operator forgets a dead member'),
+  restore: hourlyRateFault(
     2,
     'a node with guardians restarts with a rolled-back database; at most one in each set of four guardians does',
   ),
-  lostTail: hourlyFault(2, 'like `restore`, but the disk loses only its last confirmed writes'),
-  leave: markSpecial(hourlyFault(10, "an operator stops a node's containers and makes it leave")),
+  lostTail: hourlyRateFault(2, 'like `restore`, but the disk loses only its last confirmed writes'),
+  leave: markSpecial(
+    hourlyRateFault(10, "an operator stops a node's containers and makes it leave"),
+  ),
   wrongForget: markSpecial(
-    hourlyFault(60, 'an operator forgets a member that is unreachable but still runs'),
+    hourlyRateFault(60, 'an operator forgets a member that is unreachable but still runs'),
   ),
   tidyRun: markSpecial(
-    hourlyFault(2, 'all links in the run directory are removed while containers run'),
+    hourlyRateFault(2, 'all links in the run directory are removed while containers run'),
   ),
-  stop: markSpecial(hourlyFault(20, 'an agent stops cleanly and starts again')),
-  alone: markSpecial(hourlyFault(10, 'an agent starts with `--alone`')),
+  stop: markSpecial(hourlyRateFault(20, 'an agent stops cleanly and starts again')),
+  alone: markSpecial(hourlyRateFault(10, 'an agent starts with `--alone`')),
   suspect: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       4,
       'a machine gets another id, and withholds its votes until an operator confirms its disk',
     ),
   ),
   leaveLive: markSpecial(
-    hourlyFault(10, 'an operator makes a node leave while its containers run'),
+    hourlyRateFault(10, 'an operator makes a node leave while its containers run'),
   ),
   linger: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       30,
       'a node that was forgotten, has left or is quarantined keeps running: its agent restarts, with or without its run directory, and containers start',
     ),
   ),
   revive: markSpecial(
-    hourlyFault(10, 'a machine that was presumed dead, forgotten or not, is powered on again'),
+    hourlyRateFault(10, 'a machine that was presumed dead, forgotten or not, is powered on again'),
   ),
   dieBeyond: markSpecial(
-    hourlyFault(4, 'a machine fails permanently, even if registers lose their quorum'),
+    hourlyRateFault(4, 'a machine fails permanently, even if registers lose their quorum'),
   ),
   forgetUnsafe: markSpecial(
-    hourlyFault(20, 'an operator force-forgets members whose registers have no quorum'),
+    hourlyRateFault(20, 'an operator force-forgets members whose registers have no quorum'),
   ),
   slander: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       60,
       'a member forges control messages: `hello`, heartbeats, register and census messages',
     ),
   ),
   revoke: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       10,
       'an authority revokes a member whose containers run; the machine is powered off later',
     ),
   ),
   restrict: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       20,
       "an authority changes a pool's ranges or static area, or disables or enables it",
     ),
   ),
   exclude: markSpecial(
-    hourlyFault(20, "an authority changes a pool's exclusions through one node"),
+    hourlyRateFault(20, "an authority changes a pool's exclusions through one node"),
   ),
   addPool: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       20,
       'an authority requests a new pool through one node; it may overlap other requested pools',
     ),
   ),
-  rule: markSpecial(hourlyFault(20, 'an authority resolves a dispute through one node')),
-  stranger: markSpecial(hourlyFault(60, 'a non-member sends every kind of message')),
+  rule: markSpecial(hourlyRateFault(20, 'an authority resolves a dispute through one node')),
+  stranger: markSpecial(hourlyRateFault(60, 'a non-member sends every kind of message')),
   seek: markSpecial(
-    hourlyFault(60, 'a container requests a specific address, in a block of any node'),
+    hourlyRateFault(60, 'a container requests a specific address, in a block of any node'),
   ),
   refuseDials: markSpecial(
-    hourlyFault(10, 'a node refuses new connections for a while; existing ones continue'),
+    hourlyRateFault(10, 'a node refuses new connections for a while; existing ones continue'),
   ),
   connectionLimit: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       10,
       'a node has a low connection limit for a while, above which it accepts only its permanent peers',
     ),
   ),
   churn: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       6,
       'a machine fails permanently and a new member joins; every register keeps its quorum',
     ),
   ),
-  flap: markSpecial(hourlyFault(4, 'a node loses all its links several times in a row')),
+  flap: markSpecial(hourlyRateFault(4, 'a node loses all its links several times in a row')),
   migrate: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       600,
       'the first pool migrates from another allocator: its containers start and stop, nodes import and undo, an operator begins and ends the migration',
     ),
   ),
   rebootCutOff: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       10,
       'a machine is cut off from all others and reboots, sometimes with a wrong wall clock',
     ),
   ),
-  moveName: markSpecial(hourlyFault(120, 'a container with a sticky name starts on another node')),
-  migrateVm: markSpecial(
-    hourlyFault(120, 'a second pod of a VM starts on another node, and one of the two ends'),
+  moveName: markSpecial(
+    hourlyRateFault(120, 'a container with a sticky name starts on another node'),
   ),
-  falseProposal: markSpecial(hourlyFault(10, 'a member proposes a checkpoint with one false row')),
-  voteTwice: markSpecial(hourlyFault(10, 'a member proposes two checkpoints, and votes for both')),
+  migrateVm: markSpecial(
+    hourlyRateFault(120, 'a second pod of a VM starts on another node, and one of the two ends'),
+  ),
+  falseProposal: markSpecial(
+    hourlyRateFault(10, 'a member proposes a checkpoint with one false row'),
+  ),
+  voteTwice: markSpecial(
+    hourlyRateFault(10, 'a member proposes two checkpoints, and votes for both'),
+  ),
   falseCheckpoint: markSpecial(
-    hourlyFault(20, 'a member offers a node a false checkpoint, signed with keys of its own'),
+    hourlyRateFault(20, 'a member offers a node a false checkpoint, signed with keys of its own'),
   ),
   setOffline: markSpecial(
-    hourlyFault(10, 'an agent restarts with another number of offline blocks'),
+    hourlyRateFault(10, 'an agent restarts with another number of offline blocks'),
   ),
-  withhold: markSpecial(hourlyFault(20, 'a node finds other machines on addresses that it owns')),
+  withhold: markSpecial(
+    hourlyRateFault(20, 'a node finds other machines on addresses that it owns'),
+  ),
   growPool: markSpecial(
-    hourlyFault(
+    hourlyRateFault(
       40,
       'an authority requests a wider prefix for a pool through one node; it may overlap other requests',
     ),
   ),
-  outage: markSpecial(hourlyFault(2, 'power fails on many machines, and only some return')),
+  outage: markSpecial(hourlyRateFault(2, 'power fails on many machines, and only some return')),
   upgrade: markSpecial(
-    hourlyFault(60, "an older agent restarts, and announces this build's feature level"),
+    hourlyRateFault(60, "an older agent restarts, and announces this build's feature level"),
   ),
 };
 

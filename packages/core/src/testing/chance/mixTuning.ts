@@ -20,7 +20,7 @@ export function mixTuning(seed: number): Pick<ClusterOptions, 'pools' | 'founder
 }
 
 /** Timers short enough that dead members are detected within a run. */
-function quickRecovery(random: Random): Partial<Tuning> {
+function quickRecoveryTuning(random: Random): Partial<Tuning> {
   return {
     heartbeatMs: 10_000,
     reclaimMs: 600_000,
@@ -35,6 +35,6 @@ function randomTuning(random: Random): Partial<Tuning> {
     reserveBlocks: random.below(4),
     lowFree: 1 + random.below(40),
     highFree: 70 + random.below(200),
-    ...(random.chance(0.5) ? quickRecovery(random) : {}),
+    ...(random.chance(0.5) ? quickRecoveryTuning(random) : {}),
   };
 }

@@ -2,9 +2,9 @@
  * Checks invariant L11: how much a node stores depends on the living members and on how fast members are replaced, not
  * on the cluster's age.
  */
-import { type Base, checkpointQuorum, minVoters } from '../../checkpoint/index.ts';
+import { type CheckpointBase, checkpointQuorum, minVoters } from '../../checkpoint/index.ts';
 import type { SignedEntry } from '../../entries/types.ts';
-import { isStatement } from '../../fence/index.ts';
+import { isFenceStatementEntry } from '../../fence/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { entriesAfterCut, isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
@@ -55,13 +55,13 @@ export function boundedStorage(): Checker {
  */
 function checkDepartedMembers(
   { genesis }: World,
-  { generation, ended, records, entries, guardians }: Base,
+  { generation, ended, records, entries, guardians }: CheckpointBase,
   departureGenerations: ReadonlyMap<string, number>,
 ): string | undefined {
-  const isInUse = (owner: string): boolean =>
+  const isLivingOrOwnsSpace = (owner: string): boolean =>
     !ended.has(owner) || records.some((record) => record.owner === owner);
   const activeGuardians = [...guardians].flatMap(
-    ([owner, sets]) => (isInUse(owner) && sets.at(-1)?.members) || [],
+    ([owner, sets]) => (isLivingOrOwnsSpace(owner) && sets.at(-1)?.members) || [],
   );
   const neededMembers = new Set([
     ...activeGuardians.map(({ member }) => member),
@@ -83,7 +83,7 @@ function checkDepartedMembers(
 }
 
 function isFenceStatement(entry: SignedEntry): boolean {
-  return entry.type === 'register' && isStatement(entry);
+  return entry.type === 'register' && isFenceStatementEntry(entry);
 }
 
 /**
@@ -92,7 +92,7 @@ function isFenceStatement(entry: SignedEntry): boolean {
  */
 function checkCheckpointSize(
   { admissions }: Replica,
-  base: Base,
+  base: CheckpointBase,
   bytes: number,
 ): string | undefined {
   const all = [...base.entries.values()];
@@ -126,7 +126,7 @@ function checkCheckpointSize(
 function checkCompaction(node: Machine): string | undefined {
   const { state, replica, disk, cluster } = node;
   const entries = state?.tuning.checkpointEntries;
-  if (entries === undefined || replica === undefined || !canDecide(cluster, replica))
+  if (entries === undefined || replica === undefined || !canDecideCheckpoint(cluster, replica))
     return undefined;
   // Exempt a retired node: members send it only their checkpoint, and accept none of its entries.
   if (isRetired(replica, node.member)) return undefined;
@@ -149,7 +149,10 @@ function checkCompaction(node: Machine): string | undefined {
  * required feature level, and no dispute is open. The living members that cannot vote must also make up less than half
  * of the last checkpoint's voters. While a majority of those voters remains, such a majority must be able to vote.
  */
-function canDecide(cluster: World, { present, admissions, view, checkpoint }: Replica): boolean {
+function canDecideCheckpoint(
+  cluster: World,
+  { present, admissions, view, checkpoint }: Replica,
+): boolean {
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const machines = living.map((member) => cluster.nodesOf(member));
   const voting = machines.filter((nodes) => nodes.some(isVoting));

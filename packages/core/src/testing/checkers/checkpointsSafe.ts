@@ -3,7 +3,7 @@
  */
 
 import { equalBytes } from '../../crypto/index.ts';
-import { setText } from '../../register/quorum.ts';
+import { guardianSetText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -69,7 +69,7 @@ function livingMembers({ admissions, registers }: DerivedState): readonly string
 
 function guardiansOf({ registers }: DerivedState, member: string): string | undefined {
   const set = registers.latest(member);
-  return set && setText(set);
+  return set && guardianSetText(set);
 }
 
 /** Checks that a node which knows of a member's removal keeps that knowledge, unless its disk loses writes (S16). */

@@ -22,7 +22,7 @@ export function spaceCoalesced(): Checker {
       return undefined;
     },
     stepped(node, input) {
-      if (isUpgraded(node) || !isCoalesceRequest(input)) return undefined;
+      if (supportsCoalescing(node) || !isCoalesceRequest(input)) return undefined;
       return `${node.name} is asked to vote for a change that its version cannot read`;
     },
     settled({ nodes, nowMs }) {
@@ -37,7 +37,7 @@ export function spaceCoalesced(): Checker {
   };
 }
 
-function isUpgraded({ featureLevel = 0 }: Machine): boolean {
+function supportsCoalescing({ featureLevel = 0 }: Machine): boolean {
   return featureLevel >= coalesceLevel;
 }
 

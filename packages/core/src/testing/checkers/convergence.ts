@@ -2,7 +2,7 @@
 import { covers, prefixOf } from '../../address/index.ts';
 import { equalBytes } from '../../crypto/index.ts';
 import type { OutboxEntry } from '../../estate/index.ts';
-import { setText } from '../../register/quorum.ts';
+import { guardianSetText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
@@ -30,14 +30,14 @@ function replicatingNodes({ nodes }: World): readonly Machine[] {
   const running = nodes.filter(
     ({ replica, member }) => replica !== undefined && !isRetired(replica, member),
   );
-  return running.filter((node) => !hasUndoneCheckpoint(node, running));
+  return running.filter((node) => !hasAbandonedCheckpoint(node, running));
 }
 
 /**
  * True if the node knows that it was force-forgotten, and has a later checkpoint than all remaining members. They must
  * not take that checkpoint, and the node cannot return to theirs.
  */
-function hasUndoneCheckpoint(node: Machine, running: readonly Machine[]): boolean {
+function hasAbandonedCheckpoint(node: Machine, running: readonly Machine[]): boolean {
   const isForgotten = ({ replica, member }: Machine): boolean =>
     replica?.registers.isOverridden(member) === true;
   const generationOf = ({ replica }: Machine): number => replica?.checkpoint?.generation ?? 0;
@@ -184,7 +184,7 @@ function membersFingerprint({ members, registers }: Replica): string {
   return [...members]
     .map(([member, { sequence, nodeAddresses }]) => {
       const set = registers.latest(member);
-      const register = `${set && setText(set)} ${registers.isGone(member)}`;
+      const register = `${set && guardianSetText(set)} ${registers.isGone(member)}`;
       return `${member} ${sequence} ${nodeAddresses.join()} ${register}`;
     })
     .sort()

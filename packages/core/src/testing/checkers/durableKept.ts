@@ -7,7 +7,7 @@ import type { DurableBinding } from '../../estate/changes.ts';
 import {
   bindingsOf,
   countBindings,
-  durableCount,
+  durableAddressCount,
   nameHashOf,
   namesOf,
 } from '../../estate/durable.ts';
@@ -15,9 +15,9 @@ import type { Estate, Holding } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { newEntries } from '../truth/index.ts';
 
-const invariant = 'S21';
+const invariantId = 'S21';
 
-interface Answer extends DurableBinding {
+interface DurableAllocation extends DurableBinding {
   /** The node whose register has the binding, in a holding or in its outbox. */
   node: Machine;
   /** The recipient, while the binding is in the outbox of `node`. */
@@ -26,12 +26,12 @@ interface Answer extends DurableBinding {
   name?: string | undefined;
 }
 
-const answers = new WeakMap<World, Map<number, Answer>>();
+const allocationsByWorld = new WeakMap<World, Map<number, DurableAllocation>>();
 
 /** The durable allocations that callers have received and not asked to release, by address. */
-export function answersOf(cluster: World): Map<number, Answer> {
-  const byAddress = answers.get(cluster) ?? new Map();
-  answers.set(cluster, byAddress);
+export function answersOf(cluster: World): Map<number, DurableAllocation> {
+  const byAddress = allocationsByWorld.get(cluster) ?? new Map();
+  allocationsByWorld.set(cluster, byAddress);
   return byAddress;
 }
 
@@ -63,7 +63,7 @@ export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () =
     other && describeConflict(other, node),
     ...nodesUsingAddress.map((user) => describeConflict(allocation, user)),
   ])
-    if (problem) cluster.violated(invariant, problem);
+    if (problem) cluster.violated(invariantId, problem);
   answersOf(cluster).set(address, allocation);
   cluster.injected('durableAnswer');
 }
@@ -79,7 +79,7 @@ function isRemoved({ cluster, member }: Machine): boolean {
 }
 
 /** True if an operator has force-forgotten the binding's holder or recipient, which releases it. */
-function isForceForgotten({ node, to = node.member }: Answer): boolean {
+function isForceForgotten({ node, to = node.member }: DurableAllocation): boolean {
   const { members } = node.cluster.givenUp;
   return members.has(node.member) || members.has(to);
 }
@@ -88,7 +88,7 @@ function isForceForgotten({ node, to = node.member }: Answer): boolean {
  * Describes the violation if `user` allocates a durable address that a caller already has. Undefined if a limit in
  * safety.md allows that.
  */
-function describeConflict(allocation: Answer, user: Machine): string | undefined {
+function describeConflict(allocation: DurableAllocation, user: Machine): string | undefined {
   const { node, pool, block } = allocation;
   const { cluster } = node;
   if (isForceForgotten(allocation)) return undefined;
@@ -102,7 +102,7 @@ function describeConflict(allocation: Answer, user: Machine): string | undefined
   const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
   if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block))
     return violation;
-  cluster.excuse(invariant, violation);
+  cluster.excuse(invariantId, violation);
   return undefined;
 }
 
@@ -112,7 +112,7 @@ type BindingLocation = Omit<Holding, 'record' | 'use'> & { readonly to?: string 
 function findBinding(
   places: readonly BindingLocation[],
   binding: DurableBinding,
-): Pick<Answer, 'to' | 'name'> | undefined {
+): Pick<DurableAllocation, 'to' | 'name'> | undefined {
   for (const place of places.filter(({ prefix }) => prefix === binding.block)) {
     const index = bindingsOf(place).findIndex((each) => isSameBinding(each, binding));
     if (index >= 0) return { to: place.to, name: namesOf(place)[index] };
@@ -125,7 +125,7 @@ function findBinding(
  * change lost its binding or its name.
  */
 function trackBinding(
-  allocation: Answer,
+  allocation: DurableAllocation,
   node: Machine,
   { holdings, outbox }: Estate,
 ): string | undefined {
@@ -151,7 +151,7 @@ function trackBinding(
 }
 
 /** True if a key has two addresses in one pool, or an address has two keys. */
-function isAmbiguous({ holdings }: Estate): boolean {
+function hasAmbiguousBindings({ holdings }: Estate): boolean {
   const all = holdings.flatMap(bindingsOf);
   const keys = new Set(all.map(({ pool, key }) => `${pool} ${key}`));
   return keys.size < all.length || new Set(all.map(addressOf)).size < all.length;
@@ -162,12 +162,12 @@ export function durableKept(): Checker {
   const confirmedReleases = new Set<string>();
 
   /** Checks that a seal carries all bindings, or drops them with the operator's confirmation. */
-  function checkSeal(
+  function checkSealKeepsBindings(
     { cluster, name, member }: Machine,
     before: Estate,
     after: Estate,
   ): string | undefined {
-    const count = durableCount(before);
+    const count = durableAddressCount(before);
     if (countBindings(newEntries(before, after)) >= count) return undefined;
     if (!confirmedReleases.has(`${member} ${count}`))
       return `${name} was forgotten without a confirmation of its ${count} durable addresses`;
@@ -177,7 +177,7 @@ export function durableKept(): Checker {
   }
 
   return {
-    invariant,
+    invariant: invariantId,
     says: 'a durable address stays with its name until it is released, or an operator confirms how many are lost',
     stepped(_, input) {
       if (input.type === 'forget') confirmedReleases.add(`${input.member} ${input.releaseDurable}`);
@@ -189,9 +189,9 @@ export function durableKept(): Checker {
     },
     register(node, before, after) {
       const { cluster, name } = node;
-      if (after.durableSerial !== undefined && isAmbiguous(after))
+      if (after.durableSerial !== undefined && hasAmbiguousBindings(after))
         return `the register of ${name} binds a name or an address twice`;
-      const problem = after.sealed && before && checkSeal(node, before, after);
+      const problem = after.sealed && before && checkSealKeepsBindings(node, before, after);
       if (problem) return problem;
       for (const allocation of answersOf(cluster).values()) {
         const lossDescription = trackBinding(allocation, node, after);

@@ -270,10 +270,13 @@ it.each([
   ],
   ['reports closed offline blocks if the wall clock was right at the start', {}, 101, false],
   ['reports closed pinned blocks', { earliestStartMs: 900, stored: { pinned: [{}] } }, 101, false],
-])('the offline block checker (L7), on a node with a fast monotonic clock, %s', (_title, offline, gainMs, isExcused) => {
-  const node = { cluster: { excused: new Map() }, state: { offline } } as unknown as Machine;
-  expect(isMisledByFastClock(node, 1_000, gainMs)).toBe(isExcused);
-});
+])(
+  'the offline block checker (L7), on a node with a fast monotonic clock, %s',
+  (_title, offline, gainMs, isExcused) => {
+    const node = { cluster: { excused: new Map() }, state: { offline } } as unknown as Machine;
+    expect(isMisledByFastClock(node, 1_000, gainMs)).toBe(isExcused);
+  },
+);
 
 it('the checkers do not treat an admission as void if its sponsor is not retired', () => {
   const { cluster, one } = stage(2);
@@ -284,35 +287,46 @@ it.each([
   ['skips a force-forgotten node that is ahead', true, 'other', false],
   ['reports a force-forgotten node that is behind', true, 'one', true],
   ['reports a member that is ahead', false, 'other', true],
-] as const)('the convergence checker (L1) %s by a checkpoint', (_, isForgotten, ahead, isReported) => {
-  const { cluster, one, other } = stage(2);
-  if (isForgotten) {
-    destroyMachines(cluster, [other]);
-    forceForget(one, [other]);
-    other.isGone = false;
-    other.start();
-    cluster.runUntil(cluster.nowMs + 60_000);
-  }
-  moveToGeneration({ one, other }[ahead].replica as PlainReplica, 1);
-  expect(convergence().settled?.(cluster)?.includes('different sets') === true).toBe(isReported);
-});
+] as const)(
+  'the convergence checker (L1) %s by a checkpoint',
+  (_, isForgotten, ahead, isReported) => {
+    const { cluster, one, other } = stage(2);
+    if (isForgotten) {
+      destroyMachines(cluster, [other]);
+      forceForget(one, [other]);
+      other.isGone = false;
+      other.start();
+      cluster.runUntil(cluster.nowMs + 60_000);
+    }
+    moveToGeneration({ one, other }[ahead].replica as PlainReplica, 1);
+    expect(convergence().settled?.(cluster)?.includes('different sets') === true).toBe(isReported);
+  },
+);
 
 it.each([
   ['skips a force-forgotten member', true, undefined],
   ['reports a remaining member', false, expect.stringContaining('holds 10.96.0.0/26')],
-])('the convergence checker (L1) %s with space of a pool that the view lacks', (_, isForgotten, verdict) => {
-  const spare = { name: 'more', prefix: '10.96.0.0/24', blockLength: 26, subnet: 'pool' } as const;
-  const cluster = settledCluster(2, 7, spare);
-  const [one, other] = cluster.nodes as [SimNode, SimNode];
-  const holdings = [{ ...openBlock(other), pool: 'more', prefix: '10.96.0.0/26' }];
-  if (isForgotten) {
-    destroyMachines(cluster, [other]);
-    forceForget(one, [other]);
-    other.isGone = false;
-  }
-  store(other, { holdings });
-  expect(convergence().settled?.(cluster)).toEqual(verdict);
-});
+])(
+  'the convergence checker (L1) %s with space of a pool that the view lacks',
+  (_, isForgotten, verdict) => {
+    const spare = {
+      name: 'more',
+      prefix: '10.96.0.0/24',
+      blockLength: 26,
+      subnet: 'pool',
+    } as const;
+    const cluster = settledCluster(2, 7, spare);
+    const [one, other] = cluster.nodes as [SimNode, SimNode];
+    const holdings = [{ ...openBlock(other), pool: 'more', prefix: '10.96.0.0/26' }];
+    if (isForgotten) {
+      destroyMachines(cluster, [other]);
+      forceForget(one, [other]);
+      other.isGone = false;
+    }
+    store(other, { holdings });
+    expect(convergence().settled?.(cluster)).toEqual(verdict);
+  },
+);
 
 it.each([
   ['ignores a conflicting checkpoint that only a force-forgotten member adopted', false, undefined],

@@ -1,7 +1,7 @@
 /** The commands in which an operator gave `--now`. One that was refused without any effect confirms nothing. */
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Machine } from '../contract/index.ts';
-import { forgetOutcomes, isForgetUnderWay, refusalSettlesMs } from '../machine/internal.ts';
+import { forgetOutcomes, isForgetUnderWay, refusedForgetSettleMs } from '../machine/internal.ts';
 import { isNamedInCensus } from '../truth/index.ts';
 
 /** One command for one member. */
@@ -60,7 +60,7 @@ export class ForgetNowCommands {
     if (result.outcome === 'refused' && pending.hasBegun) {
       // Other members may still complete a command that this node began and then abandoned.
       pending.refusedAtMs ??= cluster.nowMs;
-      if (cluster.nowMs - pending.refusedAtMs < refusalSettlesMs) return;
+      if (cluster.nowMs - pending.refusedAtMs < refusedForgetSettleMs) return;
       const isGone = cluster.nodes.some(({ replica }) => replica?.registers.isGone(member));
       command.isRefused =
         !isGone && !isForgetUnderWay(cluster, member) && !isNamedInCensus(cluster, member);

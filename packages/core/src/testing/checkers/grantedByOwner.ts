@@ -87,7 +87,7 @@ export function grantedByOwner(): Checker {
       }
     }
     const { come: added } = changedHoldings(before, after);
-    reassignWrittenOff(owners, node, added);
+    reassignForceForgotten(owners, node, added);
     return checkNewHoldings(owners, node, added);
   }
 
@@ -100,7 +100,7 @@ export function grantedByOwner(): Checker {
       const problem =
         recordPoolAdditions(owners, node, before, after) ??
         checkAcceptedGrants(node, before, after);
-      reassignWrittenOff(owners, node, changedHoldings(before, after).come);
+      reassignForceForgotten(owners, node, changedHoldings(before, after).come);
       for (const { to, counter, record } of newEntries(before, after)) {
         grants.set(`${node.member} ${to} ${counter}`, record);
       }
@@ -125,7 +125,7 @@ function recordInitialOwners(
 }
 
 /** Records this member as the owner of the blocks that it gains from members that are off and force-forgotten. */
-function reassignWrittenOff(
+function reassignForceForgotten(
   owners: Map<number, string>,
   { cluster, member }: Machine,
   added: Estate['holdings'],

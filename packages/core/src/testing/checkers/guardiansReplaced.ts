@@ -6,9 +6,9 @@ import { hasNoQuorum, isFenced, isRemoved, isStopped } from '../truth/index.ts';
  * The most heartbeats until a dead guardian is replaced. It allows for a dead owner, whose guardians must first notice
  * its silence and then dial each other.
  */
-const maxHeartbeats = 12;
+const maxHeartbeatsToReplace = 12;
 /** Extra milliseconds for reconnections and retries, whose delays do not depend on the heartbeat interval. */
-const slackMs = 120_000;
+const reconnectSlackMs = 120_000;
 
 /**
  * Checks that dead guardians are replaced in time, once per heartbeat after faults have stopped. The time limit
@@ -43,7 +43,7 @@ export function deadGuardiansReplaced(): Checker {
           );
           const sinceMs = Math.max(previousSinceMs.get(violation) ?? nowMs, ...contactTimesMs);
           problemSinceMs.set(violation, sinceMs);
-          const isLate = nowMs - sinceMs > maxHeartbeats * heartbeatMs + slackMs;
+          const isLate = nowMs - sinceMs > maxHeartbeatsToReplace * heartbeatMs + reconnectSlackMs;
           if (isLate && !hasNoQuorum(cluster, owner.member))
             return `${violation} after ${Math.round((nowMs - sinceMs) / 1000)} seconds`;
         }

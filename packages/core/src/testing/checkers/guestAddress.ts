@@ -3,7 +3,7 @@ import { currentMembers, isReachable } from '../../cluster/members/index.ts';
 import { isClusterSticky } from '../../cluster/names/index.ts';
 import type { VmLookup } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { isVm } from './handedOver.ts';
+import { isVmPodName } from './handedOver.ts';
 
 /** An upper bound on the duration of an ADD, in milliseconds. */
 const maxAddDurationMs = 6_000;
@@ -44,7 +44,7 @@ export function vmKeepsAddress(): Checker {
       const { nowMs } = node.cluster;
       for (const lookup of node.state?.names?.lookups?.values() ?? []) {
         const search = searches.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
-        search.isCutOff &&= type !== 'message' && needsContact(node, lookup);
+        search.isCutOff &&= type !== 'message' && lacksRequiredContact(node, lookup);
         if (lookup.report)
           search.expectedResponders ??=
             nowMs - search.sinceMs < answerTimeoutMs ? connectedMembers(node) : [];
@@ -53,7 +53,7 @@ export function vmKeepsAddress(): Checker {
       return undefined;
     },
     claimed(node, address, name = '') {
-      if (!isVm(name)) return undefined;
+      if (!isVmPodName(name)) return undefined;
       const { nowMs, space } = node.cluster;
       const pool = space.all.find((each) => each.name === space.poolOf(address >> 8));
       if (pool === undefined || !isClusterSticky(pool) || !node.run.seenNames) return undefined;
@@ -61,17 +61,20 @@ export function vmKeepsAddress(): Checker {
       const isFormerAddress = formerAddresses.has(`${name} ${address}`);
       formerAddresses.add(`${name} ${address}`);
       pods = [...pods, { node, name, pool: pool.name, address, sinceMs: nowMs }];
-      if (others.some((pod) => pod.address === address) || isUnreliable(node)) return undefined;
+      if (others.some((pod) => pod.address === address) || isWipedByzantineOrCloned(node))
+        return undefined;
       const recentLookups = [...searches].filter(
         ([{ question }, search]) =>
           search.node === node &&
           nowMs - search.sinceMs < maxAddDurationMs &&
           question.vm.endsWith(`/${name}-`),
       );
-      const guest = others.find((pod) => !isExcused(pod, recentLookups, isFormerAddress));
+      const missedPod = others.find(
+        (pod) => !isMissedPodExcused(pod, recentLookups, isFormerAddress),
+      );
       return (
-        guest &&
-        `${name} got ${space.textOf(address)} on ${node.name}, but its guest on ${guest.node.name} has ${space.textOf(guest.address)}`
+        missedPod &&
+        `${name} got ${space.textOf(address)} on ${node.name}, but its guest on ${missedPod.node.name} has ${space.textOf(missedPod.address)}`
       );
     },
     freed(node, address) {
@@ -80,7 +83,7 @@ export function vmKeepsAddress(): Checker {
   };
 }
 
-function needsContact({ state, replica }: Machine, { sinceMs }: VmLookup): boolean {
+function lacksRequiredContact({ state, replica }: Machine, { sinceMs }: VmLookup): boolean {
   if (state === undefined || replica === undefined) return false;
   const hasContact = [...state.peers.values()].some(
     ({ lastHeardMs }) => lastHeardMs !== undefined && lastHeardMs >= sinceMs,
@@ -96,17 +99,17 @@ function connectedMembers({ state, replica }: Machine): readonly string[] {
   return currentMembers({ state, env: { replica } }).filter((each) => isReachable(state, each));
 }
 
-function isUnreliable({ cluster, member, containers }: Machine): boolean {
+function isWipedByzantineOrCloned({ cluster, member, containers }: Machine): boolean {
   return containers.isWiped || cluster.liars.has(member) || cluster.nodesOf(member).length > 1;
 }
 
-function isExcused(
+function isMissedPodExcused(
   { node, sinceMs }: Pod,
   searches: readonly (readonly [VmLookup, LookupConditions])[],
   isFormerAddress: boolean,
 ): boolean {
   const isConcurrent = node.cluster.nowMs - sinceMs < maxAddDurationMs;
-  if (isConcurrent || isUnreliable(node)) return true;
+  if (isConcurrent || isWipedByzantineOrCloned(node)) return true;
   // Excuse the new pod if its node could not ask where the VM runs, for lack of an agent or a majority, but only if the
   // pod got an address that the VM has had before.
   if (searches.length === 0) return isFormerAddress;

@@ -7,7 +7,7 @@ import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
  * True for the sticky name of a VM's pod. `safeHandover` checks a VM's second pod, which the general checkers of live
  * addresses skip.
  */
-export function isVm(name: string | undefined): boolean {
+export function isVmPodName(name: string | undefined): boolean {
   return name?.startsWith('virt-launcher-') === true;
 }
 
@@ -15,8 +15,12 @@ export function isVm(name: string | undefined): boolean {
  * True for a VM's second pod. The VM has the address already, so the pool's restrictions on new allocations do not
  * apply.
  */
-export function isSecondPod({ state, cluster }: Machine, address: number, name?: string): boolean {
-  if (!isVm(name)) return false;
+export function isSecondPodOfVm(
+  { state, cluster }: Machine,
+  address: number,
+  name?: string,
+): boolean {
+  if (!isVmPodName(name)) return false;
   const block = cluster.space.prefixOf(address >> 8);
   const blocks = [...(state?.blocks.values() ?? [])];
   return blocks.some(({ prefix, phase }) => prefix === block && phase === 'borrowed');
@@ -38,10 +42,12 @@ export function safeHandover(): Checker {
     invariant: 'S19',
     says: 'an address is live twice only in two pods of one VM, during a handover',
     claimed(node, address, name) {
-      if (!isVm(name)) return undefined;
+      if (!isVmPodName(name)) return undefined;
       pods = [...pods, { node, address }];
       const { cluster } = node;
-      const live = pods.filter((pod) => pod.address === address && !isExcused(pod.node));
+      const live = pods.filter(
+        (pod) => pod.address === address && !isForceForgottenOrCloned(pod.node),
+      );
       return live.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : checkPods();
     },
     freed(node, address) {
@@ -59,7 +65,7 @@ export function safeHandover(): Checker {
   };
 }
 
-function isExcused({ cluster, member }: Machine): boolean {
+function isForceForgottenOrCloned({ cluster, member }: Machine): boolean {
   return wasGivenUp(cluster, member) || cluster.nodesOf(member).length > 1;
 }
 
@@ -76,13 +82,13 @@ function checkPodProtected({ node, address }: Pod): string | undefined {
       ({ to, counter, record, promisedTo }) =>
         record.body.prefix === block &&
         promisedTo?.member === member &&
-        !isAccepted(cluster, owner, to, counter),
+        !isGrantAccepted(cluster, owner, to, counter),
     );
-  if (isExcused(node) || cluster.registers.all().some(covers)) return undefined;
+  if (isForceForgottenOrCloned(node) || cluster.registers.all().some(covers)) return undefined;
   return `a VM on ${name} has ${block}, which is neither committed there nor promised to it`;
 }
 
-function isAccepted(
+function isGrantAccepted(
   { registers, liars }: World,
   from: string,
   to: string,

@@ -4,7 +4,7 @@
  */
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, wasGivenUp } from '../truth/index.ts';
-import { isVm } from './handedOver.ts';
+import { isVmPodName } from './handedOver.ts';
 
 interface BlockCounts {
   /** For each block, how many of the member's holdings list it as open. The count is 2 only for a cloned member. */
@@ -38,7 +38,7 @@ export function liveInOpenBlocks(): Checker {
       const { committed, live } = blocksOf(node);
       const block = address >> 8;
       add(live, block, 1);
-      if (committed.get(block) || isVm(name)) return undefined;
+      if (committed.get(block) || isVmPodName(name)) return undefined;
       const violation = `${node.name} has ${node.cluster.space.textOf(address)} on a container, and its block is not committed there`;
       return violationUnlessExcused(node, violation);
     },

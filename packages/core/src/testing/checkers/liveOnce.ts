@@ -3,7 +3,7 @@ import type { Estate, Holding } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
 import { DetectedClones } from './detectedClones.ts';
-import { isVm } from './handedOver.ts';
+import { isVmPodName } from './handedOver.ts';
 import { ActivePins } from './pins.ts';
 import { ReclaimedBlocks } from './reclaimedBlocks.ts';
 
@@ -74,9 +74,9 @@ export function liveOnce(): Checker {
       for (const other of others) {
         const text = cluster.space.textOf(address);
         if (other.node === node) return `${node.name} allocates ${text} to two containers`;
-        if (name === other.name && isVm(name)) continue;
+        if (name === other.name && isVmPodName(name)) continue;
         const violation = `${text} is live on ${other.node.name} and on ${node.name}`;
-        const limit = findExcusingLimit(use, other, reclaimedBlocks, pins);
+        const limit = findDocumentedExcuse(use, other, reclaimedBlocks, pins);
         if (limit === undefined) return violation;
         excuseViolation(cluster, limit, violation);
       }
@@ -103,7 +103,7 @@ function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readon
 }
 
 /** The limit in safety.md that allows a new use of an address beside an earlier one. */
-function findExcusingLimit(
+function findDocumentedExcuse(
   use: AddressUse,
   other: AddressUse,
   reclaimedBlocks: ReclaimedBlocks,
@@ -120,7 +120,7 @@ function findExcusingLimit(
   // A pin protects a node from its heirs. It cannot protect an heir from the block's forgotten former owner.
   return [other, use]
     .filter((each) => !pins.pinnedBlocks(each.node).includes(block))
-    .map((each) => forgottenNodeLimit(each, reclaimedBlocks))
+    .map((each) => forgottenNodeExcuse(each, reclaimedBlocks))
     .find(Boolean);
 }
 
@@ -128,7 +128,7 @@ function findExcusingLimit(
  * The documented limit that excuses a duplicate address on a forgotten node, if any. It applies only to a block that
  * was taken from that node, and only after its hold-down.
  */
-function forgottenNodeLimit(
+function forgottenNodeExcuse(
   { node, block, isAfterRemoval }: AddressUse,
   reclaimedBlocks: ReclaimedBlocks,
 ): string | undefined {

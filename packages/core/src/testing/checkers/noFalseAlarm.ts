@@ -56,7 +56,7 @@ function involvesForgotten({ cluster, member }: Machine, other: MemberId | undef
  * True if a checkpoint alarm is justified. An overdue or unconfirmed checkpoint accuses no member, but a checkpoint
  * that contradicts a node needs a faulty member.
  */
-function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
+function isCheckpointAlarmJustified(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
   if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;
   if (cause === 'undone' && node.cluster.nodes.some((each) => involvesForgotten(each, undefined)))
@@ -74,7 +74,7 @@ export function noFalseAlarm(): Checker {
     alarm(node, { code, cause, member, message }) {
       // No fault excuses a disagreement between a node and its own run directory.
       if (cause === 'block-unlisted') return `${node.name}: ${message}`;
-      if (code === 'checkpoint' && isCheckpointAlarmRight(node, cause)) return undefined;
+      if (code === 'checkpoint' && isCheckpointAlarmJustified(node, cause)) return undefined;
       if (faultsByAlarm[code]?.some((fault) => node.cluster.tried.has(fault))) return undefined;
       if (grantAlarmCodes.has(code) && involvesForgotten(node, member)) return undefined;
       return `${node.name} raises a false alarm (${code}): ${message}`;

@@ -3,7 +3,7 @@ import type { Checker } from '../contract/index.ts';
 import { newEntries } from '../truth/index.ts';
 
 /** The most grants of one prefix while no container starts. Refills, leaves and changes of zones explain a few. */
-const maxGrants = 16;
+const maxIdleGrantsPerPrefix = 16;
 
 /** Counts the grants of each prefix since the last allocation, once faults have stopped. */
 export function notCirculating(): Checker {
@@ -17,7 +17,7 @@ export function notCirculating(): Checker {
       for (const { record } of newEntries(before, after)) {
         const { prefix } = record.body;
         const count = (grants.get(prefix) ?? 0) + 1;
-        if (count > maxGrants)
+        if (count > maxIdleGrantsPerPrefix)
           return `${prefix} was granted ${count} times, and no container started`;
         grants.set(prefix, count);
       }

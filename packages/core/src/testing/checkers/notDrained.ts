@@ -8,7 +8,7 @@ const batchWindowMs = 10_000;
  * The most batches of grants that may follow an unaccepted grant. Several are allowed, because a donor that lacked a
  * quorum decides its proposed and queued grants late.
  */
-const maxBatches = 3;
+const maxUnacceptedBatches = 3;
 
 /**
  * Counts how many batches of grants a donor sends after an unaccepted one, once faults have stopped. Grants that answer
@@ -30,7 +30,7 @@ export function donorNotDrained(): Checker {
         const key = `${member} ${to} ${oldest}`;
         const { batches = 0, atMs = Number.NEGATIVE_INFINITY } = unacceptedBatches.get(key) ?? {};
         if (cluster.nowMs - atMs < batchWindowMs) continue;
-        if (batches === maxBatches)
+        if (batches === maxUnacceptedBatches)
           return `${name} makes grant ${counter} to ${to}, which has not accepted grant ${oldest}`;
         unacceptedBatches.set(key, { batches: batches + 1, atMs: cluster.nowMs });
       }

@@ -1,7 +1,7 @@
 /** S10: an address that the old allocator has allocated, or may still allocate, is not allocated on any node. */
 import type { Checker, World } from '../contract/index.ts';
 import { OldAllocator, wasGivenUp } from '../truth/index.ts';
-import { isSecondPod } from './handedOver.ts';
+import { isSecondPodOfVm } from './handedOver.ts';
 
 /** Compares each allocation with the old allocator itself, not with what any node knows of it. */
 export function noFencedAllocation(): Checker {
@@ -13,7 +13,7 @@ export function noFencedAllocation(): Checker {
       const oldAllocator = OldAllocator.of(cluster);
       const objection = oldAllocator?.objection(address);
       if (oldAllocator === undefined || objection === undefined) return undefined;
-      if (isSecondPod(machine, address, pod))
+      if (isSecondPodOfVm(machine, address, pod))
         return void cluster.excuse('S10', "a VM's second pod");
       if (wasGivenUp(cluster, machine.member))
         return void cluster.excuse('S10', 'a forgotten node does not learn of the fence');

@@ -19,7 +19,7 @@ export const blockTimeoutMs = 4_500;
 export const maxRequestGapMs = 1_100;
 
 /** A series of unserved block requests of one node, and the blocks that were available throughout. */
-interface Wait {
+interface UnservedWait {
   readonly sinceMs: number;
   readonly lastMs: number;
   readonly available: readonly string[];
@@ -37,7 +37,7 @@ interface SpareSpace {
  * an unused block is in cooldown.
  */
 export function notStarved(): Checker {
-  const waits = new Map<Machine, Map<string, Wait>>();
+  const waits = new Map<Machine, Map<string, UnservedWait>>();
   const checkedShortages = new WeakSet<object>();
   let lastReleaseMs = Number.NEGATIVE_INFINITY;
   return {
@@ -56,7 +56,7 @@ export function notStarved(): Checker {
           ? undefined
           : checkFullPoolReports(node, state, checkedShortages);
       if (input.type !== 'wanted' || input.requested !== undefined) return undefined;
-      const waitsByPool = waits.get(node) ?? new Map<string, Wait>();
+      const waitsByPool = waits.get(node) ?? new Map<string, UnservedWait>();
       waits.set(node, waitsByPool);
       const availableNow = grantableBlocks(node, input.pool, input.excluded ?? []);
       const before = waitsByPool.get(input.pool);

@@ -1,10 +1,10 @@
 // The invariants of offline blocks.
 
-import { allowedEstate, isStatic } from '../../cluster/blocks/index.ts';
+import { allowedEstate, isStaticBlock } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
-import { offlineCount } from '../../cluster/supply/index.ts';
+import { wantedOfflineBlockCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
@@ -77,7 +77,7 @@ export function offlineBlocksExpire(): Checker {
 // L7: a node gets its offline blocks, and opens them after a reboot without reaching any member.
 
 /** An agent that starts without contact must open its offline blocks within this many one-second ticks. */
-const maxTicks = 30;
+const maxTicksToOpenBlocks = 30;
 
 /** Checks starts on an empty run directory, and each node's offline blocks at the end of the run. */
 export function offlineBlocksServed(): Checker {
@@ -95,13 +95,13 @@ export function offlineBlocksServed(): Checker {
       // Restart the count while the disk is full. It is a documented limit that a node opens no block while it cannot
       // write.
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
-      if (count < maxTicks - 1) return undefined;
+      if (count < maxTicksToOpenBlocks - 1) return undefined;
       if (!mayOpenOfflineBlocks(node, state)) {
         // A node that becomes entitled later, as when its clock is set, needs one tick to publish the blocks.
-        ticks.set(node, node.disk.isFull ? 0 : maxTicks - 1);
+        ticks.set(node, node.disk.isFull ? 0 : maxTicksToOpenBlocks - 1);
         return undefined;
       }
-      if (count < maxTicks || phaseOf(state, 2) === 'isolated') return undefined;
+      if (count < maxTicksToOpenBlocks || phaseOf(state, 2) === 'isolated') return undefined;
       return `${node.name} is cut off after a reboot, and does not open its offline blocks`;
     },
     settled({ nodes }) {
@@ -146,8 +146,12 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     return `${name} has not renewed the confirmation of its offline blocks`;
   const { holdings } = allowedEstate('automatic', state, disk.register.estate);
   for (const pool of state.pools.keys()) {
-    const count = blocks.filter((block) => block.pool === pool && !isStatic(state, block)).length;
-    const configured = state.offline.isFitted ? offlineCount(state, pool) : offlineBlocks;
+    const count = blocks.filter(
+      (block) => block.pool === pool && !isStaticBlock(state, block),
+    ).length;
+    const configured = state.offline.isFitted
+      ? wantedOfflineBlockCount(state, pool)
+      : offlineBlocks;
     const wanted = isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
     const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
     if (count > wanted) return violation;

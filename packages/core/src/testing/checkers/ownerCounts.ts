@@ -19,7 +19,7 @@ type Owner = Pick<Machine, 'cluster' | 'member'>;
  * Counts the owners and deliverable grants of each block. A grant is deliverable while it is in its donor's outbox and
  * the recipient has not accepted a grant with its number.
  */
-class OwnerCounts {
+class BlockOwnerCounts {
   private readonly counts: number[] = [];
   private readonly changedBlocks = new Set<number>();
   private readonly acceptedCounters = new Map<string, Map<string, number>>();
@@ -43,7 +43,7 @@ class OwnerCounts {
     const { gone, come: added } = changedHoldings(before, after);
     for (const { pool, prefix } of gone) this.adjustCounts(node, pool, prefix, -1);
     for (const { pool, prefix } of added) this.adjustCounts(node, pool, prefix, 1);
-    this.overturnedHoldings.push(...gone.filter(isOverturnedOn(node)));
+    this.overturnedHoldings.push(...gone.filter(isOverruledInViewOf(node)));
     this.applyAcceptedGrants(node, before, after);
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
@@ -55,7 +55,7 @@ class OwnerCounts {
       if (!barredGrants.includes(entry)) this.changeGrant(node, entry, -1);
     }
     for (const entry of newEntries(before, after)) this.changeGrant(node, entry, 1);
-    this.discountForgotten(node, added, isCensus || isUnsealed(before, after));
+    this.discountForgotten(node, added, isCensus || isSealUndone(before, after));
     return this.checkCounts(node.cluster);
   }
 
@@ -77,7 +77,8 @@ class OwnerCounts {
     if ((this.acceptedCounters.get(to)?.get(node.member) ?? 0) >= counter) {
       // Exempt these blocks if the donor is Byzantine. The recipient accepted a forged grant under this counter and
       // will skip the real one, which harms only the donor.
-      if (delta > 0 && node.cluster.liars.has(node.member)) markTainted(node.cluster, record.body);
+      if (delta > 0 && node.cluster.liars.has(node.member))
+        markBlocksTainted(node.cluster, record.body);
       return;
     }
     // Do not subtract a removed grant if a census took its blocks, because they were subtracted then. If the donor
@@ -112,7 +113,7 @@ class OwnerCounts {
             continue;
           // Exempt the blocks of a Byzantine donor. A forged grant may have used this counter, and then the real one is
           // never accepted.
-          if (node.cluster.liars.has(from)) markTainted(node.cluster, entry.record.body);
+          if (node.cluster.liars.has(from)) markBlocksTainted(node.cluster, entry.record.body);
           const { pool, prefix } = entry.record.body;
           // A register that a census restored may have lost accepted grants, which become deliverable again.
           const delta = counter > last ? -1 : 1;
@@ -168,7 +169,7 @@ class OwnerCounts {
       ...this.droppedGrants.splice(0).map((record) => record.body),
       ...this.overturnedHoldings.splice(0),
     ])
-      markTainted(cluster, body, (block) => this.counts[block] === 0);
+      markBlocksTainted(cluster, body, (block) => this.counts[block] === 0);
     for (const block of this.changedBlocks) {
       if (this.counts[block] === 1 || cluster.tainted.has(block)) continue;
       this.changedBlocks.clear();
@@ -180,11 +181,11 @@ class OwnerCounts {
 }
 
 /** True if a census gives a sealed register back to its owner, because every member that knew of the seal is force-forgotten. */
-function isUnsealed(before: Estate | undefined, after: Estate): boolean {
+function isSealUndone(before: Estate | undefined, after: Estate): boolean {
   return before?.sealed === true && after.sealed !== true;
 }
 
-function isOverturnedOn({ replica }: Machine): (holding: Holding) => boolean {
+function isOverruledInViewOf({ replica }: Machine): (holding: Holding) => boolean {
   return ({ record }) => replica?.view.status(record) === 'fallen';
 }
 
@@ -192,7 +193,7 @@ function bodyOf({ record }: OutboxEntry): RecordBody {
   return record.body;
 }
 
-function markTainted(
+function markBlocksTainted(
   { space, tainted }: World,
   { pool, prefix }: Pick<Holding, 'pool' | 'prefix'>,
   isLost: (block: number) => boolean = () => true,
@@ -217,9 +218,9 @@ function describeHolders(cluster: World, block: number): string {
   return holders.join(', ') || 'nobody';
 }
 
-/** Checks that each block has exactly one owner or one deliverable grant: see `OwnerCounts`. */
+/** Checks that each block has exactly one owner or one deliverable grant: see `BlockOwnerCounts`. */
 export function ownedOnce(): Checker {
-  const counts = new OwnerCounts();
+  const counts = new BlockOwnerCounts();
   return {
     invariant: 'S3',
     says: 'for every address, owners plus deliverable grants are exactly one',

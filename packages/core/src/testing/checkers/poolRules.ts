@@ -5,7 +5,7 @@ import { inSpans, parseSpan } from '../../address/spans.ts';
 import type { Pool } from '../../pool/types.ts';
 import { must } from '../../result.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { isSecondPod } from './handedOver.ts';
+import { isSecondPodOfVm } from './handedOver.ts';
 
 /**
  * Checks that no container gets an address that its pool excludes (S9). While the agent is down, plugins use the
@@ -16,7 +16,7 @@ export function noExcludedAllocation(): Checker {
     invariant: 'S9',
     says: 'no node gives an address newly that it knows to be excluded',
     claimed(node, address, name) {
-      if (isSecondPod(node, address, name)) return undefined;
+      if (isSecondPodOfVm(node, address, name)) return undefined;
       const { space } = node.cluster;
       const pool = knownPool(node, address);
       const prefix = pool?.exclude?.find((each) => {
@@ -38,7 +38,7 @@ export function withinRanges(): Checker {
     invariant: 'S14',
     says: 'no node allocates automatically where it knows the pool to be disabled, static or outside its ranges',
     claimed(node, address, name) {
-      if (isSecondPod(node, address, name)) return undefined;
+      if (isSecondPodOfVm(node, address, name)) return undefined;
       const pool = knownPool(node, address);
       if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
         return undefined;

@@ -12,7 +12,7 @@ import {
 } from '../truth/index.ts';
 
 /** A dead member's reserve must be reclaimed within this many reclaim delays. */
-const maxReclaimDelays = 3;
+const deadlineInReclaimDelays = 3;
 
 /** Checks the registers of dead machines at the end, if the cluster has been free of faults for long enough. */
 export function deadSpaceReclaimed(): Checker {
@@ -44,7 +44,7 @@ function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string 
   const heirs = living.filter((node) => isForgotten || guardians.has(node.member));
   if (heirs.every((node) => cannotAcceptSpace(cluster, node.member))) return undefined;
   const reclaimTimeoutMs = Math.max(
-    ...living.map(({ state }) => maxReclaimDelays * (state?.tuning.reclaimMs ?? 0)),
+    ...living.map(({ state }) => deadlineInReclaimDelays * (state?.tuning.reclaimMs ?? 0)),
   );
   const isDue = cluster.nowMs - (cluster.healedAtMs ?? cluster.nowMs) >= reclaimTimeoutMs;
   if (!isForgotten && !isDue) return undefined;
@@ -58,7 +58,8 @@ function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string 
       return `${name} is gone${isForgotten ? ' and forgotten' : ''} and still owns ${unreclaimed.prefix} (${unreclaimed.use})`;
     }
     const pendingGrants = outbox.filter(
-      (each) => !isStuck(cluster, outbox, each) && !isAcceptedFromRetired(cluster, member, each),
+      (each) =>
+        !isGrantStuck(cluster, outbox, each) && !isAcceptedFromRetired(cluster, member, each),
     );
     const entry = pendingGrants.find(({ to }) => living.some((node) => node.member === to));
     if (entry !== undefined && isDue && !cannotAcceptSpace(cluster, entry.to)) {
@@ -108,7 +109,7 @@ function isForgottenBy({ replica }: Machine, member: string): boolean {
  * True for a grant that its recipient cannot accept: it is disputed, or its predecessor was never published. Grants are
  * accepted in order, so later ones to the same member are stuck too.
  */
-function isStuck(cluster: World, outbox: readonly OutboxEntry[], entry: OutboxEntry): boolean {
+function isGrantStuck(cluster: World, outbox: readonly OutboxEntry[], entry: OutboxEntry): boolean {
   const grantsUpToEntry = outbox.filter(
     ({ to, counter }) => to === entry.to && counter <= entry.counter,
   );

@@ -67,13 +67,13 @@ export class ReclaimedBlocks {
     if (leftMs <= 0) return 'after the hold-down';
     // Add up the time that the heirs' clocks have gained, because a fast clock shortens a hold-down. With several
     // heirs, include all nodes, because any chain of guardians may have passed on the hold-down's remaining time.
-    const gainedMs = nodes
+    const heirClockGainMs = nodes
       .filter(({ member }) => heirs.size > 1 || heirs.has(member))
       .reduce(
         (sum, { index, clockGainMs }) => sum + (clockGainMs?.() ?? 0) - (clockGainsMs[index] ?? 0),
         0,
       );
-    return gainedMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
+    return heirClockGainMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
   }
 
   /** `--now` for a member that has departed ends the hold-down of its blocks, and of its pins with any later heir. */

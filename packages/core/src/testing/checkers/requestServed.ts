@@ -4,7 +4,7 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { allowedEstate, isMovable } from '../../cluster/blocks/index.ts';
+import { allowedEstate, isMovableOfflineBlock } from '../../cluster/blocks/index.ts';
 import { blockKey, estateOf, isOfflineBlock } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
@@ -33,7 +33,7 @@ export function requestServed(): Checker {
       const key = `${node.name} ${blockKey(pool.name, block)}`;
       const before = waits.get(key);
       waits.delete(key);
-      const location = mayReceive(node, pool, block)
+      const location = mayReceiveBlock(node, pool, block)
         ? locateFreeBlock(node, pool, block)
         : undefined;
       if (location === undefined) return undefined;
@@ -45,7 +45,7 @@ export function requestServed(): Checker {
   };
 }
 
-function mayReceive(node: Machine, pool: Pool, block: Cidr): boolean {
+function mayReceiveBlock(node: Machine, pool: Pool, block: Cidr): boolean {
   const { cluster, state, member } = node;
   if (state === undefined || !isHealthy(node) || hasNoGuardians(cluster, member)) return false;
   if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
@@ -70,17 +70,20 @@ function locateFreeBlock(node: Machine, pool: Pool, block: Cidr): string | undef
     } else if (isHealthy(owner) && !givesWhatIsThere(cluster, member, node.member)) {
       const use = blockUseIn(allowedEstate('requested', state, estateOf(state)));
       if (use === 'reserve') return `${name} has it in reserve`;
-      if (use === 'committed' && isIdle(owner, pool, block))
+      if (use === 'committed' && isBlockIdle(owner, pool, block))
         return `${name} has it open and unused`;
     }
   }
   return undefined;
 }
 
-function isIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
+function isBlockIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
   const usage = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
   if (state === undefined) return false;
-  if (isOfflineBlock(state, name, block) && !isMovable(state, { pool: name, prefix: block }))
+  if (
+    isOfflineBlock(state, name, block) &&
+    !isMovableOfflineBlock(state, { pool: name, prefix: block })
+  )
     return false;
   return usage?.used === 0 && usage.cooldownMs === 0;
 }

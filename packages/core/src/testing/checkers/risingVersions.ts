@@ -43,7 +43,7 @@ export function risingVersions(): Checker {
       for (const { replica, name } of nodes) {
         for (let at = 0; at < equivocations.length; at += 2) {
           const pair = equivocations.slice(at, at + 2);
-          if (!pair.every((id) => isInForce(replica?.view.status(id)))) continue;
+          if (!pair.every((id) => hasTakenEffect(replica?.view.status(id)))) continue;
           const isDisputeShown = replica?.view
             .disputes()
             .some(({ records }) => pair.some((id) => records.includes(id)));
@@ -72,6 +72,6 @@ function isUnknownToSurvivors(
 }
 
 /** False for a record that never had an effect, such as a grant of addresses that its writer did not own. */
-function isInForce(status: RecordStatus | undefined): boolean {
+function hasTakenEffect(status: RecordStatus | undefined): boolean {
   return status === 'active' || status === 'dominated';
 }

@@ -30,7 +30,7 @@ export function spaceRequestsServed(): Checker {
           if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasReachedQuota(cluster, state, pool))
             continue;
-          if (isLastUnconfirmed(cluster, state)) continue;
+          if (isUnconfirmedSoleSurvivor(cluster, state)) continue;
           return `${node.name} still waits for a block of ${pool}, and ${donor}`;
         }
       }
@@ -43,7 +43,7 @@ export function spaceRequestsServed(): Checker {
  * True for a starting node without guardians whose other members are all off. It waits for an operator, which the check
  * of the recovery steps (L5) covers.
  */
-function isLastUnconfirmed(cluster: World, state: NodeState): boolean {
+function isUnconfirmedSoleSurvivor(cluster: World, state: NodeState): boolean {
   if (!awaitsConfirmation(state)) return false;
   if (cluster.nodes.some(({ member, isUp }) => isUp && member !== state.member)) return false;
   cluster.excuse('L2', 'no member is left to confirm a register without guardians');
@@ -95,7 +95,8 @@ function describeAvailableReserve(
         ofUse(allowedEstate('automatic', state, estate).holdings, pool, 'reserve'),
       )
       .filter(
-        ({ prefix }) => !isAllSticky(state, pool, prefix) && !isFenced(requester, pool, prefix),
+        ({ prefix }) =>
+          !areAllAddressesSticky(state, pool, prefix) && !isFenced(requester, pool, prefix),
       )
       .find(
         ({ prefix }) => !cluster.isTainted(pool, prefix) && !hasOrphanedAllocations(state, prefix),
@@ -111,7 +112,7 @@ function describeAvailableReserve(
  * True if every address of the prefix is kept for a sticky name. The checker computes this itself, because a bug in the
  * reducer's filter could otherwise hide available reserve from it.
  */
-function isAllSticky({ names }: NodeState, pool: string, prefix: Cidr): boolean {
+function areAllAddressesSticky({ names }: NodeState, pool: string, prefix: Cidr): boolean {
   const bindings = [...(names?.kept.values() ?? [])].filter(
     (each) => each.pool === pool && covers(prefixOf(prefix), prefixOf(each.prefix)),
   );

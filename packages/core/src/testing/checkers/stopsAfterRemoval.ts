@@ -6,7 +6,7 @@ import { estateOf, type NodeState } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 
 /** A node must learn of its removal within this many sync and heartbeat periods of contact with a peer that knows. */
-const maxPeriodsToLearn = 20;
+const maxPeriodsToLearnRemoval = 20;
 
 /**
  * Records when each agent knows, or should know, that its addresses belong to others: it was forgotten, has left, or
@@ -38,7 +38,7 @@ export function stopsAfterRemoval(): Checker {
       const sinceMs = informedPeerSinceMs.get(node) ?? cluster.nowMs;
       informedPeerSinceMs.set(node, sinceMs);
       const { syncMs, heartbeatMs } = state.tuning;
-      if (cluster.nowMs - sinceMs > maxPeriodsToLearn * (syncMs + heartbeatMs)) {
+      if (cluster.nowMs - sinceMs > maxPeriodsToLearnRemoval * (syncMs + heartbeatMs)) {
         stopReasons.set(node, 'members that know of its removal have long been reachable');
       }
       return undefined;

@@ -51,7 +51,7 @@ function checkUnionLaws(node: Machine, other: Machine): string | undefined {
   const gapProblem = findLogGap(one);
   if (gapProblem !== undefined) return `${node.name} ${gapProblem}`;
   if (!one.isComplete || !two.isComplete) return undefined;
-  if (differs(one.copy, node.replica)) {
+  if (replicasDiffer(one.copy, node.replica)) {
     return `the entries of ${node.name} form a different set when they are merged`;
   }
   return checkMergeIsUnion(one, two, `${node.name} and ${other.name}`);
@@ -69,7 +69,8 @@ function checkMergeIsUnion(
   const hasPositionConflict =
     applyUpdates(two.updates, one.copy) || applyUpdates(one.updates, two.copy);
   if (hasPositionConflict) return undefined;
-  if (differs(one.copy, two.copy)) return `the sets of ${nodeNames} differ by the order of joining`;
+  if (replicasDiffer(one.copy, two.copy))
+    return `the sets of ${nodeNames} differ by the order of joining`;
   if (one.copy.size !== union.size) {
     return `the sets of ${nodeNames} have ${union.size} entries, joined ${one.copy.size}`;
   }
@@ -120,7 +121,7 @@ function applyUpdates(updates: readonly Update[], into: Replica): boolean {
   return hasPositionConflict;
 }
 
-function differs(one: Replica, other: Replica): boolean {
+function replicasDiffer(one: Replica, other: Replica): boolean {
   return (
     one.hash() !== other.hash() ||
     !equalBytes(one.view.canonicalBytes(), other.view.canonicalBytes())

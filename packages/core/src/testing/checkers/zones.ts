@@ -5,7 +5,7 @@ import { blockKey, estateOf, internalState } from '../../cluster/state/index.ts'
 import { isChangePending } from '../../cluster/writes/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
-import { isSecondPod } from './handedOver.ts';
+import { isSecondPodOfVm } from './handedOver.ts';
 import { isHealthy } from './notStarved.ts';
 import { isOutsideZone } from './outsideZone.ts';
 import { knownPool } from './poolRules.ts';
@@ -16,38 +16,38 @@ import { knownPool } from './poolRules.ts';
  * be opened in any zone.
  */
 export function withinZone(): Checker {
-  const seenWork = new WeakSet<object>();
+  const seenOperations = new WeakSet<object>();
   return {
     invariant: 'S20',
     says: 'no node allocates, opens or requests space of a pool that it knows to exclude its zone',
     claimed(node, address, name) {
       const pool = knownPool(node, address);
-      if (!pool || !isOutsideZone(node, pool.name) || isSecondPod(node, address, name))
+      if (!pool || !isOutsideZone(node, pool.name) || isSecondPodOfVm(node, address, name))
         return undefined;
       return `${node.name} allocates ${node.cluster.space.textOf(address)} outside the zones of ${pool.name}`;
     },
     stepped(node) {
       if (node.state === undefined) return undefined;
       const state = internalState(node.state);
-      const startsOutsideZone = (work: object | undefined, pool: string): boolean => {
-        if (work === undefined || seenWork.has(work)) return false;
-        seenWork.add(work);
+      const isNewWorkOutsideZone = (work: object | undefined, pool: string): boolean => {
+        if (work === undefined || seenOperations.has(work)) return false;
+        seenOperations.add(work);
         return isOutsideZone(node, pool);
       };
       for (const [pool, { round }] of state.demands)
-        if (startsOutsideZone(round, pool))
+        if (isNewWorkOutsideZone(round, pool))
           return `${node.name} requests space outside the zones of ${pool}`;
       for (const each of state.sought.values())
-        if (startsOutsideZone(each, each.pool.name))
+        if (isNewWorkOutsideZone(each, each.pool.name))
           return `${node.name} requests ${each.block} outside its zones`;
-      const opensOutsideZone = isChangePending(
+      const opensBlockOutsideZone = isChangePending(
         state,
         'commit',
         (change) =>
-          startsOutsideZone(change, change.pool) &&
+          isNewWorkOutsideZone(change, change.pool) &&
           !state.held.has(blockKey(change.pool, change.block)),
       );
-      return opensOutsideZone
+      return opensBlockOutsideZone
         ? `${node.name} opens a block outside the zones of its pool`
         : undefined;
     },

@@ -1,6 +1,6 @@
 /** The run directory of a simulated node, implemented by a model or by the real claims code. */
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/agent/observedNames.ts';
+import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
 import type { NameList } from '../../claims/messages/namesFile.ts';
@@ -128,7 +128,7 @@ export interface RunDir {
     },
   ): readonly number[] | undefined;
   /** @internal Lists for the agent the used and released addresses in pools whose sticky names move between nodes. */
-  seenNames?(): readonly SeenName[];
+  seenNames?(): readonly ObservedBinding[];
   /** @internal Agent: sets the addresses that each pool keeps for names that move between nodes. */
   setNames?(lists: ReadonlyMap<string, NameList>): void;
   /** @internal Agent: the pending questions of ADDs about where their VMs run. */

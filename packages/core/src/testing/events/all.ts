@@ -15,7 +15,7 @@ import {
 } from './crashes.ts';
 import {
   die,
-  dieDespiteQuorum,
+  dieEvenIfQuorumIsLost,
   forget,
   forgetUnsafe,
   leave,
@@ -28,17 +28,35 @@ import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from '.
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
 import { falseMessageEvent, otherClusterEvent } from './falseMessages.ts';
 import { forgedControlEvent } from './forgedControl.ts';
-import { join, revoke } from './membership.ts';
+import { joinEvent, revokeEvent } from './membership.ts';
 import { migrate } from './migration.ts';
-import { migrateVm, moveName } from './names.ts';
-import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
+import { migrateVmEvent, moveStickyNameEvent } from './names.ts';
+import {
+  connectionLimitEvent,
+  disconnect,
+  flood,
+  oneWayLossEvent,
+  partitionEvent,
+  refuseDials,
+} from './networks.ts';
 import { nonMemberEvent } from './nonMember.ts';
-import { rebootCutOff, setOffline } from './offline.ts';
-import { announce, deleteRunDirLinks, resolveDisputesEvent, wipeRunDir } from './operators.ts';
-import { addPool, exclude, growPool, restrict } from './pools.ts';
-import { machineIdChangeEvent, startAloneEvent, stop, upgrade } from './starts.ts';
-import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
-import { withhold } from './withhold.ts';
+import { rebootCutOffEvent, setOfflineBlocksEvent } from './offline.ts';
+import {
+  addressChangeEvent,
+  deleteRunDirLinksEvent,
+  resolveDisputesEvent,
+  wipeRunDirEvent,
+} from './operators.ts';
+import { addPoolEvent, growPoolEvent, restrictPoolEvent, setExclusionsEvent } from './pools.ts';
+import { machineIdChangeEvent, startAloneEvent, stop, upgradeEvent } from './starts.ts';
+import {
+  clockFreezeEvent,
+  clockJumpEvent,
+  clockSkewEvent,
+  pauseEvent,
+  slowNodeEvent,
+} from './times.ts';
+import { withholdEvent } from './withhold.ts';
 
 /** All events, starting with the normal workload. */
 export const allFaultEvents: readonly FaultEvent[] = [
@@ -54,24 +72,24 @@ export const allFaultEvents: readonly FaultEvent[] = [
   reboot,
   agentDownEvent,
   diskFull,
-  partition,
-  oneWay,
+  partitionEvent,
+  oneWayLossEvent,
   disconnect,
   flood,
-  join,
-  slow,
-  pause,
-  clockSkew,
-  clockFreeze,
-  clockJump,
+  joinEvent,
+  slowNodeEvent,
+  pauseEvent,
+  clockSkewEvent,
+  clockFreezeEvent,
+  clockJumpEvent,
   forge,
   oversize,
   replayRecord,
   requestFloodEvent,
   falseMessageEvent,
   otherClusterEvent,
-  announce,
-  wipeRunDir,
+  addressChangeEvent,
+  wipeRunDirEvent,
   equivocate,
   lostWrite,
   rollback,
@@ -85,37 +103,37 @@ export const allFaultEvents: readonly FaultEvent[] = [
   lostTail,
   leave,
   wrongForget,
-  deleteRunDirLinks,
+  deleteRunDirLinksEvent,
   stop,
   startAloneEvent,
   machineIdChangeEvent,
   leaveWithContainers,
   runAfterRemoval,
   revive,
-  dieDespiteQuorum,
+  dieEvenIfQuorumIsLost,
   forgetUnsafe,
   forgedControlEvent,
-  revoke,
-  exclude,
-  addPool,
+  revokeEvent,
+  setExclusionsEvent,
+  addPoolEvent,
   nonMemberEvent,
   resolveDisputesEvent,
   requestAddressEvent,
   refuseDials,
-  connectionLimit,
+  connectionLimitEvent,
   migrate,
-  rebootCutOff,
-  setOffline,
+  rebootCutOffEvent,
+  setOfflineBlocksEvent,
   churn,
   flap,
-  withhold,
-  restrict,
-  growPool,
-  moveName,
+  withholdEvent,
+  restrictPoolEvent,
+  growPoolEvent,
+  moveStickyNameEvent,
   falseProposal,
   voteTwice,
   falseCheckpoint,
-  migrateVm,
+  migrateVmEvent,
   outage,
-  upgrade,
+  upgradeEvent,
 ];

@@ -32,11 +32,11 @@ const hour = 60 * minute;
 /** A placeholder that keeps the later arguments in their positions. */
 const placeholderArg = (max: number): DrawnArgument => arg('', 0, max, '');
 
-const node = arg('node', 0, 1023, 'the node');
+const nodeArg = arg('node', 0, 1023, 'the node');
 const byzantineNodeArg = arg('node', 0, 1023, 'the Byzantine member');
 const otherNodeArg = arg('other', 0, 1023, 'the other node');
-const container = arg('container', 0, 1023, 'one of its containers');
-const kind = arg('kind', 0, 1023, 'which variant');
+const containerArg = arg('container', 0, 1023, 'one of its containers');
+const variantArg = arg('kind', 0, 1023, 'which variant');
 const skipHoldDownArg = arg('now', 0, 1, '1: skip the hold-down');
 const downtimeArg = (max = 2 * minute, min = 10): DrawnArgument =>
   logScaledArg('downMs', min, max, 'how long it is down');
@@ -52,31 +52,36 @@ const containerCountArg = (max: number, probability: number): DrawnArgument =>
     random.chance(probability) ? 1 + random.below(max) : 1,
   );
 const losesUnflushedArg = arg('losesUnflushed', 0, 1, '1: unflushed entries are lost too');
-const crashArgs = [node, placeholderArg(2), downtimeArg(), losesUnflushedArg];
+const crashArgs = [nodeArg, placeholderArg(2), downtimeArg(), losesUnflushedArg];
 const writeCrashArgs = [
-  node,
+  nodeArg,
   arg('write', 0, 15, '0 to 2: writes to let pass; 12 to 15: wait for a rare write'),
   downtimeArg(),
   arg('fate', 0, 3, '1: loses unflushed entries; 2: is killed again at its next start; 3: both'),
 ];
-const forgeryArgs = [byzantineNodeArg, otherNodeArg, kind];
-const extraBitsArg = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
+const forgeryArgs = [byzantineNodeArg, otherNodeArg, variantArg];
+const extraPrefixBitsArg = arg(
+  'longer',
+  0,
+  8,
+  '0: four blocks around the address; 8: only the address',
+);
 
 /** The arguments of each event, by its name. */
 export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument[]>> = {
-  add: [node, containerCountArg(60, 0.1)],
-  del: [node, container, containerCountArg(100, 0.15)],
-  addAgain: [node, container],
-  delAgain: [node, container],
-  retry: [node, container],
+  add: [nodeArg, containerCountArg(60, 0.1)],
+  del: [nodeArg, containerArg, containerCountArg(100, 0.15)],
+  addAgain: [nodeArg, containerArg],
+  delAgain: [nodeArg, containerArg],
+  retry: [nodeArg, containerArg],
   crash: crashArgs,
   crashBeforePersist: writeCrashArgs,
   crashAfterPersist: writeCrashArgs,
   crashAfterSend: writeCrashArgs,
   tornWrite: [...writeCrashArgs, arg('spares', 0, 7, '0: the database is damaged')],
   reboot: crashArgs,
-  down: [node, downtimeArg(hour, minute)],
-  diskFull: [node, durationArg(1_000, 20 * minute)],
+  down: [nodeArg, downtimeArg(hour, minute)],
+  diskFull: [nodeArg, durationArg(1_000, 20 * minute)],
   partition: [
     arg('groups', 0, 2 ** 32 - 1, 'selects the sides if `apart` is absent'),
     durationArg(1_000, hour),
@@ -84,11 +89,11 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     { ...arg('apart', 0, 0, 'the nodes on one side, as in `[0, 2]`'), draw: undefined },
   ],
   oneWay: [
-    node,
+    nodeArg,
     arg('other', 0, 1023, 'the node that stops receiving from it'),
     durationArg(1_000, hour),
   ],
-  disconnect: [node, otherNodeArg, durationArg(10, minute)],
+  disconnect: [nodeArg, otherNodeArg, durationArg(10, minute)],
   flood: [arg('message', 0, 1023, 'which of the recent messages')],
   join: [
     arg('node', 0, 1023, 'the first node that it contacts'),
@@ -96,18 +101,18 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     logScaledArg('lateMs', 1, minute, 'how late the answer is'),
   ],
   slow: [
-    node,
+    nodeArg,
     logScaledArg('slowMs', 10, 1_000, 'how long each step takes'),
     durationArg(1_000, 5 * minute),
   ],
-  pause: [node, durationArg(100, 10 * minute)],
+  pause: [nodeArg, durationArg(100, 10 * minute)],
   clockSkew: [
-    node,
+    nodeArg,
     arg('permille', 500, 1_999, 'speed of its clock; 1000 is normal'),
     arg('lastsMs', 0, hour - 1, 'how long'),
   ],
-  clockFreeze: [node, durationArg(1_000, 10 * minute)],
-  clockJump: [node, logScaledArg('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
+  clockFreeze: [nodeArg, durationArg(1_000, 10 * minute)],
+  clockJump: [nodeArg, logScaledArg('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
   forge: forgeryArgs,
   oversize: forgeryArgs,
   replayRecord: forgeryArgs,
@@ -115,29 +120,29 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
   lie: forgeryArgs,
   equivocate: forgeryArgs,
   slander: forgeryArgs,
-  falseProposal: [byzantineNodeArg, placeholderArg(1023), kind],
+  falseProposal: [byzantineNodeArg, placeholderArg(1023), variantArg],
   voteTwice: [
     byzantineNodeArg,
     placeholderArg(1023),
     arg('sides', 0, 1023, 'one bit per node: which base it gets'),
   ],
   falseCheckpoint: forgeryArgs,
-  stranger: [node],
+  stranger: [nodeArg],
   initTwice: [arg('node', 0, 1023, 'the node; from 32 on with other messages')],
-  announce: [node, arg('host', 0, 249, 'last byte of its new address')],
-  wipeRun: [node],
-  tidyRun: [node],
-  rollback: [node, lostWritesArg(100)],
-  lostWrite: [node, lostWritesArg(3)],
-  restore: [node, lostWritesArg(100)],
-  lostTail: [node, lostWritesArg(3)],
-  wipe: [node],
-  clone: [node],
-  surge: [node, arg('count', 65, 464, 'how many'), durationArg(10_000, 20 * minute)],
-  die: [node],
-  dieBeyond: [node],
-  leave: [node],
-  leaveLive: [node],
+  announce: [nodeArg, arg('host', 0, 249, 'last byte of its new address')],
+  wipeRun: [nodeArg],
+  tidyRun: [nodeArg],
+  rollback: [nodeArg, lostWritesArg(100)],
+  lostWrite: [nodeArg, lostWritesArg(3)],
+  restore: [nodeArg, lostWritesArg(100)],
+  lostTail: [nodeArg, lostWritesArg(3)],
+  wipe: [nodeArg],
+  clone: [nodeArg],
+  surge: [nodeArg, arg('count', 65, 464, 'how many'), durationArg(10_000, 20 * minute)],
+  die: [nodeArg],
+  dieBeyond: [nodeArg],
+  leave: [nodeArg],
+  leaveLive: [nodeArg],
   forget: [
     arg('node', 0, 1023, 'the node that receives the command'),
     arg('other', 0, 1023, 'which dead machine'),
@@ -152,18 +157,18 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     arg('which', 0, 1023, 'even: all dead members; odd: some of them'),
     skipHoldDownArg,
   ],
-  stop: [node, downtimeArg()],
-  upgrade: [node, downtimeArg()],
+  stop: [nodeArg, downtimeArg()],
+  upgrade: [nodeArg, downtimeArg()],
   outage: [
     arg('dying', 0, 2 ** 16 - 1, 'a bit for each machine that never returns'),
     arg('rebooting', 0, 2 ** 16 - 1, 'a bit for each machine that reboots', (random) =>
       random.chance(0.5) ? 2 ** 16 - 1 : random.below(2 ** 16),
     ),
   ],
-  alone: [node, downtimeArg()],
-  suspect: [node, downtimeArg()],
+  alone: [nodeArg, downtimeArg()],
+  suspect: [nodeArg, downtimeArg()],
   linger: [
-    node,
+    nodeArg,
     downtimeArg(),
     arg('keeps', 0, 3, '0: its run directory is wiped'),
     arg('count', 0, 3, 'how many containers are started there'),
@@ -178,9 +183,9 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     arg('node', 0, 1023, 'the node that receives the command'),
     arg('pool', 0, 1023, 'which pool'),
     arg('near', 0, 1023, 'whose addresses are excluded'),
-    extraBitsArg,
+    extraPrefixBitsArg,
     arg('alsoNear', 0, 1023, 'a second such node'),
-    extraBitsArg,
+    extraPrefixBitsArg,
   ],
   restrict: [
     arg('node', 0, 1023, 'the node that receives the command'),
@@ -211,43 +216,43 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     arg('holding', 0, 1023, 'which of them'),
   ],
   rebootCutOff: [
-    node,
+    nodeArg,
     downtimeArg(hour),
     durationArg(10_000, hour),
     arg('clock', 0, 7, '6: the wall clock is unset; 7: it is a day ahead; otherwise it is right'),
   ],
   withhold: [
-    node,
+    nodeArg,
     arg('holding', 0, 1023, 'one of its holdings'),
     arg('longer', 0, 8, 'how much longer the prefix is than that of four blocks'),
     arg('adds', 0, 1, '1: earlier machines stay'),
   ],
   moveName: [
-    node,
+    nodeArg,
     arg('name', 0, 5, 'which name'),
     arg('overlapMs', 0, 20_000, 'how long its previous container keeps running', (random) =>
       random.chance(0.5) ? 0 : Math.round(random.scaled(10, 20_000)),
     ),
   ],
   migrateVm: [
-    node,
+    nodeArg,
     arg('vm', 0, 2, 'which VM'),
     logScaledArg('lastsMs', 10, 30_000, 'how long the migration takes'),
     arg('fails', 0, 1, '1: the second pod ends, instead of the first', (random) =>
       Number(random.chance(0.3)),
     ),
   ],
-  setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), downtimeArg()],
-  refuseDials: [node, durationArg(1_000, hour)],
-  connectionLimit: [node, durationArg(1_000, hour), arg('most', 0, 15, 'the connection limit')],
-  churn: [node],
+  setOffline: [nodeArg, arg('blocks', 0, 3, 'how many of each pool'), downtimeArg()],
+  refuseDials: [nodeArg, durationArg(1_000, hour)],
+  connectionLimit: [nodeArg, durationArg(1_000, hour), arg('most', 0, 15, 'the connection limit')],
+  churn: [nodeArg],
   flap: [
-    node,
+    nodeArg,
     logScaledArg('downMs', 10_000, 5 * minute, 'how long each outage lasts'),
     arg('times', 2, 8, 'how many outages'),
   ],
   migrate: [
-    node,
+    nodeArg,
     arg(
       'deed',
       0,
@@ -266,17 +271,17 @@ export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument
     arg('against', 0, 1, 'which of the two recipients yields'),
   ],
   revoke: [
-    node,
+    nodeArg,
     arg('other', 0, 1023, 'the node that receives the command'),
     { ...durationArg(100, 5 * minute), says: 'when it is switched off' },
   ],
 };
 
 /** Overrides of `argumentsByEvent` for the variants in `survivableFaultEvents`. */
-export const survivableArguments: Readonly<Record<string, readonly DrawnArgument[]>> = {
-  rollback: [node, fewLostWritesArg(400)],
-  restore: [node, fewLostWritesArg(100)],
-  lostTail: [node, fewLostWritesArg(3)],
-  wipe: [node, { ...durationArg(10_000, 15 * minute), says: 'when it is switched off' }],
-  clone: [node, durationArg(1_000, 10 * minute)],
+export const survivableFaultArguments: Readonly<Record<string, readonly DrawnArgument[]>> = {
+  rollback: [nodeArg, fewLostWritesArg(400)],
+  restore: [nodeArg, fewLostWritesArg(100)],
+  lostTail: [nodeArg, fewLostWritesArg(3)],
+  wipe: [nodeArg, { ...durationArg(10_000, 15 * minute), says: 'when it is switched off' }],
+  clone: [nodeArg, durationArg(1_000, 10 * minute)],
 };

@@ -42,7 +42,7 @@ export function attack(target: Machine, input: Input, mayBeStored: boolean = fal
     state.register.value === register.value &&
     !state.queue
       .slice(queueLength)
-      .some((each) => isEffective(state, each) && !isLegitimate(each)) &&
+      .some((each) => stillAppliesToEstate(state, each) && !isLegitimate(each)) &&
     (wasWriting ? state.inFlight === inFlight : writesNothingNew(state, decided, isLegitimate));
   if (
     [...votesOf(state)].some(
@@ -85,16 +85,16 @@ function isNewOwnRegister(
   return !votes.has(key) && acceptors.get(key)?.record.owner === member;
 }
 
-type Decided = NodeState['register']['decided'];
+type DecidedWrites = NodeState['register']['decided'];
 
-function intentsOf({ applied }: Decided[number]): readonly Intent[] {
+function intentsOf({ applied }: DecidedWrites[number]): readonly Intent[] {
   return applied.map(({ intent }) => intent);
 }
 
 /** True if the node writes nothing, or only changes that were already waiting, as after a failed write. */
 function writesNothingNew(
   { inFlight }: NodeState,
-  decided: Decided,
+  decided: DecidedWrites,
   isLegitimate: (intent: Intent) => boolean,
 ): boolean {
   if (inFlight === undefined) return true;
@@ -131,7 +131,7 @@ function isCheckpointVote(intent: Intent): boolean {
 }
 
 /** False for a pending change that no longer applies to the estate, which the node drops without writing it. */
-function isEffective(state: NodeState, intent: Intent): boolean {
+function stillAppliesToEstate(state: NodeState, intent: Intent): boolean {
   return intent.kind !== 'change' || applyChange(estateOf(state), intent.change).ok;
 }
 

@@ -22,14 +22,14 @@ import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** A grant message with the next counter that `to` expects of `from`. */
-function nextGrant(from: Machine, to: Machine, record: SignedRecord): Input {
+function nextGrantMessage(from: Machine, to: Machine, record: SignedRecord): Input {
   const counter = (to.disk.register.estate.in[from.member] ?? 0) + 1;
   const message = { type: 'grant' as const, record, counter };
   return { type: 'message', from: from.member, message };
 }
 
 /** Forges gossip that has this entry at the next position of the log of `from`. */
-function nextGossip(from: Machine, record: SignedRecord, id: string): Input {
+function nextGossipMessage(from: Machine, record: SignedRecord, id: string): Input {
   const storeId = `${from.disk.storeId}-lies`;
   const update = from.cluster.replicas.published(from.signer, storeId, id, record);
   return { type: 'gossip', from: from.member, update };
@@ -60,11 +60,11 @@ function forgeGrantBody(
 
 const forgeryKindCount = 9;
 /** From this `kind` on, a forged record carries a certificate from the attacker's own register. */
-const firstCertifiedKind = 512;
+const firstCertifiedForgeryKind = 512;
 /** The kind of forgery that is correctly signed: replicas store the record, but it has no effect. */
-const validSignatureKind = 3;
+const validlySignedForgeryKind = 3;
 /** The kind of forgery that forwards another member's real grant. */
-const relayedGrantKind = 8;
+const relayedGrantForgeryKind = 8;
 
 /** Builds the forged input that `kind` selects, from `attacker` to `target`. */
 function buildForgery(
@@ -79,7 +79,7 @@ function buildForgery(
   if (stolenBody === undefined || ownBody === undefined) return undefined;
   const signed = signRecord(attacker.signer, stolenBody);
   const stolenRecord =
-    kind < firstCertifiedKind
+    kind < firstCertifiedForgeryKind
       ? signed
       : forgeCertifiedReclaim(attacker, stolenBody.network, stolenBody);
   const impersonated = { ...stolenRecord, writer: victim.member };
@@ -90,17 +90,21 @@ function buildForgery(
   });
   const skippedVersion = signRecord(attacker.signer, { ...ownBody, version: ownBody.version + 1 });
   const wrongRecipient = signRecord(attacker.signer, { ...ownBody, owner: victim.member });
-  const list: readonly Input[] = [
-    nextGrant(attacker, target, stolenRecord),
-    nextGossip(attacker, impersonated, entryId(impersonated)),
-    nextGossip(attacker, stolenRecord, recordId(genesisRecords(cluster.genesis)[0] ?? stolenBody)),
-    nextGossip(attacker, stolenRecord, entryId(stolenRecord)),
-    nextGrant(attacker, target, unsigned),
-    nextGrant(attacker, target, unknownPredecessor),
-    nextGrant(attacker, target, skippedVersion),
-    nextGrant(attacker, target, wrongRecipient),
+  const forgeries: readonly Input[] = [
+    nextGrantMessage(attacker, target, stolenRecord),
+    nextGossipMessage(attacker, impersonated, entryId(impersonated)),
+    nextGossipMessage(
+      attacker,
+      stolenRecord,
+      recordId(genesisRecords(cluster.genesis)[0] ?? stolenBody),
+    ),
+    nextGossipMessage(attacker, stolenRecord, entryId(stolenRecord)),
+    nextGrantMessage(attacker, target, unsigned),
+    nextGrantMessage(attacker, target, unknownPredecessor),
+    nextGrantMessage(attacker, target, skippedVersion),
+    nextGrantMessage(attacker, target, wrongRecipient),
   ];
-  return list[kind % forgeryKindCount];
+  return forgeries[kind % forgeryKindCount];
 }
 
 /** A member sends records with forged signatures, or records that grant space that their writer does not own. */
@@ -108,13 +112,14 @@ export const forge: FaultEvent = defineFault('forge', (cluster, [pick, targetPic
   const attacker = nodeAt(cluster, pick);
   const target = nodeAt(cluster, targetPick);
   const victim = nodeAt(cluster, kind >> 4);
-  if (kind % forgeryKindCount === relayedGrantKind) return interceptNextGrant(cluster, attacker);
+  if (kind % forgeryKindCount === relayedGrantForgeryKind)
+    return interceptNextGrant(cluster, attacker);
   if (new Set([attacker, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
     return undefined;
   }
   const forged = buildForgery(cluster, attacker, target, victim, kind);
   if (forged === undefined) return undefined;
-  attack(target, forged, kind % forgeryKindCount === validSignatureKind);
+  attack(target, forged, kind % forgeryKindCount === validlySignedForgeryKind);
   return `${attacker.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
 });
 
@@ -122,7 +127,7 @@ export const forge: FaultEvent = defineFault('forge', (cluster, [pick, targetPic
 function interceptNextGrant(cluster: World, attacker: Machine): string {
   cluster.links.overhears = (to, record) => {
     if (to.member !== attacker.member && record.writer !== attacker.member)
-      attack(to, nextGrant(attacker, to, record));
+      attack(to, nextGrantMessage(attacker, to, record));
   };
   return `${attacker.name} will pass on the next grant as its own`;
 }
@@ -156,7 +161,7 @@ export const oversize: FaultEvent = defineFault(
       { network: `sha256:${'0'.repeat(64)}` },
     ];
     const body = { ...validBody, ...invalidFields[kind % invalidFields.length] };
-    attack(target, nextGrant(attacker, target, signRecord(attacker.signer, body)));
+    attack(target, nextGrantMessage(attacker, target, signRecord(attacker.signer, body)));
     return `${attacker.name} sends a grant of ${body.prefix} that is out of bounds to ${target.name}`;
   },
 );
@@ -178,7 +183,7 @@ export const replayRecord: FaultEvent = defineFault(
     const writer = cluster.nodesOf(record.writer)[0] ?? attacker;
     if (writer.member === target.member) return undefined;
     const sender = kind % 4 === 0 ? attacker : writer;
-    const input = nextGrant(sender, target, record);
+    const input = nextGrantMessage(sender, target, record);
     // Allow the target's state to change if the sender is Byzantine. The target may have skipped this real grant
     // because a forged one used its counter. Accepting it now harms no other member.
     if (cluster.liars.has(sender.member)) target.take(input);
@@ -234,7 +239,7 @@ export const equivocate: FaultEvent = defineFault(
       const head = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
       const body: RecordBody = { ...head, predecessors: [record], kind: 'grant' };
       cluster.equivocations.push(recordId(body));
-      target.take(nextGrant(attacker, target, signRecord(attacker.signer, body)));
+      target.take(nextGrantMessage(attacker, target, signRecord(attacker.signer, body)));
     }
     return `${attacker.name} gives ${prefix} to ${one.name} and to ${other.name}`;
   },

@@ -1,7 +1,7 @@
 /** Machines that fail permanently or leave, what operators do about them, and machines that run although they should be off. */
 import { countDurableAtRisk } from '../../cluster/guarding/index.ts';
-import { isDurableInheritable } from '../../cluster/members/index.ts';
-import { durableCount } from '../../estate/durable.ts';
+import { canInheritDurableAddresses } from '../../cluster/members/index.ts';
+import { durableAddressCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { isForgetPending } from '../machine/internal.ts';
@@ -60,7 +60,7 @@ export const leaveWithContainers: FaultEvent = defineLeaveEvent('leaveLive', ({ 
 });
 
 /** A machine fails permanently, even if registers lose their quorum. At least two members remain. */
-export const dieDespiteQuorum: FaultEvent = defineFault('dieBeyond', (cluster, [pick]) => {
+export const dieEvenIfQuorumIsLost: FaultEvent = defineFault('dieBeyond', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   if (node.isGone || countOtherLiving(cluster, node) < minGuardedNodes - 1) return undefined;
   bury(node, 'dieBeyond');
@@ -130,7 +130,7 @@ export const wrongForget: FaultEvent = defineFault(
  * whenever no member can inherit them.
  */
 function shouldReleaseDurable({ replica }: Machine, target: Machine): boolean {
-  return target.index % 4 === 3 || !replica || !isDurableInheritable({ replica });
+  return target.index % 4 === 3 || !replica || !canInheritDurableAddresses({ replica });
 }
 
 /** Runs `forget` on `node`, with an authority's key if the node may not order it itself. */
@@ -143,7 +143,9 @@ export function tellForget(
   const { replica, cluster } = node;
   const mayOrder = replica?.admissions.mayOrder(node.member) === true;
   const order = mayOrder ? {} : { order: cluster.replicas.order(member) };
-  const [releaseDurable] = releasesDurable ? cluster.registers.of(member).map(durableCount) : [];
+  const [releaseDurable] = releasesDurable
+    ? cluster.registers.of(member).map(durableAddressCount)
+    : [];
   node.take({ type: 'forget', member, now, releaseDurable, ...order });
 }
 

@@ -4,9 +4,9 @@
  */
 
 import {
-  type Base,
   baseId,
   buildCheckpoint,
+  type CheckpointBase,
   minVoters,
   signCut,
   signSupport,
@@ -18,8 +18,8 @@ import type { Message } from '../../cluster/contract/index.ts';
 import { guardiansOf } from '../../cluster/register/index.ts';
 import { fakeSigner, type Signer } from '../../crypto/index.ts';
 import { entryId, type SignedEntry, signAdmission } from '../../entries/index.ts';
-import { baseAt, currentCut, cutOf } from '../../replica/checkpoints.ts';
-import { maxLogs } from '../../replica/limits.ts';
+import { computeBaseAt, currentCut, cutOf } from '../../replica/checkpoints.ts';
+import { maxLogsPerMember } from '../../replica/limits.ts';
 import type { Update } from '../../replica/types.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
@@ -47,7 +47,7 @@ export function publishInNewLog(
 export function propose(
   attacker: Machine,
   targets: readonly Machine[],
-  base: Base,
+  base: CheckpointBase,
   {
     round,
     signs = 'support',
@@ -70,12 +70,16 @@ export function propose(
  * Falsifies one part of a checkpoint, selected by `kind`: an owner, a voter, a tombstone or an entry. The result may
  * equal the original.
  */
-export function falsifyCheckpoint(base: Base, attacker: Machine, kind: number): Base {
+export function falsifyCheckpoint(
+  base: CheckpointBase,
+  attacker: Machine,
+  kind: number,
+): CheckpointBase {
   const { records, voters, tombstones, entries } = base;
   const other = voters.findLast((member) => member !== attacker.member) ?? '';
   const stolenRecord = records.find(({ owner }) => owner !== attacker.member);
   const droppedEntryId = [...entries.keys()][(kind >> 2) % entries.size];
-  const falsifications: readonly Partial<Base>[] = [
+  const falsifications: readonly Partial<CheckpointBase>[] = [
     {
       records: records.map((each) =>
         each === stolenRecord ? { ...each, owner: attacker.member } : each,
@@ -98,7 +102,7 @@ export function falsifyCheckpoint(base: Base, attacker: Machine, kind: number): 
 export function offerForgedCheckpoint(
   attacker: Machine,
   target: Machine,
-  realBase: Base,
+  realBase: CheckpointBase,
   accomplices: readonly Signer[],
 ): void {
   const { cluster, signer, member } = attacker;
@@ -131,7 +135,10 @@ export function offerForgedCheckpoint(
   });
 }
 
-function signVotes(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Uint8Array> {
+function signVotes(
+  base: CheckpointBase,
+  signers: readonly Signer[],
+): ReadonlyMap<string, Uint8Array> {
   const choice = { generation: base.generation, round: 1, id: baseId(base) };
   const bytes = voteBytes(base.network, choice);
   return new Map(signers.map((signer) => [signer.member, signer.sign(bytes)]));
@@ -152,9 +159,9 @@ function deliverMessage(attacker: Machine, target: Machine, message: Message): v
 }
 
 /** The content of a checkpoint that would cover all the node's entries. Undefined if the cluster makes none. */
-function nextBase({ state, replica }: Machine): Base | undefined {
+function nextCheckpointBase({ state, replica }: Machine): CheckpointBase | undefined {
   if (replica === undefined || state?.tuning.checkpointEntries === undefined) return undefined;
-  return baseAt(replica, currentCut(replica));
+  return computeBaseAt(replica, currentCut(replica));
 }
 
 /**
@@ -174,7 +181,7 @@ export const falseProposal: FaultEvent = defineFault(
   'falseProposal',
   (cluster, [pick, , kind = 0]) => {
     const attacker = pickAttacker(cluster, pick);
-    const base = nextBase(attacker);
+    const base = nextCheckpointBase(attacker);
     if (base === undefined || base.voters.length < minVoters) return undefined;
     const targets = cluster.links.peersOf(attacker);
     propose(attacker, targets, falsifyCheckpoint(base, attacker, kind), {
@@ -190,14 +197,17 @@ export const falseProposal: FaultEvent = defineFault(
  */
 export const voteTwice: FaultEvent = defineFault('voteTwice', (cluster, [pick, , sideMask = 0]) => {
   const attacker = pickAttacker(cluster, pick);
-  const one = nextBase(attacker);
+  const one = nextCheckpointBase(attacker);
   if (one === undefined || one.voters.length <= minVoters) return undefined;
   // Stay below the limit on logs per publisher, or peers would reject the filler entry below. The margin covers logs
   // that the attacker has not received itself.
-  if (one.logs.filter(({ publisher }) => publisher === attacker.member).length >= maxLogs - 8)
+  if (
+    one.logs.filter(({ publisher }) => publisher === attacker.member).length >=
+    maxLogsPerMember - 8
+  )
     return undefined;
   const round = nextRound(attacker);
-  const isFirst = ({ index }: Machine): boolean => ((sideMask >> (index % 10)) & 1) === 1;
+  const isOnFirstSide = ({ index }: Machine): boolean => ((sideMask >> (index % 10)) & 1) === 1;
   const peers = cluster.links.peersOf(attacker);
   // One extra entry makes the second checkpoint differ from the first.
   const { network } = one;
@@ -211,9 +221,9 @@ export const voteTwice: FaultEvent = defineFault('voteTwice', (cluster, [pick, ,
   ]);
   for (const node of [attacker, ...peers])
     node.take({ type: 'gossip', from: attacker.member, update });
-  const other = nextBase(attacker) ?? one;
-  const otherPeers = peers.filter((node) => !isFirst(node));
-  propose(attacker, peers.filter(isFirst), one, { round, signs: 'vote' });
+  const other = nextCheckpointBase(attacker) ?? one;
+  const otherPeers = peers.filter((node) => !isOnFirstSide(node));
+  propose(attacker, peers.filter(isOnFirstSide), one, { round, signs: 'vote' });
   propose(attacker, otherPeers, other, { round, signs: 'vote' });
   return `${attacker.name} votes for two bases of checkpoint ${one.generation}`;
 });
@@ -225,7 +235,10 @@ const offerDurationMs = 60_000;
  * True if the first machine could make the second accept a false checkpoint. It is a documented limit that a founder or
  * a node's own sponsor can do so until the node has guardians.
  */
-function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine): boolean {
+function couldPassFalseCheckpoint(
+  { member, cluster }: Machine,
+  { state, replica }: Machine,
+): boolean {
   if (state === undefined || replica === undefined) return false;
   const isFounder = cluster.genesis.founders.some((each) => each.member === member);
   if (!isFounder && replica.admissions.standing(state.member)?.by !== member) return false;
@@ -237,9 +250,11 @@ export const falseCheckpoint: FaultEvent = defineFault(
   'falseCheckpoint',
   (cluster, [pick, targetPick = 0, kind = 0]) => {
     const attacker = nodeAt(cluster, pick);
-    const realBase = nextBase(attacker);
+    const realBase = nextCheckpointBase(attacker);
     if (realBase === undefined) return undefined;
-    const peers = cluster.links.peersOf(attacker).filter((node) => !couldDeceive(attacker, node));
+    const peers = cluster.links
+      .peersOf(attacker)
+      .filter((node) => !couldPassFalseCheckpoint(attacker, node));
     const laggingPeer = peers.find(
       ({ replica }) => (replica?.checkpoint?.id ?? '') !== realBase.parent,
     );

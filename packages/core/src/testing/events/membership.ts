@@ -17,11 +17,11 @@ const joinTimeoutMs = 1_000;
 /**
  * A joining node tries members in turn until a sponsor answers. The first attempts are lost, and the answer is late.
  */
-export const join: FaultEvent = defineFault(
+export const joinEvent: FaultEvent = defineFault(
   'join',
   (cluster, [pick = 0, lostRequests = 0, answerDelayMs = 0]) => {
-    const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
-    if (living >= maxLivingNodes || cluster.nodes.length >= maxTotalNodes) return undefined;
+    const livingCount = cluster.nodes.filter(({ isDead }) => !isDead).length;
+    if (livingCount >= maxLivingNodes || cluster.nodes.length >= maxTotalNodes) return undefined;
     requestJoin(cluster, pick, lostRequests, answerDelayMs);
     return `somebody asks to join, ${lostRequests} times in vain, and is answered after ${answerDelayMs} ms`;
   },
@@ -61,16 +61,16 @@ function mayAdmit({ isUp, isGone, member, replica }: Machine): boolean {
  * An authority revokes a member whose containers keep running. Members ignore it, so the registers that it guards lose
  * its vote. The machine is switched off later, and keeps its space until it is forgotten.
  */
-export const revoke: FaultEvent = defineFault(
+export const revokeEvent: FaultEvent = defineFault(
   'revoke',
   (cluster, [pick, commandNodePick, lastsMs = 0]) => {
     const node = nodeAt(cluster, pick);
     const commandNode = nodeAt(cluster, commandNodePick);
     const survivors = cluster.nodes.filter((each) => each.member !== node.member && !each.isGone);
-    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+    const hasGuardians = cluster.registers.setsOf(node.member).length > 0;
     const hasNoClone = cluster.nodesOf(node.member).length === 1;
     // The first founder is never revoked.
-    if (node === cluster.nodes[0] || node.isGone || !hasNoClone || !isGuarded) return undefined;
+    if (node === cluster.nodes[0] || node.isGone || !hasNoClone || !hasGuardians) return undefined;
     if (survivors.length < minGuardedNodes || !survivors.includes(commandNode) || !commandNode.isUp)
       return undefined;
     if (!canLose(cluster, node)) return undefined;

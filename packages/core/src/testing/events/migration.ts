@@ -80,15 +80,15 @@ function createContext(
 
 function startOldAllocator(cluster: World, isShared: boolean): OldAllocator {
   const oldAllocator = new OldAllocator(cluster, isShared);
-  const round = (): void => {
+  const runMigrationRound = (): void => {
     for (const node of cluster.nodes) {
       const context = createContext(cluster, oldAllocator, node, 0);
       if (cluster.healedAtMs !== undefined) finishMigration(context);
       releaseStoppedAddresses(context);
     }
-    if (cluster.quiet === undefined) cluster.after(retryIntervalMs, round);
+    if (cluster.quiet === undefined) cluster.after(retryIntervalMs, runMigrationRound);
   };
-  cluster.after(retryIntervalMs, round);
+  cluster.after(retryIntervalMs, runMigrationRound);
   return oldAllocator;
 }
 
@@ -123,13 +123,15 @@ function fenceAndWait(
   busyNodes.add(node);
   submitStep(context, step);
   const poll = (pollsLeft: number): void => {
-    const position = migrationStateOf(context);
-    const isFenced = position !== undefined && coversAll(position.fence?.range ?? [], step.range);
-    const isDone = isFenced && unconfirmedMembers(position, step.step === 'undo').length === 0;
+    const migrationFacts = migrationStateOf(context);
+    const isFenced =
+      migrationFacts !== undefined && coversAll(migrationFacts.fence?.range ?? [], step.range);
+    const isDone =
+      isFenced && unconfirmedMembers(migrationFacts, step.step === 'undo').length === 0;
     if (life === node.life && !isDone && pollsLeft > 0)
       return cluster.after(pollIntervalMs, () => poll(pollsLeft - 1));
     busyNodes.delete(node);
-    if (life === node.life && isDone) onConfirmed(position);
+    if (life === node.life && isDone) onConfirmed(migrationFacts);
   };
   cluster.after(pollIntervalMs, () => poll(maxPolls));
 }
@@ -191,34 +193,36 @@ function beginMigration(context: MigrationContext): void {
  */
 function endMigration(context: MigrationContext): void {
   const operator = operatorContext(context);
-  const isKnown = ({ node }: OldMachine): boolean =>
+  const isKnownToOperator = ({ node }: OldMachine): boolean =>
     operator?.node.replica?.members.has(node.member) === true;
-  if (operator !== undefined && context.oldAllocator.living.every(isKnown))
+  if (operator !== undefined && context.oldAllocator.living.every(isKnownToOperator))
     submitStep(operator, { step: 'end' });
 }
 
 /** Starts old containers on unused addresses, but only once the migration has begun and Hedgerow must avoid them. */
 function startOldContainers({ cluster, oldAllocator, machine, pick }: MigrationContext): void {
   if (machine?.isRunning !== true || !oldAllocator.isGuarded) return;
-  const live = new Set([
+  const liveAddresses = new Set([
     ...cluster.nodes.flatMap(({ containers }) =>
       containers.running.flatMap((each) => each.addresses),
     ),
     ...oldAllocator.machines.flatMap(({ containers }) => [...containers]),
   ]);
   const { from, to } = oldAllocator.numbersOf(machine);
-  const blocks = ((to - 1) >> 8) - (from >> 8) + 1;
+  const blockCount = ((to - 1) >> 8) - (from >> 8) + 1;
   // Prefer Hedgerow's open blocks, where a collision is most likely.
-  const open = cluster.nodes
+  const openBlockNumbers = cluster.nodes
     .flatMap(({ state }) => [...(state?.blocks.values() ?? [])])
     .filter(({ pool }) => pool === oldAllocator.pool.name)
     .map(({ pool, prefix }) => cluster.space.range(pool, prefix).from)
     .filter((block) => block >= from >> 8 && block <= (to - 1) >> 8);
-  const block = open[pick % Math.max(1, open.length)] ?? (from >> 8) + (pick % blocks);
-  const free = cluster.space
+  const block =
+    openBlockNumbers[pick % Math.max(1, openBlockNumbers.length)] ??
+    (from >> 8) + (pick % blockCount);
+  const freeAddresses = cluster.space
     .addressesOf(block)
-    .filter((each) => each >= from && each < to && !live.has(each));
-  for (const address of free.filter((_, at) => at % 2 === 0).slice(0, 1 + (pick % 24)))
+    .filter((each) => each >= from && each < to && !liveAddresses.has(each));
+  for (const address of freeAddresses.filter((_, at) => at % 2 === 0).slice(0, 1 + (pick % 24)))
     machine.containers.add(address);
 }
 
@@ -236,12 +240,12 @@ function oldContainerAddresses({ cluster, machine }: MigrationContext): readonly
 
 /** Releases the held addresses whose containers have stopped, as the agent does when it finds them on no interface. */
 function releaseStoppedAddresses(context: MigrationContext): void {
-  const position = migrationStateOf(context);
-  const held = subtractPrefixes(
-    position?.fence?.held.get(position.self) ?? [],
+  const migrationFacts = migrationStateOf(context);
+  const stoppedAddresses = subtractPrefixes(
+    migrationFacts?.fence?.held.get(migrationFacts.self) ?? [],
     oldContainerAddresses(context),
   );
-  if (held.length > 0) submitStep(context, { step: 'release', held });
+  if (stoppedAddresses.length > 0) submitStep(context, { step: 'release', held: stoppedAddresses });
 }
 
 /** Once faults have ended, removes the old allocator from all machines, and ends the migration whatever its stage. */
@@ -250,7 +254,10 @@ function finishMigration(context: MigrationContext): void {
     machine.isRunning = false;
     machine.containers.clear();
   }
-  const position = migrationStateOf(context);
-  if (position?.isOperator(position.self) === true && position.fence !== undefined)
+  const migrationFacts = migrationStateOf(context);
+  if (
+    migrationFacts?.isOperator(migrationFacts.self) === true &&
+    migrationFacts.fence !== undefined
+  )
     submitStep(context, { step: 'end', abandon: true });
 }

@@ -7,19 +7,19 @@ import { nodeAt } from './pick.ts';
  * A container with a sticky name starts on a node. The previous container with that name stops at the same moment, or
  * later.
  */
-export const moveName: FaultEvent = defineFault(
+export const moveStickyNameEvent: FaultEvent = defineFault(
   'moveName',
   (cluster, [pick, nameIndex = 0, overlapMs = 0]) => {
     const node = nodeAt(cluster, pick);
     const name = `vm${nameIndex}`;
     for (const { containers } of cluster.nodes) {
       for (const old of containers.running.filter((each) => each.name === name)) {
-        const stop = (): void => {
+        const stopOldContainer = (): void => {
           const at = containers.running.indexOf(old);
           if (at >= 0) containers.del(at);
         };
-        if (overlapMs === 0) stop();
-        else cluster.after(overlapMs, stop);
+        if (overlapMs === 0) stopOldContainer();
+        else cluster.after(overlapMs, stopOldContainer);
       }
     }
     node.containers.add(name);
@@ -28,7 +28,7 @@ export const moveName: FaultEvent = defineFault(
 );
 
 /** A VM starts, or migrates live: its second pod starts while the first runs. Migrations of one VM may overlap. */
-export const migrateVm: FaultEvent = defineFault(
+export const migrateVmEvent: FaultEvent = defineFault(
   'migrateVm',
   (cluster, [pick, nameIndex = 0, lastsMs = 0, fails]) => {
     const node = nodeAt(cluster, pick);

@@ -5,18 +5,20 @@ import { defineFault } from './define.ts';
 import { isInNodeMask, nodeAt } from './pick.ts';
 
 /** Two groups of nodes cannot reach each other. */
-export const partition: FaultEvent = defineFault(
+export const partitionEvent: FaultEvent = defineFault(
   'partition',
   (cluster, [sideSeed = 0, lastsMs = 0, disconnectDelayMs = 0, sideMask = 0]) => {
     const { links } = cluster;
     const random = new Random(sideSeed);
-    const side = cluster.nodes.map(({ index }) =>
+    const sideOfNode = cluster.nodes.map(({ index }) =>
       sideMask === 0 ? random.chance(0.5) : isInNodeMask(sideMask, index),
     );
     const pairs = cluster.nodes.flatMap((one, at) =>
       cluster.nodes.slice(at + 1).map((other) => [one, other] as const),
     );
-    const separatedPairs = pairs.filter(([one, other]) => side[one.index] !== side[other.index]);
+    const separatedPairs = pairs.filter(
+      ([one, other]) => sideOfNode[one.index] !== sideOfNode[other.index],
+    );
     if (separatedPairs.length === 0) return undefined;
     for (const [one, other] of separatedPairs) {
       links.cut(one, other);
@@ -32,13 +34,13 @@ export const partition: FaultEvent = defineFault(
         links.mend(other, one);
       }
     });
-    const names = cluster.nodes.filter((node) => side[node.index]).map((node) => node.name);
+    const names = cluster.nodes.filter((node) => sideOfNode[node.index]).map((node) => node.name);
     return `partition of ${names.join(' ')} from the others for ${lastsMs} ms`;
   },
 );
 
 /** Messages between two nodes are lost in one direction. */
-export const oneWay: FaultEvent = defineFault(
+export const oneWayLossEvent: FaultEvent = defineFault(
   'oneWay',
   (cluster, [pick, otherPick, lastsMs = 0]) => {
     const from = nodeAt(cluster, pick);
@@ -83,7 +85,7 @@ export const refuseDials: FaultEvent = defineFault(
 );
 
 /** A node reaches its connection limit. Like a real agent, it still accepts its permanent peers. */
-export const connectionLimit: FaultEvent = defineFault(
+export const connectionLimitEvent: FaultEvent = defineFault(
   'connectionLimit',
   (cluster, [pick, lastsMs = 0, maxConnections = 0]) => {
     const { links } = cluster;

@@ -10,9 +10,9 @@ import { defineFault } from './define.ts';
 import { emptyCensusAnswer } from './forgedControl.ts';
 import { nodeAt, pendingGrants } from './pick.ts';
 
-const from = 'stranger';
+const nonMemberId = 'stranger';
 const zeroHash = '0'.repeat(64);
-const hint = { left: 9, better: [from] };
+const freeSpaceHint = { left: 9, better: [nonMemberId] };
 
 type RegisterMessageType = 'register' | 'registerAnswer' | 'errand' | 'errandDone';
 
@@ -23,10 +23,10 @@ function registerMessages({
 }: Machine): Readonly<Record<RegisterMessageType, Message>> {
   const { epoch, members } = disk.register.estate.guardians;
   const guardian = members[0] ?? { member: owner, store: disk.storeId };
-  const ballot = { counter: 1_000, proposer: from, bootNonce: 'x' };
-  const ask = { type: 'prepare', owner, epoch, ballot, has: zeroHash } as const;
+  const ballot = { counter: 1_000, proposer: nonMemberId, bootNonce: 'x' };
+  const prepareRequest = { type: 'prepare', owner, epoch, ballot, has: zeroHash } as const;
   return {
-    register: { type: 'register', ask },
+    register: { type: 'register', ask: prepareRequest },
     registerAnswer: {
       type: 'registerAnswer',
       answer: { type: 'ready', owner, epoch, guardian },
@@ -68,7 +68,7 @@ function forgeGrant(
   member: Machine['member'],
 ): SignedRecord {
   const pendingGrant = pendingGrants(cluster)[0]?.record.body;
-  return signRecord(fakeSigner(from), {
+  return signRecord(fakeSigner(nonMemberId), {
     network,
     pool,
     prefix: '10.32.0.0/26',
@@ -88,9 +88,9 @@ function allMessageTypes(
   const { member } = target;
   const network = target.state?.network ?? '';
   const pool = cluster.poolNames[0] ?? '';
-  const signer = fakeSigner(from);
+  const signer = fakeSigner(nonMemberId);
   const salt = zeroHash.slice(32);
-  const body = { network, member: from, sequence: 1, role: 'operator', salt } as const;
+  const body = { network, member: nonMemberId, sequence: 1, role: 'operator', salt } as const;
   const admission = signAdmission(signer, body);
   const update = cluster.replicas.published(signer, 'strange', entryId(admission), admission);
   const counters = { epoch: 9, taken: 9, given: 9 };
@@ -106,7 +106,14 @@ function allMessageTypes(
     },
     request: { type: 'request', pool, length: 26, needed: true, inCounter: 0 },
     grant: { type: 'grant', record, counter: 1 },
-    refusal: { type: 'refusal', pool, reason: 'rolled-back', message: '', hint, acknowledged: 9 },
+    refusal: {
+      type: 'refusal',
+      pool,
+      reason: 'rolled-back',
+      message: '',
+      hint: freeSpaceHint,
+      acknowledged: 9,
+    },
     ack: { type: 'ack', counter: 1, update },
     resend: { type: 'resend', after: 0 },
     syncHash: { type: 'syncHash', hash: zeroHash },
@@ -145,10 +152,10 @@ export const nonMemberEvent: FaultEvent = defineFault('stranger', (cluster, [pic
   target.take({ type: 'tick' });
   const messages = Object.values(allMessageTypes(cluster, target));
   const inputs: readonly Input[] = [
-    ...messages.map((message) => ({ type: 'message', from, message }) as const),
+    ...messages.map((message) => ({ type: 'message', from: nonMemberId, message }) as const),
     ...messages.flatMap((message) =>
       message.type === 'syncUpdate'
-        ? [{ type: 'gossip', from, update: message.update } as const]
+        ? [{ type: 'gossip', from: nonMemberId, update: message.update } as const]
         : [],
     ),
   ];

@@ -13,7 +13,7 @@ const clockErrorsMs: Readonly<Record<number, number>> = { 6: -1e12, 7: 86_400_00
 const containerStartDelaysMs = [1_000, 8_000, 40_000, 300_000];
 
 /** A machine loses its uplink and its power. The uplink returns `lastsMs` after the agent has started again. */
-export const rebootCutOff: FaultEvent = defineFault(
+export const rebootCutOffEvent: FaultEvent = defineFault(
   'rebootCutOff',
   (cluster, [pick, downMs = 0, lastsMs = 0, clock = 0]) => {
     const { links } = cluster;
@@ -44,7 +44,7 @@ export const rebootCutOff: FaultEvent = defineFault(
 );
 
 /** An agent is killed, and starts with another number of offline blocks. */
-export const setOffline: FaultEvent = defineFault(
+export const setOfflineBlocksEvent: FaultEvent = defineFault(
   'setOffline',
   (cluster, [pick, blocks = 0, downMs = 0]) => {
     const node = nodeAt(cluster, pick);

@@ -8,7 +8,7 @@ import { defineFault, eventDeclaration } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** A host gets another name or address. */
-export const announce: FaultEvent = {
+export const addressChangeEvent: FaultEvent = {
   ...eventDeclaration('announce'),
   hourly: (_, random) => random.scaled(0.1, 6),
   play(cluster, [pick, host = 0]) {
@@ -20,7 +20,7 @@ export const announce: FaultEvent = {
 };
 
 /** The run directory is deleted while containers run. */
-export const wipeRunDir: FaultEvent = defineFault('wipeRun', (cluster, [pick]) => {
+export const wipeRunDirEvent: FaultEvent = defineFault('wipeRun', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.run.wipe();
   node.containers.isWiped = true;
@@ -29,7 +29,7 @@ export const wipeRunDir: FaultEvent = defineFault('wipeRun', (cluster, [pick]) =
 });
 
 /** A cleanup job deletes the links that record allocations, and leaves the directories. */
-export const deleteRunDirLinks: FaultEvent = defineFault('tidyRun', (cluster, [pick]) => {
+export const deleteRunDirLinksEvent: FaultEvent = defineFault('tidyRun', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.run.tidy();
   node.containers.isWiped = true;
@@ -49,8 +49,8 @@ export const resolveDisputesEvent: FaultEvent = defineFault(
     if (rulings.length === 0) return undefined;
     const entries = rulings.map((body) => cluster.replicas.rule(body));
     node.take({ type: 'membership', entries });
-    const yielding = new Set(rulings.flatMap(({ yields }) => yields));
-    return `${node.name} hears how disputes end, once ${[...yielding].join(', ') || 'nobody'} gives way`;
+    const yieldingMemberIds = new Set(rulings.flatMap(({ yields }) => yields));
+    return `${node.name} hears how disputes end, once ${[...yieldingMemberIds].join(', ') || 'nobody'} gives way`;
   },
 );
 

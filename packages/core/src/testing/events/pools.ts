@@ -28,12 +28,12 @@ const drawExclusionArgs = (random: Chance): readonly number[] => [
  * An authority replaces a pool's exclusions, through one node. It excludes up to two prefixes around addresses in use,
  * each between one address and four blocks in size.
  */
-export const exclude: FaultEvent = {
+export const setExclusionsEvent: FaultEvent = {
   ...eventDeclaration('exclude'),
   hourly: rateOf('exclude'),
   draw: (random) => {
-    const pieces = Array.from({ length: random.below(3) }, () => drawExclusionArgs(random));
-    return [random.below(1024), random.below(1024), ...pieces.flat()];
+    const exclusionArgs = Array.from({ length: random.below(3) }, () => drawExclusionArgs(random));
+    return [random.below(1024), random.below(1024), ...exclusionArgs.flat()];
   },
   play(cluster, [pick, poolPick = 0, ...numbers]) {
     const node = nodeAt(cluster, pick);
@@ -56,7 +56,7 @@ export const exclude: FaultEvent = {
 };
 
 /** An authority requests a new pool in the spare addresses, through one node. It may overlap an existing pool. */
-export const addPool: FaultEvent = defineFault(
+export const addPoolEvent: FaultEvent = defineFault(
   'addPool',
   (cluster, [pick, name = 0, part = 0, extraBits = 0]) => {
     const node = nodeAt(cluster, pick);
@@ -76,13 +76,13 @@ export const addPool: FaultEvent = defineFault(
  * An authority sends one node a request to grow a pool that lies within the option `spare`. The larger prefix may
  * overlap another pool.
  */
-export const growPool: FaultEvent = defineFault(
+export const growPoolEvent: FaultEvent = defineFault(
   'growPool',
   (cluster, [pick, poolPick = 0, extraDoublings = 0]) => {
     const node = nodeAt(cluster, pick);
     const { spare } = cluster.space;
-    const known = [...(node.replica?.pools.current.values() ?? [])];
-    const pools = known.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
+    const knownPools = [...(node.replica?.pools.current.values() ?? [])];
+    const pools = knownPools.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
     const pool = pools[poolPick % Math.max(1, pools.length)];
     if (!node.isUp || node.isGone || spare === undefined || pool === undefined) return undefined;
     const { name, blockLength, subnet, prefix: currentPrefix } = pool;
@@ -123,7 +123,7 @@ function prefixAround(
  * An authority changes a pool's ranges or its static area, or disables or enables it. One node receives the change.
  * Another node requests the first address of a new static area, so that its block opens.
  */
-export const restrict: FaultEvent = defineFault(
+export const restrictPoolEvent: FaultEvent = defineFault(
   'restrict',
   (cluster, [pick, poolPick = 0, kind = 0, containerPick = 0, size = 0]) => {
     const node = nodeAt(cluster, pick);

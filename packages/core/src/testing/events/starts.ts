@@ -25,7 +25,7 @@ export const stop: FaultEvent = defineFault('stop', (cluster, [pick, downMs = 0]
  * An agent restarts after an upgrade. Only its announced feature level changes, because every simulated node runs this
  * build's code.
  */
-export const upgrade: FaultEvent = defineFault('upgrade', (cluster, args) => {
+export const upgradeEvent: FaultEvent = defineFault('upgrade', (cluster, args) => {
   const node = nodeAt(cluster, args[0]);
   if (node.featureLevel === featureLevel || !stop.play(cluster, args)) return undefined;
   node.featureLevel = featureLevel;

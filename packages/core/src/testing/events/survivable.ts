@@ -6,7 +6,7 @@ import type { EventName, FaultEvent, Machine, World } from '../contract/index.ts
 import { bury } from '../machine/index.ts';
 import { allowCopy, allowGoBackAgain, canLose } from '../truth/index.ts';
 import { allFaultEvents } from './all.ts';
-import { survivableArguments } from './arguments.ts';
+import { survivableFaultArguments } from './arguments.ts';
 import { defineFault, eventDeclaration } from './define.ts';
 import { guardedRollbackEvent, rollBackAndRestart } from './disks.ts';
 import { nodeAt } from './pick.ts';
@@ -18,18 +18,21 @@ const maxLivingNodes = 16;
  * A node restarts with any earlier state of its database in which it knew other members, even one from before it had
  * guardians.
  */
-const rollback: FaultEvent = defineFault('rollback', (cluster, [pick, writes = 1]) => {
-  const node = nodeAt(cluster, pick);
-  const { disk } = node;
-  const lostWrites = Math.min(writes, disk.bootedWrites);
-  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  if (!isGuarded || node.isGone || lostWrites === 0 || !wouldKnowOtherMembers(node, lostWrites))
-    return undefined;
-  if (lostWrites > disk.guardedWrites && !areGuardiansKnown(node)) return undefined;
-  if (!allowGoBackAgain(cluster, node, lostWrites)) return undefined;
-  rollBackAndRestart(node, 'rollback', lostWrites);
-  return `${node.name} restarts on the state of ${lostWrites} writes ago`;
-});
+const survivableRollbackEvent: FaultEvent = defineFault(
+  'rollback',
+  (cluster, [pick, writes = 1]) => {
+    const node = nodeAt(cluster, pick);
+    const { disk } = node;
+    const lostWrites = Math.min(writes, disk.bootedWrites);
+    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+    if (!isGuarded || node.isGone || lostWrites === 0 || !wouldKnowOtherMembers(node, lostWrites))
+      return undefined;
+    if (lostWrites > disk.guardedWrites && !areGuardiansKnown(node)) return undefined;
+    if (!allowGoBackAgain(cluster, node, lostWrites)) return undefined;
+    rollBackAndRestart(node, 'rollback', lostWrites);
+    return `${node.name} restarts on the state of ${lostWrites} writes ago`;
+  },
+);
 
 /** True if the disk would still list other members after this rollback. The node then contacts them before it acts. */
 function wouldKnowOtherMembers(
@@ -50,35 +53,41 @@ function areGuardiansKnown({ cluster: { nodes }, member }: Machine): boolean {
 }
 
 /** Power fails, and the disk had confirmed its last writes too early. */
-const lostWrite: FaultEvent = defineFault('lostWrite', (cluster, [pick, writes = 1]) => {
-  const node = nodeAt(cluster, pick);
-  const lostWrites = Math.min(writes, node.disk.guardedWrites);
-  if (node.isGone || lostWrites === 0 || !allowGoBackAgain(cluster, node, lostWrites))
-    return undefined;
-  node.containers.reboot();
-  rollBackAndRestart(node, 'lostWrite', lostWrites);
-  return `power fails at ${node.name}, and its last ${lostWrites} writes are lost`;
-});
+const survivableLostWriteEvent: FaultEvent = defineFault(
+  'lostWrite',
+  (cluster, [pick, writes = 1]) => {
+    const node = nodeAt(cluster, pick);
+    const lostWrites = Math.min(writes, node.disk.guardedWrites);
+    if (node.isGone || lostWrites === 0 || !allowGoBackAgain(cluster, node, lostWrites))
+      return undefined;
+    node.containers.reboot();
+    rollBackAndRestart(node, 'lostWrite', lostWrites);
+    return `power fails at ${node.name}, and its last ${lostWrites} writes are lost`;
+  },
+);
 
 /**
  * The database is lost, the key is not: the agent refuses to start. Its containers stay until an operator
  * stops the machine, which then joins as a new member.
  */
-const wipe: FaultEvent = defineFault('wipe', (cluster, [pick, powerOffDelayMs = 0]) => {
-  const node = nodeAt(cluster, pick);
-  const wipedCount = cluster.nodes.filter((each) => each.isGone && !each.isDead).length;
-  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  const exceedsLossLimit = (wipedCount + 1) * 3 > countLiving(cluster);
-  if (node.isGone || exceedsLossLimit || !isGuarded || !canLose(cluster, node)) return undefined;
-  node.crash('wipe', false);
-  node.isGone = true;
-  cluster.after(powerOffDelayMs, () => {
-    node.containers.reboot();
-    node.isDead = true;
-    if (countLiving(cluster) < maxLivingNodes) cluster.addNode().start();
-  });
-  return `${node.name} has lost its database and does not start again`;
-});
+const survivableWipeEvent: FaultEvent = defineFault(
+  'wipe',
+  (cluster, [pick, powerOffDelayMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    const wipedCount = cluster.nodes.filter((each) => each.isGone && !each.isDead).length;
+    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+    const exceedsLossLimit = (wipedCount + 1) * 3 > countLiving(cluster);
+    if (node.isGone || exceedsLossLimit || !isGuarded || !canLose(cluster, node)) return undefined;
+    node.crash('wipe', false);
+    node.isGone = true;
+    cluster.after(powerOffDelayMs, () => {
+      node.containers.reboot();
+      node.isDead = true;
+      if (countLiving(cluster) < maxLivingNodes) cluster.addNode().start();
+    });
+    return `${node.name} has lost its database and does not start again`;
+  },
+);
 
 function countLiving({ nodes }: World): number {
   return nodes.filter(({ isDead }) => !isDead).length;
@@ -88,7 +97,7 @@ function countLiving({ nodes }: World): number {
  * A clone runs beside a machine, until an operator stops it and restarts the original. A run has one clone at a time,
  * always of the same member, because two cloned members could end up in one set of guardians.
  */
-const clone: FaultEvent = defineFault('clone', (cluster, [pick, lastsMs = 0]) => {
+const survivableCloneEvent: FaultEvent = defineFault('clone', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   const isCloned = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
   const others = cluster.nodes.filter(({ member }) => member !== node.member);
@@ -106,11 +115,11 @@ const clone: FaultEvent = defineFault('clone', (cluster, [pick, lastsMs = 0]) =>
     bury(copy, 'clone');
     node.crash('clone', false);
     // A clone that booted first may have disowned the original. Only then does the operator adopt the original.
-    const isAdopted = hasDisowned(copy, node);
+    const needsAdoption = hasDisowned(copy, node);
     // Wait until peers that confused the clone with the original have noticed that both have stopped.
     cluster.after(5_000, () => {
-      if (isAdopted) node.crash('clone', false);
-      node.start({ isAdopted });
+      if (needsAdoption) node.crash('clone', false);
+      node.start({ isAdopted: needsAdoption });
     });
   });
   return `${copy.name} is a copy of ${node.name} for ${lastsMs} ms`;
@@ -125,15 +134,18 @@ const maxTotalNodes = 100;
 
 const survivableVariants: ReadonlyMap<string, FaultEvent> = new Map(
   [
-    rollback,
-    lostWrite,
+    survivableRollbackEvent,
+    survivableLostWriteEvent,
     guardedRollbackEvent('restore', allowGoBackAgain),
     guardedRollbackEvent('lostTail', allowGoBackAgain),
-    wipe,
-    clone,
+    survivableWipeEvent,
+    survivableCloneEvent,
   ].map((event) => [
     event.name,
-    { ...event, ...eventDeclaration(event.name as EventName, survivableArguments[event.name]) },
+    {
+      ...event,
+      ...eventDeclaration(event.name as EventName, survivableFaultArguments[event.name]),
+    },
   ]),
 );
 

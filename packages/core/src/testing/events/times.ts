@@ -4,17 +4,20 @@ import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** For a while, a node processes each input slowly. */
-export const slow: FaultEvent = defineFault('slow', (cluster, [pick, slowMs = 0, lastsMs = 0]) => {
-  const node = nodeAt(cluster, pick);
-  node.slowMs = slowMs;
-  cluster.after(lastsMs, () => {
-    node.slowMs = 0;
-  });
-  return `${node.name} needs ${slowMs} ms a step for ${lastsMs} ms`;
-});
+export const slowNodeEvent: FaultEvent = defineFault(
+  'slow',
+  (cluster, [pick, slowMs = 0, lastsMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    node.slowMs = slowMs;
+    cluster.after(lastsMs, () => {
+      node.slowMs = 0;
+    });
+    return `${node.name} needs ${slowMs} ms a step for ${lastsMs} ms`;
+  },
+);
 
 /** A node is suspended between two steps and resumes later, as after SIGSTOP or a live migration. */
-export const pause: FaultEvent = defineFault('pause', (cluster, [pick, lastsMs = 0]) => {
+export const pauseEvent: FaultEvent = defineFault('pause', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
   node.pausedUntilMs = Math.max(node.pausedUntilMs, cluster.nowMs + lastsMs);
@@ -22,18 +25,19 @@ export const pause: FaultEvent = defineFault('pause', (cluster, [pick, lastsMs =
 });
 
 /** A clock runs too fast or too slow for a while. */
-export const clockSkew: FaultEvent = defineFault(
+export const clockSkewEvent: FaultEvent = defineFault(
   'clockSkew',
   (cluster, [pick, permille = 1_000, lastsMs = 0]) =>
-    changeRate(cluster, pick, permille / 1_000, lastsMs),
+    changeClockRate(cluster, pick, permille / 1_000, lastsMs),
 );
 
 /** A clock stops for a while. */
-export const clockFreeze: FaultEvent = defineFault('clockFreeze', (cluster, [pick, lastsMs = 0]) =>
-  changeRate(cluster, pick, 0, lastsMs),
+export const clockFreezeEvent: FaultEvent = defineFault(
+  'clockFreeze',
+  (cluster, [pick, lastsMs = 0]) => changeClockRate(cluster, pick, 0, lastsMs),
 );
 
-function changeRate(
+function changeClockRate(
   cluster: World,
   pick: number | undefined,
   rate: number,
@@ -48,8 +52,11 @@ function changeRate(
 }
 
 /** A clock jumps ahead. */
-export const clockJump: FaultEvent = defineFault('clockJump', (cluster, [pick, aheadMs = 0]) => {
-  const node = nodeAt(cluster, pick);
-  node.changeClock(1, aheadMs);
-  return `the clock of ${node.name} jumps ahead by ${aheadMs} ms`;
-});
+export const clockJumpEvent: FaultEvent = defineFault(
+  'clockJump',
+  (cluster, [pick, aheadMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    node.changeClock(1, aheadMs);
+    return `the clock of ${node.name} jumps ahead by ${aheadMs} ms`;
+  },
+);

@@ -8,7 +8,7 @@ import { nodeAt } from './pick.ts';
  * A node withholds between one address and four blocks, at the start of a holding, until the next such event or
  * restart.
  */
-export const withhold: FaultEvent = defineFault(
+export const withholdEvent: FaultEvent = defineFault(
   'withhold',
   (cluster, [pick, holdingPick = 0, extraBits = 0, keepsEarlier = 0]) => {
     const node = nodeAt(cluster, pick);
@@ -22,8 +22,8 @@ export const withhold: FaultEvent = defineFault(
       holdingPrefix,
       Math.min(length, holdingPrefix.family === 4 ? 32 : 128),
     );
-    const before = keepsEarlier === 1 ? (node.state?.withheld?.get(pool.name) ?? []) : [];
-    const prefixes = mergePrefixes([...before, foreignPrefix]).map(formatPrefix);
+    const earlierWithheld = keepsEarlier === 1 ? (node.state?.withheld?.get(pool.name) ?? []) : [];
+    const prefixes = mergePrefixes([...earlierWithheld, foreignPrefix]).map(formatPrefix);
     node.take({ type: 'withheld', pool: pool.name, prefixes });
     return `${node.name} finds other machines on ${prefixes.join(', ')}`;
   },

@@ -17,7 +17,7 @@ export function wallMsOf({ cluster, wallErrorMs = 0 }: Machine): number {
 }
 
 /** One machine's last confirmation of its blocks. It survives a crash of the agent, but not a reboot. */
-export class Confirmation {
+export class BlockConfirmation {
   /** The blocks from which the plugin may allocate even without a fresh confirmation. */
   pinned: readonly Cidr[] = [];
   private atMs = Number.NEGATIVE_INFINITY;

@@ -1,7 +1,7 @@
 /** The container runtime of one machine: it starts containers, asks for addresses, and stops them. */
 import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
 import type { Container, Containers, Machine } from '../contract/index.ts';
-import type { Confirmation } from './confirmation.ts';
+import type { BlockConfirmation } from './confirmation.ts';
 import { syncStickyNames } from './names.ts';
 
 /** How long a plugin waits for a block, milliseconds. */
@@ -15,7 +15,7 @@ export class SimContainers implements Containers {
   failures = 0;
   isWiped = false;
   private readonly node: Machine;
-  private readonly confirmation: Confirmation;
+  private readonly confirmation: BlockConfirmation;
   private readonly byId = new Map<string, Container>();
   /** The containers that wait for any address, if the agent counts them. */
   private readonly waiting: Set<string> | undefined;
@@ -24,7 +24,7 @@ export class SimContainers implements Containers {
   private count = 0;
 
   /** @internal */
-  constructor(node: Machine, confirmation: Confirmation, countsWaiters = false) {
+  constructor(node: Machine, confirmation: BlockConfirmation, countsWaiters = false) {
     this.waiting = countsWaiters ? new Set() : undefined;
     this.node = node;
     this.confirmation = confirmation;
@@ -109,16 +109,16 @@ export class SimContainers implements Containers {
     const { node } = this;
     const { cluster } = node;
     const { isDrained } = this;
-    const onlyBlocks = this.confirmation.isFresh(node) ? undefined : this.confirmation.pinned;
-    const mayAllocate = !isDrained && onlyBlocks?.length !== 0;
+    const allowedBlocks = this.confirmation.isFresh(node) ? undefined : this.confirmation.pinned;
+    const mayAllocate = !isDrained && allowedBlocks?.length !== 0;
     const pools = this.poolsFor(id);
-    const awaited: SpaceWish[] = [];
+    const awaitedRequests: SpaceWish[] = [];
     const addOptions = {
       name,
       requested,
-      onlyBlocks,
+      onlyBlocks: allowedBlocks,
       isLast: cluster.nowMs >= untilMs,
-      awaited,
+      awaited: awaitedRequests,
       lacking: '',
       isAsking: false,
     };
@@ -129,7 +129,9 @@ export class SimContainers implements Containers {
     const waiterCount = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
     const triedPools = pools.slice(0, pools.indexOf(addOptions.lacking) + 1 || undefined);
     const blockRequests =
-      awaited.length > 0 ? awaited : triedPools.map((pool) => ({ pool, ...waiterCount }));
+      awaitedRequests.length > 0
+        ? awaitedRequests
+        : triedPools.map((pool) => ({ pool, ...waiterCount }));
     if (addOptions.isAsking) syncStickyNames(node);
     else for (const blockRequest of blockRequests) node.take({ type: 'wanted', ...blockRequest });
     if (cluster.nowMs >= untilMs || isDrained) {
@@ -137,7 +139,7 @@ export class SimContainers implements Containers {
       this.stop(id);
       return;
     }
-    if (awaited.length === 0 && !addOptions.isAsking) this.waiting?.add(id);
+    if (awaitedRequests.length === 0 && !addOptions.isAsking) this.waiting?.add(id);
     const { bootCount } = this;
     cluster.after(retryIntervalMs, () => {
       if (bootCount === this.bootCount) this.tryAllocate(id, untilMs, name, requested);

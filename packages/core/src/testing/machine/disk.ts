@@ -97,8 +97,8 @@ export class SimDisk implements Disk {
 
   private saveSnapshot(): void {
     const { register, updates, acceptors, attempted, notes, offline, checkpoint } = this;
-    const rest = { acceptors, attempted, notes, offline, checkpoint };
-    this.history.push({ register, updates: updates.length, nameLog: this.nameLog, ...rest });
+    const otherFields = { acceptors, attempted, notes, offline, checkpoint };
+    this.history.push({ register, updates: updates.length, nameLog: this.nameLog, ...otherFields });
   }
 
   commitCheckpoint(bytes: Uint8Array): void {
@@ -110,9 +110,9 @@ export class SimDisk implements Disk {
 
   compact(updates: readonly Update[]): void {
     if (this.isFull) return;
-    const first =
+    const firstUncompacted =
       this.history.findLastIndex((state) => this.updatesBeforeCompaction.has(state)) + 1;
-    for (const state of this.history.slice(first))
+    for (const state of this.history.slice(firstUncompacted))
       this.updatesBeforeCompaction.set(state, this.updates);
     this.updates = [...updates];
     this.flushed = updates.length;
@@ -140,9 +140,9 @@ export class SimDisk implements Disk {
 
   crash(losesUnflushed: boolean, nowMs: number): readonly Update[] {
     this.flushIfDue(nowMs);
-    const lost = losesUnflushed ? this.updates.splice(this.flushed) : [];
+    const lostUpdates = losesUnflushed ? this.updates.splice(this.flushed) : [];
     this.flushed = this.updates.length;
-    return lost;
+    return lostUpdates;
   }
 
   get guardedWrites(): number {

@@ -21,7 +21,7 @@ export interface Handover extends Memory {
 }
 
 /** The parts of a machine that the code that executes effects may use. */
-export interface InnerMachine extends Machine {
+export interface MachineInternals extends Machine {
   readonly memory: Handover;
   /** The type of input that caused the pending write, for the coverage table. */
   readonly cause: string;

@@ -3,5 +3,5 @@ export {
   forgetOutcomes,
   isForgetPending,
   isForgetUnderWay,
-  refusalSettlesMs,
+  refusedForgetSettleMs,
 } from './operatorResponse.ts';

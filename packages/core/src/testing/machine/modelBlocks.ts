@@ -1,7 +1,7 @@
 /** One block of a modelled run directory, and the steps that it takes: those of the agent's `rundir/blocks.ts`. */
 import type { Cidr } from '../../address/types.ts';
 import type { RunEvent } from '../contract/index.ts';
-import type { ModelNotes } from './modelNotes.ts';
+import type { ModelBlockJournal } from './modelNotes.ts';
 
 /** The state that the agent wants a block to reach. */
 export type Goal = 'publish' | 'withdraw' | 'close' | 'reopen';
@@ -32,20 +32,24 @@ export const addressCooldownMs = 30_000;
  * True if the agent cannot trust the block journal's entry that this block was withdrawn: the block should open, and
  * the run directory was wiped. The database may have been rolled back too, to a time before the block was reopened.
  */
-export function isWithdrawalInDoubt(block: ModelBlock, notes: ModelNotes): boolean {
+export function isWithdrawalInDoubt(block: ModelBlock, notes: ModelBlockJournal): boolean {
   const shouldOpen = block.goal === 'publish' || block.goal === 'reopen';
   return shouldOpen && !block.isWithdrawnThisStart && notes.isDirectoryLost;
 }
 
 type LossKind = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
 /** The result of one step: an event for the agent, or a state that needs no report. */
-type StepResult =
+type BlockStepResult =
   | 'closed'
   | 'waiting'
   | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
 
 /** Moves a block one step towards its block goal, and returns the result of that step. */
-export function advance(block: ModelBlock, notes: ModelNotes, nowMs: number): StepResult {
+export function advanceBlock(
+  block: ModelBlock,
+  notes: ModelBlockJournal,
+  nowMs: number,
+): BlockStepResult {
   if (block.location !== 'absent' && !block.hasMarker) {
     block.location = 'draining';
     return wipedEvent(block, 'entries');
@@ -60,8 +64,8 @@ export function advance(block: ModelBlock, notes: ModelNotes, nowMs: number): St
   }
   // Finish a withdrawal that an earlier agent process began.
   if (note === 'draining') return withdraw(block, notes, nowMs);
-  const opensAsNew = block.isNew || (block.isWithdrawnThisStart && block.goal === 'publish');
-  if (note === 'removed' && !opensAsNew) return withdraw(block, notes, nowMs);
+  const opensAsNewBlock = block.isNew || (block.isWithdrawnThisStart && block.goal === 'publish');
+  if (note === 'removed' && !opensAsNewBlock) return withdraw(block, notes, nowMs);
   if (note === 'closed' || block.location === 'draining') return withdraw(block, notes, nowMs);
   const lossEvent = block.location === 'absent' ? detectLoss(block, notes) : undefined;
   if (lossEvent !== undefined) return lossEvent;
@@ -73,15 +77,15 @@ export function advance(block: ModelBlock, notes: ModelNotes, nowMs: number): St
   return { type: 'published', pool: block.pool, prefix: block.prefix };
 }
 
-/** The `wipedEvent` event for a block without a directory. Undefined if no container can have an address in it. */
-function detectLoss(block: ModelBlock, notes: ModelNotes): StepResult | undefined {
+/** The `wiped` event for a block without a directory. Undefined if no container can have an address in it. */
+function detectLoss(block: ModelBlock, notes: ModelBlockJournal): BlockStepResult | undefined {
   const note = notes.get(block.block);
   if (block.isStaged || note === 'removed') return undefined;
   if (note !== undefined || block.hasMarker) return wipedEvent(block, 'block');
   return notes.isDirectoryLost && !block.isNew ? wipedEvent(block, 'notes') : undefined;
 }
 
-function withdraw(block: ModelBlock, notes: ModelNotes, nowMs: number): StepResult {
+function withdraw(block: ModelBlock, notes: ModelBlockJournal, nowMs: number): BlockStepResult {
   if (block.location === 'absent') return withdrawAbsent(block, notes);
   const isRemoved = notes.get(block.block) === 'removed';
   // Close the block first, so that a failed journal write cannot keep it open.
@@ -92,7 +96,7 @@ function withdraw(block: ModelBlock, notes: ModelNotes, nowMs: number): StepResu
   return markWithdrawn(block);
 }
 
-function close(block: ModelBlock, notes: ModelNotes): StepResult {
+function close(block: ModelBlock, notes: ModelBlockJournal): BlockStepResult {
   const note = notes.get(block.block);
   if (block.location === 'absent') {
     const isNew = note === undefined && detectLoss(block, notes) === undefined;
@@ -104,20 +108,20 @@ function close(block: ModelBlock, notes: ModelNotes): StepResult {
   return notes.set(block.block, next) ? 'closed' : 'waiting';
 }
 
-function withdrawAbsent(block: ModelBlock, notes: ModelNotes): StepResult {
+function withdrawAbsent(block: ModelBlock, notes: ModelBlockJournal): BlockStepResult {
   const lossEvent = detectLoss(block, notes);
   if (lossEvent !== undefined) return lossEvent;
   const isInJournal = notes.get(block.block) !== undefined;
   return isInJournal && !notes.set(block.block, 'removed') ? 'waiting' : markWithdrawn(block);
 }
 
-function markWithdrawn(block: ModelBlock): StepResult {
+function markWithdrawn(block: ModelBlock): BlockStepResult {
   block.location = 'absent';
   block.isStaged = false;
   block.hasMarker = false;
   return { type: 'withdrawn', pool: block.pool, prefix: block.prefix };
 }
 
-function wipedEvent({ pool, prefix }: ModelBlock, lossKind: LossKind): StepResult {
+function wipedEvent({ pool, prefix }: ModelBlock, lossKind: LossKind): BlockStepResult {
   return { type: 'wiped', pool, prefix, lost: lossKind };
 }

@@ -5,10 +5,10 @@ import type { Disk } from '../contract/index.ts';
 import { journalCounterKey } from './disk.ts';
 
 /** A block's latest phase on this boot, as the block journal records it. */
-export type Note = 'open' | 'closed' | 'draining' | 'removed';
+export type JournalPhase = 'open' | 'closed' | 'draining' | 'removed';
 
 /** The block journal of one machine, across reboots and restarts of its agent. */
-export class ModelNotes {
+export class ModelBlockJournal {
   private isLost = false;
   private readonly disk: Disk;
   private readonly machine: number;
@@ -20,7 +20,7 @@ export class ModelNotes {
   private directoryCounter = 0;
   private lastWrittenCounter = 0;
   private databaseCounter = 0;
-  private phases = new Map<number, Note>();
+  private phases = new Map<number, JournalPhase>();
 
   constructor(disk: Disk, machine: number) {
     this.disk = disk;
@@ -33,12 +33,12 @@ export class ModelNotes {
     return this.isLost;
   }
 
-  get(block: number): Note | undefined {
+  get(block: number): JournalPhase | undefined {
     return this.phases.get(block);
   }
 
   /** Writes a journal entry. Returns false if the database write fails. */
-  set(block: number, note: Note): boolean {
+  set(block: number, note: JournalPhase): boolean {
     if (this.phases.get(block) === note) return true;
     if (!this.isDirectoryLost) {
       this.directoryCounter = this.databaseCounter + 1;
@@ -54,14 +54,14 @@ export class ModelNotes {
    * Loads the block journal when an agent starts. If the database is older than the run directory, replaces the journal
    * with `directoryPhases`, the phases of the blocks that the run directory has.
    */
-  start(directoryPhases: ReadonlyMap<number, Note>): void {
-    const storedPhases = new Map<number, Note>();
+  start(directoryPhases: ReadonlyMap<number, JournalPhase>): void {
+    const storedPhases = new Map<number, JournalPhase>();
     let storedCounter = 0;
     for (const [name, text] of this.disk.notes) {
       const [value = '', boot] = text.split(' ');
       if (boot !== this.boot) continue;
       if (name === journalCounterKey) storedCounter = Number(value);
-      else storedPhases.set(Number(name), value as Note);
+      else storedPhases.set(Number(name), value as JournalPhase);
     }
     this.isLost = this.directoryCounter < storedCounter;
     this.databaseCounter = Math.max(this.directoryCounter, storedCounter);
@@ -86,7 +86,7 @@ export class ModelNotes {
     return `${this.machine}-${this.bootCount}`;
   }
 
-  private write(phases: ReadonlyMap<number, Note>, number: number): boolean {
+  private write(phases: ReadonlyMap<number, JournalPhase>, number: number): boolean {
     const texts = [...phases].map(([block, note]) => [`${block}`, `${note} ${this.boot}`] as const);
     return this.disk.setNotes(new Map([...texts, [journalCounterKey, `${number} ${this.boot}`]]));
   }

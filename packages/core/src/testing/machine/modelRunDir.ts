@@ -17,16 +17,16 @@ import {
 } from '../contract/index.ts';
 import {
   addressCooldownMs,
-  advance,
+  advanceBlock,
   type Goal,
   isWithdrawalInDoubt,
   type ModelBlock,
 } from './modelBlocks.ts';
-import { ModelNotes, type Note } from './modelNotes.ts';
+import { type JournalPhase, ModelBlockJournal } from './modelNotes.ts';
 
 const allocatedSentinel = Number.POSITIVE_INFINITY;
 
-interface Directory extends ModelBlock {
+interface BlockDirectory extends ModelBlock {
   /** The number of the agent's latest request to change this block, or 0. Events about the block carry it. */
   request: number;
   isReported: boolean;
@@ -38,12 +38,12 @@ interface Directory extends ModelBlock {
 
 /** The model run directory, kept as a table of blocks. */
 export class ModelRunDir implements RunDir {
-  private readonly byBlock = new Map<number, Directory>();
+  private readonly byBlock = new Map<number, BlockDirectory>();
   /** The blocks' directories, in the order in which they were first published. */
-  private readonly directories: Directory[] = [];
+  private readonly directories: BlockDirectory[] = [];
   private readonly attachments = new Map<string, readonly number[]>();
   private readonly space: Space;
-  private readonly notes: ModelNotes;
+  private readonly notes: ModelBlockJournal;
   private events: RunEvent[] = [];
   private usageChanged = false;
   private searchCount = 0;
@@ -52,7 +52,7 @@ export class ModelRunDir implements RunDir {
 
   constructor({ space, disk, machine }: RunDirParts) {
     this.space = space;
-    this.notes = new ModelNotes(disk, machine);
+    this.notes = new ModelBlockJournal(disk, machine);
   }
 
   get isWaiting(): boolean {
@@ -90,7 +90,7 @@ export class ModelRunDir implements RunDir {
     directory.goal = goal;
     directory.isNew = isNew;
     directory.isReported = false;
-    if (goal === 'close') advance(directory, this.notes, 0);
+    if (goal === 'close') advanceBlock(directory, this.notes, 0);
   }
 
   poll(nowMs: number): readonly RunEvent[] {
@@ -98,7 +98,7 @@ export class ModelRunDir implements RunDir {
     for (const directory of this.directories) {
       if (directory.location !== 'absent' && !directory.hasMarker) directory.goal ??= 'close';
       if (directory.goal === undefined || directory.isReported) continue;
-      const step = advance(directory, this.notes, nowMs);
+      const step = advanceBlock(directory, this.notes, nowMs);
       if (step === 'waiting') continue;
       directory.isReported = true;
       if (step === 'closed') continue;
@@ -137,7 +137,7 @@ export class ModelRunDir implements RunDir {
 
   agentStarted(): readonly BlockUsage[] {
     this.events = [];
-    const directoryPhases = new Map<number, Note>();
+    const directoryPhases = new Map<number, JournalPhase>();
     for (const directory of this.directories) {
       if (directory.location !== 'absent') directoryPhases.set(directory.block, directory.location);
       directory.request = 0;
@@ -171,16 +171,16 @@ export class ModelRunDir implements RunDir {
     more?: Parameters<RunDir['add']>[3],
   ): readonly number[] | undefined {
     if (this.attachments.has(attachment)) return undefined;
-    const found = pools.map((pool) => this.search(pool, nowMs, more?.onlyBlocks));
-    if (found.includes(-1)) return undefined;
-    for (const address of found) {
-      const directory = this.byBlock.get(address >> 8) as Directory;
+    const foundAddresses = pools.map((pool) => this.search(pool, nowMs, more?.onlyBlocks));
+    if (foundAddresses.includes(-1)) return undefined;
+    for (const address of foundAddresses) {
+      const directory = this.byBlock.get(address >> 8) as BlockDirectory;
       directory.cooldownEndsMs[address & 255] = allocatedSentinel;
       directory.used += 1;
     }
     this.usageChanged = true;
-    this.attachments.set(attachment, found);
-    return found;
+    this.attachments.set(attachment, foundAddresses);
+    return foundAddresses;
   }
 
   del(attachment: string, nowMs: number): readonly number[] {
@@ -235,7 +235,7 @@ export class ModelRunDir implements RunDir {
     const { directories } = this;
     const start = this.searchStart();
     for (let step = 0; step < directories.length; step += 1) {
-      const directory = directories[(start + step) % directories.length] as Directory;
+      const directory = directories[(start + step) % directories.length] as BlockDirectory;
       if (directory.pool !== pool || directory.location !== 'open' || !directory.hasMarker)
         continue;
       if (onlyBlocks?.includes(directory.prefix) === false) continue;
@@ -276,7 +276,7 @@ export class ModelRunDir implements RunDir {
     return blocks;
   }
 
-  private directory(pool: string, prefix: Cidr): Directory {
+  private directory(pool: string, prefix: Cidr): BlockDirectory {
     const block = this.space.range(pool, prefix).from;
     let directory = this.byBlock.get(block);
     if (directory === undefined) {
@@ -313,7 +313,7 @@ function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRa
   const { spare } = space;
   if (spare === undefined) return [];
   const parsedPools = [...pools.values()].filter((pool) => liesIn(spare, pool)).map(bookPool);
-  const outside = subtract(
+  const rangesOutsidePools = subtract(
     prefixOf(spare.prefix),
     parsedPools.map(({ prefix }) => prefix),
   ).map((prefix) => space.numbersOf(spare.name, formatPrefix(prefix)));
@@ -326,5 +326,5 @@ function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRa
       return { from, to: from + 1 };
     }),
   );
-  return [...outside, ...reserved];
+  return [...rangesOutsidePools, ...reserved];
 }

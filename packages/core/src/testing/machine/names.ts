@@ -8,15 +8,15 @@ export function syncStickyNames(node: Machine): void {
   const names = node.state?.names;
   if (names === undefined) return;
   const addresses = node.run.seenNames?.() ?? [];
-  const questions = node.run.vmQuestions?.() ?? [];
-  const questionsChanged =
-    questions.map(({ id }) => id).join() !== [...(names.lookups?.keys() ?? [])].join();
-  if (questionsChanged || JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
+  const vmQueries = node.run.vmQuestions?.() ?? [];
+  const vmQueriesChanged =
+    vmQueries.map(({ id }) => id).join() !== [...(names.lookups?.keys() ?? [])].join();
+  if (vmQueriesChanged || JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
     node.take({
       type: 'namesSeen',
       addresses,
       atMs: wallMsOf(node),
-      ...(questions.length > 0 && { questions }),
+      ...(vmQueries.length > 0 && { questions: vmQueries }),
     });
   publishNames(node);
 }

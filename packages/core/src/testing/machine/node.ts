@@ -28,7 +28,7 @@ import type {
   World,
 } from '../contract/index.ts';
 import { Clock } from '../time/index.ts';
-import { Confirmation, wallMsOf } from './confirmation.ts';
+import { BlockConfirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { ForgetOutcome, Handover } from './inner.ts';
 import { syncStickyNames } from './names.ts';
@@ -55,11 +55,11 @@ function probeHoldDowns(node: Machine, clock: Clock): void {
       node.index % 4 !== 3 && cluster.healedAtMs === undefined ? cluster.nodes : [];
     for (const { pool, prefix } of holdingsToProbe(state, clock.localMs(cluster.nowMs))) {
       const { from, to } = space.numbersOf(pool, prefix);
-      const answered = reachableNodes
+      const answeringAddresses = reachableNodes
         .flatMap(({ containers }) => containers.running.flatMap(({ addresses }) => addresses))
         .filter((address) => address >= from && address < to)
         .map((address) => space.textOf(address));
-      node.take({ type: 'probed', pool, prefix, answered });
+      node.take({ type: 'probed', pool, prefix, answered: answeringAddresses });
     }
   });
 }
@@ -118,7 +118,7 @@ export class SimNode implements Machine {
   readonly rules: NodeState['rules'];
   /** @internal */ cause = '';
   /** @internal */ isLogUnconfirmed?: () => boolean;
-  private readonly confirmation: Confirmation = new Confirmation();
+  private readonly confirmation: BlockConfirmation = new BlockConfirmation();
   private running: RunningAgent | undefined;
   private readonly random: Random;
   private timerGeneration = 0;
@@ -175,7 +175,7 @@ export class SimNode implements Machine {
     const randomAndSigner = { random: () => this.random.next(), signer: this.signer };
     this.running = { state, env: { nowMs: 0, ...randomAndSigner, verify, replica } };
     publishPools(this);
-    const found = this.run.agentStarted();
+    const existingBlocks = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
     if (words.isAdopted) disk.hasOtherMachine = false;
     const input = disk.startInput(`${this.name}-${this.life}`);
@@ -187,7 +187,15 @@ export class SimNode implements Machine {
       ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }),
       ...(this.pinsBlocks && { pinsBlocks: true }),
     };
-    this.take({ ...input, ...words, ...names, ...offline, found, isLeaving, probesHoldDowns });
+    this.take({
+      ...input,
+      ...words,
+      ...names,
+      ...offline,
+      found: existingBlocks,
+      isLeaving,
+      probesHoldDowns,
+    });
     if (probesHoldDowns) probeHoldDowns(this, this.clock);
     this.take({ type: 'announce', body: this.announcement(), level: this.featureLevel ?? 0 });
     cluster.links.started(this);

@@ -3,7 +3,7 @@
 import { checkpointStatus } from '../../cluster/checkpoints/index.ts';
 import type { Alarm, ClusterEvent } from '../../cluster/contract/index.ts';
 import type { Machine, TakenCheckpoint, World } from '../contract/index.ts';
-import type { InnerMachine } from './inner.ts';
+import type { MachineInternals } from './inner.ts';
 import { publishNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
 import { compact } from './replicaMemory.ts';
@@ -12,19 +12,19 @@ import { compact } from './replicaMemory.ts';
 const powerOffDelayMs = 1_000;
 
 /** The time after which a refused `forget` has no more messages in flight, in milliseconds. */
-export const refusalSettlesMs = 60_000;
+export const refusedForgetSettleMs = 60_000;
 
 /**
  * Handles an agent's event: passes alarms to the checkers and pool changes to the plugin. Switches off a node that has
  * left, or reports that it was forgotten while it ran.
  */
-export function handleAgentEvent(node: InnerMachine, event: ClusterEvent): void {
+export function handleAgentEvent(node: MachineInternals, event: ClusterEvent): void {
   const { cluster } = node;
   if (event.type === 'alarm') {
     cluster.alarmed(node, event.alarm);
     if (event.alarm.code === 'forgotten' && cluster.wronglyForgotten.has(node.member))
       switchOff(node, 'forgotten');
-    if (needsConfirmation(event.alarm)) confirmLater(node);
+    if (needsConfirmation(event.alarm)) confirmCheckpointLater(node);
   }
   if (event.type === 'checkpoint') onCheckpointTaken(node, event);
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
@@ -37,7 +37,7 @@ export function handleAgentEvent(node: InnerMachine, event: ClusterEvent): void 
   if (event.type === 'forgotten') {
     node.forgotten.push(event);
     if (event.outcome === 'refused')
-      cluster.after(refusalSettlesMs, () => clearWrongForget(cluster, event.member));
+      cluster.after(refusedForgetSettleMs, () => clearWrongForget(cluster, event.member));
   }
   if (event.type === 'left' && node.isLeaving) switchOff(node, 'left');
 }
@@ -48,8 +48,8 @@ function clearWrongForget(cluster: World, member: string): void {
 }
 
 /** The outcomes that a machine's agents have reported for `forget` commands, oldest first. */
-export function forgetOutcomes(node: Machine): InnerMachine['forgotten'] {
-  return (node as InnerMachine).forgotten;
+export function forgetOutcomes(node: Machine): MachineInternals['forgotten'] {
+  return (node as MachineInternals).forgotten;
 }
 
 /** True while a node has a `forget` of the member running or queued, or a guardian has accepted the seal. */
@@ -99,10 +99,10 @@ export function bury(node: Machine, point: string): void {
 const operatorDelayMs = 120_000;
 
 /** For each machine whose alarm the operator is handling, the agent's start count at that time. */
-const handledAtStart = new WeakMap<InnerMachine, number>();
+const startCountWhenHandled = new WeakMap<MachineInternals, number>();
 
 /** Compacts the stored updates after a checkpoint, as the real agent does, and tells the checkers. */
-function onCheckpointTaken(node: InnerMachine, taken: TakenCheckpoint): void {
+function onCheckpointTaken(node: MachineInternals, taken: TakenCheckpoint): void {
   const { replica, disk, cluster } = node;
   if (replica !== undefined) compact(disk, replica);
   cluster.tookCheckpoint?.(node, taken);
@@ -117,17 +117,17 @@ function needsConfirmation({ code, cause }: Alarm): boolean {
  * While an alarm asks for `checkpoint take`, the operator confirms the offered checkpoint if honest nodes have taken it
  * too.
  */
-function confirmLater(node: InnerMachine): void {
+function confirmCheckpointLater(node: MachineInternals): void {
   const { cluster, life } = node;
-  if (handledAtStart.get(node) === life) return;
-  handledAtStart.set(node, life);
+  if (startCountWhenHandled.get(node) === life) return;
+  startCountWhenHandled.set(node, life);
   cluster.after(operatorDelayMs, () => {
     const { state, replica } = node;
     if (life !== node.life || state === undefined || replica === undefined) return;
-    handledAtStart.delete(node);
+    startCountWhenHandled.delete(node);
     const { offered } = checkpointStatus(state, { replica });
     if (offered === undefined || ![...state.alarms.values()].some(needsConfirmation)) return;
-    confirmLater(node);
+    confirmCheckpointLater(node);
     if (!cluster.checkpoints?.generations.has(offered.id)) return;
     cluster.checkpoints.confirmed += 1;
     cluster.say(() => `— the operator confirms checkpoint ${offered.generation} on ${node.name}`);

@@ -2,12 +2,12 @@
 import type { Effect } from '../../cluster/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Random } from '../chance/index.ts';
-import type { InnerMachine } from './inner.ts';
+import type { MachineInternals } from './inner.ts';
 import { handleAgentEvent } from './operatorResponse.ts';
 import { publishPools } from './publishPools.ts';
 import { persist, persistAcceptor, persistCheckpoint, persistOffline } from './writing.ts';
 
-const goals = {
+const blockGoalByEffect = {
   publishBlock: 'publish',
   withdrawBlock: 'withdraw',
   closeBlock: 'close',
@@ -15,7 +15,7 @@ const goals = {
 } as const;
 
 /** Executes one effect. `random`: the node's own random stream. */
-export function performEffect(node: InnerMachine, effect: Effect, random: Random): void {
+export function performEffect(node: MachineInternals, effect: Effect, random: Random): void {
   const { cluster } = node;
   switch (effect.type) {
     case 'persist':
@@ -53,7 +53,7 @@ export function performEffect(node: InnerMachine, effect: Effect, random: Random
   }
 }
 
-function send(node: InnerMachine, effect: Extract<Effect, { type: 'send' }>): void {
+function send(node: MachineInternals, effect: Extract<Effect, { type: 'send' }>): void {
   const { disk, cluster } = node;
   if (effect.isAfterStore) {
     if (disk.isFull) return;
@@ -63,18 +63,26 @@ function send(node: InnerMachine, effect: Extract<Effect, { type: 'send' }>): vo
 }
 
 function setBlockGoal(
-  node: InnerMachine,
-  effect: Extract<Effect, { type: keyof typeof goals }>,
+  node: MachineInternals,
+  effect: Extract<Effect, { type: keyof typeof blockGoalByEffect }>,
 ): void {
   const { type, pool, prefix, request } = effect;
   const isNew = effect.type === 'publishBlock' && effect.isNew;
   const handover = effect.type === 'closeBlock' ? effect.handover : undefined;
-  node.run.aim(goals[type], pool, prefix, isNew, 'skipsCooldown' in effect, handover, request);
+  node.run.aim(
+    blockGoalByEffect[type],
+    pool,
+    prefix,
+    isNew,
+    'skipsCooldown' in effect,
+    handover,
+    request,
+  );
   node.pollSoon(10);
 }
 
 function outgoingUpdate(
-  { replica }: InnerMachine,
+  { replica }: MachineInternals,
   { update, since }: Extract<Effect, { type: 'gossip' }>,
 ): Update {
   return replica?.sent(update, since) ?? update;

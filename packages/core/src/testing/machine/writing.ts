@@ -2,15 +2,15 @@
 import type { Effect, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { Random } from '../chance/index.ts';
 import type { Armed } from '../contract/index.ts';
-import type { InnerMachine } from './inner.ts';
+import type { MachineInternals } from './inner.ts';
 
-type Persist = Extract<Effect, { type: 'persist' }>;
-type PersistCheckpoint = Extract<Effect, { type: 'persistCheckpoint' }>;
-type PersistAcceptor = Extract<Effect, { type: 'persistAcceptor' }>;
+type PersistEffect = Extract<Effect, { type: 'persist' }>;
+type PersistCheckpointEffect = Extract<Effect, { type: 'persistCheckpoint' }>;
+type PersistAcceptorEffect = Extract<Effect, { type: 'persistAcceptor' }>;
 
 /** Calls back after a disk latency of up to `maxLatencyMs`, unless the agent is killed first. */
-function afterLatency(
-  node: InnerMachine,
+function afterDiskLatency(
+  node: MachineInternals,
   maxLatencyMs: number,
   random: Random,
   callback: () => void,
@@ -22,7 +22,7 @@ function afterLatency(
 }
 
 /** True if the disk is full, or the fault `writeError` strikes this write. */
-function failsToWrite({ cluster, disk, writeErrors }: InnerMachine, random: Random): boolean {
+function failsToWrite({ cluster, disk, writeErrors }: MachineInternals, random: Random): boolean {
   if (disk.isFull) return true;
   const fails = writeErrors > 0 && random.chance(writeErrors);
   if (fails) cluster.injected('writeError');
@@ -30,13 +30,13 @@ function failsToWrite({ cluster, disk, writeErrors }: InnerMachine, random: Rand
 }
 
 /** Starts a write; it is stored, or refused, some milliseconds later. */
-export function persist(node: InnerMachine, effect: Persist, random: Random): void {
-  afterLatency(node, 4, random, () => completeWrite(node, effect, random));
+export function persist(node: MachineInternals, effect: PersistEffect, random: Random): void {
+  afterDiskLatency(node, 4, random, () => completeWrite(node, effect, random));
 }
 
 function completeWrite(
-  node: InnerMachine,
-  { write, register, update }: Persist,
+  node: MachineInternals,
+  { write, register, update }: PersistEffect,
   random: Random,
 ): void {
   const { armed, cluster, disk, memory, replica } = node;
@@ -49,23 +49,23 @@ function completeWrite(
     armed.point !== 'afterSend' &&
     matchesCrashTarget(node, armed) &&
     armed.skip-- <= 0;
-  if (crashesNow && armed.point === 'beforePersist') return kill(node, armed);
+  if (crashesNow && armed.point === 'beforePersist') return crashAndRestart(node, armed);
   if (crashesNow && armed.point === 'tornWrite') return crashMidWrite(node, armed);
   if (replica !== undefined) memory.committed(replica, disk.updates.length);
   disk.commit(register, update);
   if (register !== undefined) cluster.registers.stored(node, register);
   cluster.stored(node);
-  if (crashesNow) return kill(node, armed);
+  if (crashesNow) return crashAndRestart(node, armed);
   node.take({ type: 'persisted', write });
 }
 
 /** Stores a register that this node guards, after the disk's latency. */
 export function persistAcceptor(
-  node: InnerMachine,
-  { record }: PersistAcceptor,
+  node: MachineInternals,
+  { record }: PersistAcceptorEffect,
   random: Random,
 ): void {
-  afterLatency(node, node.disk.voteMs ?? 2, random, () => {
+  afterDiskLatency(node, node.disk.voteMs ?? 2, random, () => {
     const { owner } = record;
     const { epoch } = record.set;
     const { cluster, disk } = node;
@@ -81,8 +81,8 @@ export function persistAcceptor(
 }
 
 /** Stores the record of the offline blocks. It is slower than a register write, so that the two may overtake each other. */
-export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: Random): void {
-  afterLatency(node, 50, random, () => {
+export function persistOffline(node: MachineInternals, marks: OfflineMarks, random: Random): void {
+  afterDiskLatency(node, 50, random, () => {
     if (failsToWrite(node, random)) {
       return node.take({ type: 'offlineStored', failure: 'simulated' });
     }
@@ -93,23 +93,23 @@ export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: 
 
 /** Stores a checkpoint. A scheduled crash can strike this write like any other, and can target it as `checkpoint`. */
 export function persistCheckpoint(
-  node: InnerMachine,
-  { bytes, update }: PersistCheckpoint,
+  node: MachineInternals,
+  { bytes, update }: PersistCheckpointEffect,
   random: Random,
 ): void {
-  afterLatency(node, 50, random, () => {
+  afterDiskLatency(node, 50, random, () => {
     if (failsToWrite(node, random)) {
       return node.take({ type: 'checkpointStored', failure: 'simulated' });
     }
     const { armed, cluster, disk } = node;
     const targetsCheckpoint = armed !== undefined && (armed.aim ?? 'checkpoint') === 'checkpoint';
     const crashesNow = targetsCheckpoint && armed.point !== 'afterSend' && armed.skip-- <= 0;
-    if (crashesNow && armed.point === 'beforePersist') return kill(node, armed);
+    if (crashesNow && armed.point === 'beforePersist') return crashAndRestart(node, armed);
     if (crashesNow && armed.point === 'tornWrite') return crashMidWrite(node, armed);
     disk.commit(undefined, update);
     disk.commitCheckpoint?.(bytes);
     cluster.stored(node);
-    if (crashesNow) return kill(node, armed);
+    if (crashesNow) return crashAndRestart(node, armed);
     node.take({ type: 'checkpointStored' });
   });
 }
@@ -118,27 +118,30 @@ export function persistCheckpoint(
  * Power fails in the middle of a transaction. The next start either discards it because of its checksum, or finds the
  * database damaged, and then the node never starts with this key again.
  */
-function crashMidWrite(node: InnerMachine, scheduledCrash: Armed): void {
+function crashMidWrite(node: MachineInternals, scheduledCrash: Armed): void {
   const { cluster } = node;
   if (scheduledCrash.damages?.()) {
     node.isGone = true;
     cluster.say(() => `the database of ${node.name} is damaged`);
   }
-  kill(node, scheduledCrash);
+  crashAndRestart(node, scheduledCrash);
 }
 
 /** True when the agent is to be killed among the effects that follow its last write. */
-export function crashesAfterSend(node: InnerMachine): boolean {
+export function crashesAfterSend(node: MachineInternals): boolean {
   return node.armed?.point === 'afterSend' && matchesCrashTarget(node, node.armed);
 }
 
 /** True if the agent's last write was caused by the type of input that the scheduled crash targets. */
-function matchesCrashTarget({ cause }: InnerMachine, { aim }: Armed): boolean {
+function matchesCrashTarget({ cause }: MachineInternals, { aim }: Armed): boolean {
   return aim === undefined || aim === cause;
 }
 
 /** Kills an agent at its scheduled crash point, and starts it again later. */
-function kill(node: InnerMachine, { point, downMs, losesUnflushed, again }: Armed): void {
+function crashAndRestart(
+  node: MachineInternals,
+  { point, downMs, losesUnflushed, again }: Armed,
+): void {
   node.crash(point, losesUnflushed);
   node.cluster.after(downMs, () => {
     node.start();
@@ -147,9 +150,9 @@ function kill(node: InnerMachine, { point, downMs, losesUnflushed, again }: Arme
 }
 
 /** Kills the agent among the effects that follow a write, if a crash is scheduled there. */
-export function crashIfDue(node: InnerMachine): boolean {
+export function crashIfDue(node: MachineInternals): boolean {
   const { armed } = node;
   if (armed === undefined || armed.skip-- > 0) return false;
-  kill(node, armed);
+  crashAndRestart(node, armed);
   return true;
 }

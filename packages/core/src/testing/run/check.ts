@@ -137,8 +137,14 @@ function withDefaults(overrides: RunOptions, defaults: ClusterOptions): RunOptio
   const { spare: _, fillsPools: __, ...withoutPools } = defaults;
   const options = { ...(overrides.pools === undefined ? defaults : withoutPools), ...overrides };
   if (defaults.faultEvents === undefined) return options;
-  const all = [...defaults.faultEvents, ...(overrides.faultEvents ?? overrides.deeds ?? [])];
-  return { ...options, faultEvents: [...new Map(all.map((each) => [each.name, each])).values()] };
+  const mergedFaultEvents = [
+    ...defaults.faultEvents,
+    ...(overrides.faultEvents ?? overrides.deeds ?? []),
+  ];
+  return {
+    ...options,
+    faultEvents: [...new Map(mergedFaultEvents.map((each) => [each.name, each])).values()],
+  };
 }
 
 function resolveSeeds(seeds: number | readonly number[]): readonly number[] {

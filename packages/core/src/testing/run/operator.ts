@@ -13,7 +13,7 @@ import { bury, type SimNode } from '../machine/index.ts';
 import { isOff } from '../truth/index.ts';
 
 /** The operator gives up after following one recovery plan per machine, plus this many. */
-const extraPlans = 8;
+const extraRecoveryPlans = 8;
 
 /** The time between two checks of the cluster, in milliseconds. */
 const checkIntervalMs = 30_000;
@@ -25,7 +25,7 @@ const commandTimeoutMs = 300_000;
 const maxIdleReclaimDelays = 3;
 
 /** Lets virtual milliseconds pass. False once the run has ended. */
-type Wait = (ms: number) => boolean;
+type AdvanceTime = (ms: number) => boolean;
 
 /**
  * Follows the recovery steps of randomly chosen nodes until the cluster is in service and no node has any. If that does not happen,
@@ -33,9 +33,9 @@ type Wait = (ms: number) => boolean;
  */
 export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
   const random = new Random(cluster.seed, 12);
-  const wait: Wait = (ms) => cluster.runUntil(cluster.nowMs + ms, maxSteps);
+  const wait: AdvanceTime = (ms) => cluster.runUntil(cluster.nowMs + ms, maxSteps);
   const reclaimMs = Math.max(0, ...cluster.nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));
-  let plansLeft = cluster.nodes.length + extraPlans;
+  let plansLeft = cluster.nodes.length + extraRecoveryPlans;
   let lastActionMs = cluster.nowMs;
   let refusal = '';
   // Switch off the machines whose agent can no longer start. The runbook for a damaged database likewise begins by
@@ -87,11 +87,11 @@ function planText(plan: readonly Remedy[]): string {
 }
 
 /** Takes the steps in order, as `doctor` printed them, without looking at the node in between. */
-function followPlan(node: SimNode, wait: Wait): void {
+function followPlan(node: SimNode, wait: AdvanceTime): void {
   const plan = recoveryPlanOf(node);
   node.cluster.say(() => `— the operator reads on ${node.name}: ${planText(plan)}`);
   for (const step of plan) {
-    if (canPerformStep(node, step)) actions[step.action](node, step.members, wait);
+    if (canPerformStep(node, step)) recoveryPerformers[step.action](node, step.members, wait);
   }
 }
 
@@ -105,14 +105,14 @@ function canPerformStep({ cluster }: SimNode, { action, members }: Remedy): bool
   return action !== 'reconnect' && action !== 'check-others';
 }
 
-type Action = (node: SimNode, members: readonly string[], wait: Wait) => void;
+type RecoveryPerformer = (node: SimNode, members: readonly string[], wait: AdvanceTime) => void;
 
-const actions: Readonly<Record<RecoveryAction, Action>> = {
+const recoveryPerformers: Readonly<Record<RecoveryAction, RecoveryPerformer>> = {
   'repair-connection': () => undefined,
   'check-others': () => undefined,
   'catch-up': () => undefined,
   reconnect: () => undefined,
-  synchronize: joinThroughOther,
+  synchronize: replaceIfClusterKnown,
   'power-off': ({ cluster }, members, wait) => {
     for (const node of members.flatMap((member) => cluster.nodesOf(member))) bury(node, 'advice');
     wait(checkIntervalMs);
@@ -140,7 +140,7 @@ const actions: Readonly<Record<RecoveryAction, Action>> = {
 };
 
 /** Runs a command, and waits until it reports its result or times out. */
-function runCommand(node: SimNode, wait: Wait, command: () => void): void {
+function runCommand(node: SimNode, wait: AdvanceTime, command: () => void): void {
   const { cluster, forgotten } = node;
   const [before, untilMs] = [forgotten.length, cluster.nowMs + commandTimeoutMs];
   command();
@@ -148,7 +148,7 @@ function runCommand(node: SimNode, wait: Wait, command: () => void): void {
   cluster.say(() => `— the command says: ${forgotten[before]?.message ?? 'nothing yet'}`);
 }
 
-function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: Wait): void {
+function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: AdvanceTime): void {
   const [original, ...copies] = cluster.nodesOf(member).filter(({ isGone }) => !isGone);
   for (const copy of copies) bury(copy, 'advice');
   original?.crash('advice', false);
@@ -161,7 +161,7 @@ function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: 
  * Replaces this node with a new member. If no running member knows the cluster, nothing joins: a real operator would
  * found a new cluster, which is outside this run.
  */
-function joinThroughOther(node: SimNode): void {
+function replaceIfClusterKnown(node: SimNode): void {
   const { cluster } = node;
   bury(node, 'advice');
   const knowsCluster = ({ state, replica }: SimNode): boolean =>

@@ -1,5 +1,5 @@
 /** The operator's step for a copied state directory whose peers are permanently off: one start with `--alone`. */
-import { awaitedByCopy } from '../../cluster/register/index.ts';
+import { membersAwaitedToConfirmCopy } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
 
 /** How long the operator lets a copy wait for its peers, in milliseconds. */
@@ -7,7 +7,7 @@ const peerTimeoutMs = 120_000;
 
 /** Restarts each copy that waits for a machine which will not return. Repeats while any copy is unconfirmed. */
 export function startStuckCopiesAlone(cluster: World): void {
-  if (!cluster.nodes.some(isUnconfirmed)) return;
+  if (!cluster.nodes.some(isUnconfirmedCopy)) return;
   cluster.after(peerTimeoutMs, () => {
     for (const node of cluster.nodes.filter(waitsForLostPeer)) {
       cluster.say(() => `— the operator starts the copy on ${node.name} with --alone`);
@@ -18,7 +18,7 @@ export function startStuckCopiesAlone(cluster: World): void {
   });
 }
 
-function isUnconfirmed({ disk, isGone }: Machine): boolean {
+function isUnconfirmedCopy({ disk, isGone }: Machine): boolean {
   return !isGone && (disk.isCopied === true || disk.clones?.isUnconfirmed === true);
 }
 
@@ -26,6 +26,6 @@ function waitsForLostPeer({ cluster, state, replica, member, isGone }: Machine):
   if (state === undefined || replica === undefined || state.isInDoubt || isGone) return false;
   const countMachines = (each: string): number =>
     cluster.nodesOf(each).filter((node) => !node.isGone).length;
-  const awaited = awaitedByCopy({ state, env: { replica } });
+  const awaited = membersAwaitedToConfirmCopy({ state, env: { replica } });
   return countMachines(member) === 1 && awaited.some((each) => countMachines(each) === 0);
 }

@@ -18,7 +18,7 @@ import {
 } from './shrinkNumbers.ts';
 import { simulate } from './simulate.ts';
 
-type Event = { readonly action: Action } | { readonly net: NetFault };
+type ScriptEvent = { readonly action: Action } | { readonly net: NetFault };
 
 /** A shrunk script and its violation. */
 export interface Shrunk {
@@ -50,7 +50,7 @@ export interface ShrinkLimits {
 const defaultMaxRuns = 2_000;
 const defaultMaxSteps = 30_000_000;
 /** A candidate run stops this long after the time of the previous violation. */
-const graceMs = 120_000;
+const runPastViolationMs = 120_000;
 /** Invariants that are only sampled during a run and fully checked at its end, so their runs must not stop early. */
 const sampledInvariants: ReadonlySet<string> = new Set(['S6', 'S7']);
 
@@ -72,13 +72,13 @@ export function shrink(
   if (!isExplicitScript(explicitScript)) return undefined;
   let runs = 0;
   let steps = 0;
-  const check = (script: ExplicitScript, untilMs: number): Violation | undefined => {
+  const runCandidate = (script: ExplicitScript, untilMs: number): Violation | undefined => {
     runs += 1;
     const outcome = simulate(script, { ...options, isTraced: false, untilMs });
     steps += outcome.steps;
     return outcome.violation;
   };
-  const originalViolation = check(explicitScript, Number.POSITIVE_INFINITY);
+  const originalViolation = runCandidate(explicitScript, Number.POSITIVE_INFINITY);
   if (originalViolation === undefined) return undefined;
   let violation = originalViolation;
   let events = eventsOf(explicitScript).length;
@@ -89,8 +89,8 @@ export function shrink(
     if (isBudgetSpent) return false;
     const isAfterFaults = violation.atMs > script.lastsMs;
     const mayStopEarly = !isAfterFaults && !sampledInvariants.has(originalViolation.invariant);
-    const untilMs = mayStopEarly ? violation.atMs + graceMs : Number.POSITIVE_INFINITY;
-    const found = check(script, untilMs);
+    const untilMs = mayStopEarly ? violation.atMs + runPastViolationMs : Number.POSITIVE_INFINITY;
+    const found = runCandidate(script, untilMs);
     if (found?.invariant !== originalViolation.invariant) return false;
     violation = found;
     events = eventsOf(script).length;
@@ -99,39 +99,40 @@ export function shrink(
   const shortScript = minimizeEvents(explicitScript, fails);
   const faultEvents = faultEventsOf(options);
   const script = numbers
-    ? simplify(shrinkNumbers(shortScript, faultEvents, fails), fails)
+    ? simplifyScript(shrinkNumbers(shortScript, faultEvents, fails), fails)
     : shortScript;
   return { script: withDeedNames(script), violation, events: eventsOf(script).length, runs };
 }
 
 function minimizeEvents(explicitScript: ExplicitScript, fails: FailurePredicate): ExplicitScript {
-  let script = simplify(shortenDuration(explicitScript, fails), fails);
+  let script = simplifyScript(shortenDuration(explicitScript, fails), fails);
   for (;;) {
-    const before = sizeOf(script);
+    const before = scriptSize(script);
     for (const each of [byKind, byNodeOrLink, byIndex]) script = removeGroups(script, each, fails);
-    script = simplify(script, fails);
-    if (sizeOf(script) >= before) return script;
+    script = simplifyScript(script, fails);
+    if (scriptSize(script) >= before) return script;
   }
 }
 
-function sizeOf(script: ExplicitScript): number {
+function scriptSize(script: ExplicitScript): number {
   return eventsOf(script).length + script.nodes;
 }
 
-function eventsOf({ events }: ExplicitScript): readonly Event[] {
+function eventsOf({ events }: ExplicitScript): readonly ScriptEvent[] {
   const { actions, net: netFaults } = events;
   return [...actions.map((action) => ({ action })), ...netFaults.map((fault) => ({ net: fault }))];
 }
 
-const byKind = (event: Event): string => ('action' in event ? event.action.name : event.net.kind);
+const byKind = (event: ScriptEvent): string =>
+  'action' in event ? event.action.name : event.net.kind;
 
 /** Groups events by node or link. The first argument of most actions selects a node. */
-const byNodeOrLink = (event: Event, { nodes }: ExplicitScript): string =>
+const byNodeOrLink = (event: ScriptEvent, { nodes }: ExplicitScript): string =>
   'action' in event
     ? `${event.action.name} ${(event.action.args[0] ?? 0) % nodes}`
     : `${event.net.from} ${event.net.to}`;
 
-const byIndex = (_: Event, __: ExplicitScript, at: number): string => String(at);
+const byIndex = (_: ScriptEvent, __: ExplicitScript, at: number): string => String(at);
 
 /**
  * Removes as many groups of events as possible while the script still fails. It first tries to remove half of the
@@ -139,16 +140,16 @@ const byIndex = (_: Event, __: ExplicitScript, at: number): string => String(at)
  */
 function removeGroups(
   script: ExplicitScript,
-  group: (event: Event, script: ExplicitScript, at: number) => string,
+  group: (event: ScriptEvent, script: ExplicitScript, at: number) => string,
   fails: FailurePredicate,
 ): ExplicitScript {
-  const groups = new Map<string, Event[]>();
+  const groups = new Map<string, ScriptEvent[]>();
   for (const [at, event] of eventsOf(script).entries()) {
     const name = group(event, script, at);
     groups.set(name, [...(groups.get(name) ?? []), event]);
   }
   let best = script;
-  reduce([...groups.values()], (rest) => {
+  minimizeList([...groups.values()], (rest) => {
     const next = withEvents(script, new Set(rest.flat()));
     if (!fails(next)) return false;
     best = next;
@@ -157,7 +158,7 @@ function removeGroups(
   return best;
 }
 
-function withEvents(script: ExplicitScript, keptEvents: ReadonlySet<Event>): ExplicitScript {
+function withEvents(script: ExplicitScript, keptEvents: ReadonlySet<ScriptEvent>): ExplicitScript {
   const all = [...keptEvents];
   const actions = all.flatMap((event) => ('action' in event ? [event.action] : []));
   const netFaults = all.flatMap((event) => ('net' in event ? [event.net] : []));
@@ -177,7 +178,7 @@ function shortenDuration(explicitScript: ExplicitScript, fails: FailurePredicate
 }
 
 /** Tries to simplify a failing script: fewer nodes, no write errors, and an end soon after its last action. */
-function simplify(script: ExplicitScript, fails: FailurePredicate): ExplicitScript {
+function simplifyScript(script: ExplicitScript, fails: FailurePredicate): ExplicitScript {
   let best = script;
   const attempt = (change: Partial<ExplicitScript>): boolean => {
     const next = { ...best, ...change };
@@ -193,7 +194,7 @@ function simplify(script: ExplicitScript, fails: FailurePredicate): ExplicitScri
 }
 
 /** Removes ever smaller parts of a list, for as long as `fails` is true for the remainder. */
-function reduce<T>(all: readonly T[], fails: (rest: readonly T[]) => boolean): void {
+function minimizeList<T>(all: readonly T[], fails: (rest: readonly T[]) => boolean): void {
   let remaining = all;
   if (remaining.length === 0 || fails([])) return;
   for (let size = Math.ceil(remaining.length / 2); ; size = Math.ceil(size / 2)) {

@@ -2,7 +2,7 @@
 import type { Action, FaultEvent, Script } from '../contract/index.ts';
 
 /** The binary search stops within one sixteenth of the smallest failing value. */
-const precisionDivisor = 16;
+const searchPrecisionDivisor = 16;
 
 /** Returns the script with its numbers reduced as far as it still fails. */
 export function shrinkNumbers(
@@ -12,7 +12,7 @@ export function shrinkNumbers(
 ): ExplicitScript {
   const argsByEvent = new Map(faultEvents.map(({ name, args }) => [name, args] as const));
   let best = script;
-  const attempt = (next: ExplicitScript): boolean => {
+  const keepIfFailing = (next: ExplicitScript): boolean => {
     if (!fails(next)) return false;
     best = next;
     return true;
@@ -24,18 +24,20 @@ export function shrinkNumbers(
       // Most arguments select a node modulo the node count, so try that remainder early.
       const guess = value % script.nodes;
       findSmallest({ value, min, guess }, (to) =>
-        attempt(withAction(best, at, (each) => ({ ...each, args: each.args.with(argIndex, to) }))),
+        keepIfFailing(
+          withAction(best, at, (each) => ({ ...each, args: each.args.with(argIndex, to) })),
+        ),
       );
     }
     const before = best.events.actions[at - 1]?.atMs ?? 0;
     findSmallest({ value: (best.events.actions[at] as Action).atMs, min: before }, (atMs) =>
-      attempt(withAction(best, at, (each) => ({ ...each, atMs }))),
+      keepIfFailing(withAction(best, at, (each) => ({ ...each, atMs }))),
     );
   }
   for (const [at, fault] of script.events.net.entries()) {
     findSmallest({ value: fault.byMs, min: 0 }, (byMs) => {
       const net = best.events.net.with(at, { ...fault, byMs });
-      return attempt({ ...best, events: { ...best.events, net } });
+      return keepIfFailing({ ...best, events: { ...best.events, net } });
     });
   }
   return best;
@@ -59,7 +61,7 @@ function findSmallest(
   if (value <= min || stillFails(min)) return;
   if (guess !== undefined && guess > min && guess < value && stillFails(guess)) return;
   let [low, high] = [min, value];
-  while (high - low > Math.max(1, high / precisionDivisor)) {
+  while (high - low > Math.max(1, high / searchPrecisionDivisor)) {
     const middle = Math.floor((low + high) / 2);
     if (stillFails(middle)) high = middle;
     else low = middle;

@@ -40,7 +40,7 @@ export interface Outcome {
 /**
  * How long a cluster gets to recover after the last fault, in milliseconds. Block requests and the quiet period follow.
  */
-const settleMs = 1_200_000;
+const recoveryTimeMs = 1_200_000;
 
 /** The number of steps that no faults can explain: a run that reaches it has an endless message loop. */
 function runawayStepLimit({ nodes, lastsMs }: Script): number {
@@ -56,7 +56,7 @@ interface RecordedEvents {
 /** Runs a script until the final invariant has been checked, or until the first violation. */
 export function simulate(given: Script | DeedScript, options: RunOptions = {}): Outcome {
   const script = withActionNames(given);
-  const cluster = run(script, options, undefined);
+  const cluster = runScript(script, options, undefined);
   return {
     violation: cluster.violation,
     hash: cluster.history.hash,
@@ -76,12 +76,16 @@ export function simulate(given: Script | DeedScript, options: RunOptions = {}): 
 function toExplicitScript(script: Script, options: RunOptions): Script {
   if (!('faults' in script.events)) return script;
   const recorded: RecordedEvents = { actions: [], net: [] };
-  run(script, { ...options, isTraced: false }, recorded);
+  runScript(script, { ...options, isTraced: false }, recorded);
   const writeErrors = script.events.faults.writeError ?? 0;
   return { ...script, events: { ...recorded, writeErrors } };
 }
 
-function run(script: Script, options: RunOptions, recorded: RecordedEvents | undefined): Cluster {
+function runScript(
+  script: Script,
+  options: RunOptions,
+  recorded: RecordedEvents | undefined,
+): Cluster {
   const { events } = script;
   const isRandom = 'faults' in events;
   const faultEvents = [...(isRandom ? [] : workloadEvents), ...faultEventsOf(options)];
@@ -91,7 +95,7 @@ function run(script: Script, options: RunOptions, recorded: RecordedEvents | und
   const messageFaults: Fates = isRandom
     ? randomFates(script.seed, events.faults)
     : listedFates(events.net);
-  const source = isRandom ? randomActions(faultEvents, events, script) : events.actions;
+  const actionSource = isRandom ? randomActions(faultEvents, events, script) : events.actions;
   cluster.links.fates = messageFaults;
   const writeErrors = isRandom ? (events.faults.writeError ?? 0) : events.writeErrors;
   for (const node of cluster.nodes) node.writeErrors = writeErrors;
@@ -99,9 +103,15 @@ function run(script: Script, options: RunOptions, recorded: RecordedEvents | und
   const maxSteps = Math.min(options.maxSteps ?? Number.POSITIVE_INFINITY, runawayStepLimit(script));
   const { untilMs = Number.POSITIVE_INFINITY } = options;
   const lastsMs = Math.min(script.lastsMs, untilMs);
-  const playOptions = { faultEvents, source, lastsMs, maxSteps, recorded: recorded?.actions };
-  if (playAll(cluster, playOptions) && untilMs >= script.lastsMs)
-    finish(cluster, runawayStepLimit(script), options);
+  const playOptions = {
+    faultEvents,
+    source: actionSource,
+    lastsMs,
+    maxSteps,
+    recorded: recorded?.actions,
+  };
+  if (playActions(cluster, playOptions) && untilMs >= script.lastsMs)
+    healAndSettle(cluster, runawayStepLimit(script), options);
   if (cluster.steps >= runawayStepLimit(script)) {
     cluster.violated('L4', `${cluster.steps} steps in ${cluster.nowMs / 1000} seconds: a storm`);
   }
@@ -116,7 +126,7 @@ interface PlaybackOptions {
   readonly recorded: Action[] | undefined;
 }
 
-function playAll(
+function playActions(
   cluster: Cluster,
   { faultEvents, source, lastsMs, maxSteps, recorded }: PlaybackOptions,
 ): boolean {
@@ -137,32 +147,42 @@ function playAll(
 }
 
 /** The longest time until permanently stopped machines count as silent. */
-function reclaimDueMs({ nodes }: Cluster): number {
+function reclaimDelayMs({ nodes }: Cluster): number {
   if (!nodes.some(({ isGone }) => isGone)) return 0;
   return Math.max(0, ...nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));
 }
 
 /** How long an unused block stays open. Its withdrawal causes writes, and grants to nodes that still wait for space. */
-function withdrawalMs({ nodes }: Cluster): number {
+function blockWithdrawalDelayMs({ nodes }: Cluster): number {
   return Math.max(0, ...nodes.map(({ state }) => state?.tuning.withdrawAfterMs ?? 0));
 }
 
 /**
  * Ends a run: stops the faults, lets the cluster recover, requests a block on each node, and observes a quiet period.
  */
-function finish(cluster: Cluster, maxSteps: number, { operator, fillsPools }: RunOptions): void {
+function healAndSettle(
+  cluster: Cluster,
+  maxSteps: number,
+  { operator, fillsPools }: RunOptions,
+): void {
   cluster.heal();
   for (const node of cluster.nodes) confirmDisk(node);
   startStuckCopiesAlone(cluster);
   if (operator === 'early') followAdvice(cluster, maxSteps);
-  if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, maxSteps)) return;
+  if (!cluster.runUntil(cluster.nowMs + reclaimDelayMs(cluster) + recoveryTimeMs, maxSteps)) return;
   for (const node of cluster.nodes) {
     node.containers.lookAtAll();
     for (const pool of cluster.poolNames) node.take({ type: 'wanted', pool });
   }
-  if (!cluster.runUntil(cluster.nowMs + withdrawalMs(cluster) + settleMs / 2, maxSteps)) return;
+  if (
+    !cluster.runUntil(
+      cluster.nowMs + blockWithdrawalDelayMs(cluster) + recoveryTimeMs / 2,
+      maxSteps,
+    )
+  )
+    return;
   cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
-  if (!cluster.runUntil(cluster.nowMs + settleMs / 2, maxSteps)) return;
+  if (!cluster.runUntil(cluster.nowMs + recoveryTimeMs / 2, maxSteps)) return;
   cluster.settled();
   if (operator !== 'late' && fillsPools !== true) return;
   // End the quiet period, because it forbids the writes that the operator's commands and new containers cause.
@@ -212,7 +232,7 @@ function hourlyRate(event: FaultEvent, { faults, workload }: RandomEvents, rando
 const addWaitMs = 5_500;
 const cooldownMs = 31_000;
 /** The most rounds of container starts, which is enough to fill pools of a few hundred addresses. */
-const maxWaves = 60;
+const maxFillRounds = 60;
 
 /**
  * The last phase of a run with `fillsPools`: containers use up the pools, half of them stop, and as many start on other nodes. Then all
@@ -222,18 +242,22 @@ function fillPools(cluster: World, maxSteps: number): void {
   const random = new Random(cluster.seed, 21);
   const advance = (ms: number): boolean => cluster.runUntil(cluster.nowMs + ms, maxSteps);
   const nodes = cluster.nodes.filter(({ isUp }) => isUp);
-  const running = (): number =>
+  const countContainers = (): number =>
     nodes.reduce((sum, { containers }) => sum + containers.running.length, 0);
   const fill = (): void => {
-    for (let waves = 0, before = -1; waves < maxWaves && running() > before; waves += 1) {
-      before = running();
+    for (
+      let waves = 0, before = -1;
+      waves < maxFillRounds && countContainers() > before;
+      waves += 1
+    ) {
+      before = countContainers();
       for (let count = 1 + random.below(12); count > 0; count -= 1)
         nodes[random.below(nodes.length)]?.containers.add();
       if (!advance(addWaitMs)) return;
     }
   };
   fill();
-  for (let count = running() / 2; count > 0; count -= 1)
+  for (let count = countContainers() / 2; count > 0; count -= 1)
     nodes[random.below(nodes.length)]?.containers.del(random.below(1024));
   if (!advance(cooldownMs)) return;
   fill();

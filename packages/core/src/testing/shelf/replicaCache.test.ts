@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
-import { OwnContent } from '../../replica/content.ts';
+import { UnsharedContent } from '../../replica/content.ts';
 import { freshLedger, network } from '../../replica/fixtures.ts';
 import { createEntryCheck } from '../../replica/plainReplica.ts';
 import { contents, makePlain, samples } from '../../replica/testReplicas.ts';
@@ -46,7 +46,7 @@ function makeShared(shelf: Shelf): readonly SharedReplica[] {
 it('a simulated replica that shares storage has the same contents as an independent one', () => {
   fc.assert(
     fc.property(fc.array(event, { maxLength: 60 }), (events) => {
-      const shared = makeShared(new Shelf(() => OwnContent.empty(freshLedger())));
+      const shared = makeShared(new Shelf(() => UnsharedContent.empty(freshLedger())));
       const alone = names.map((name) => makePlain(name));
       const [theirs, mail]: [Update[], Update[]] = [[], []];
       for (const each of events) {
@@ -66,7 +66,7 @@ it('simulated replicas with equal sets share one copy', () => {
   let made = 0;
   const shelf = new Shelf(() => {
     made += 1;
-    return OwnContent.empty(freshLedger());
+    return UnsharedContent.empty(freshLedger());
   });
   const [first, ...others] = makeShared(shelf) as [SharedReplica, ...SharedReplica[]];
   for (let n = 0; n < 50; n += 1) {

@@ -6,20 +6,20 @@
  * There is one copy per distinct set: two or three while one update spreads, and up to one per node if a thousand nodes
  * publish at once.
  */
-import type { OwnContent } from '../../replica/content.ts';
+import type { UnsharedContent } from '../../replica/content.ts';
 import type { Place } from '../../replica/types.ts';
 
 /** One set of entries, and the number of nodes that share it. */
-export interface Copy {
-  readonly content: OwnContent;
+export interface CachedSet {
+  readonly content: UnsharedContent;
   /** The checksums of all log entries in this copy of the replicated set. They identify the copy. */
-  sums: Sums;
+  sums: Checksums;
   readers: number;
   /** The number of log entries in this copy of the replicated set. */
   size: number;
 }
 
-type Sums = readonly [number, number];
+type Checksums = readonly [number, number];
 
 /** Up to this many new entries are added in place to a copy of the replicated set, if no other node shares it. */
 const maxInPlaceEntries = 64;
@@ -33,20 +33,20 @@ const ignore = (): void => {};
 export class Shelf {
   /** The peak number of copies in use. */
   most = 0;
-  private readonly createContent: () => OwnContent;
-  private readonly copies = new Map<string, Copy>();
-  private readonly unusedCopies = new Set<Copy>();
+  private readonly createContent: () => UnsharedContent;
+  private readonly copies = new Map<string, CachedSet>();
+  private readonly unusedCopies = new Set<CachedSet>();
   /** The number of log entries in the unused copies. */
   private unusedEntryCount = 0;
 
   /** `make` creates an empty replica content for each new copy. */
-  constructor(make: () => OwnContent) {
+  constructor(make: () => UnsharedContent) {
     this.createContent = make;
   }
 
   /** Returns the empty copy of the replicated set, and counts one more node as its reader. */
-  first(): Copy {
-    const empty: Sums = [0, 0];
+  first(): CachedSet {
+    const empty: Checksums = [0, 0];
     return this.addReader(this.copies.get(keyOf(empty)) ?? this.put(this.createEmpty()));
   }
 
@@ -54,7 +54,7 @@ export class Shelf {
    * Moves a node to the shared copy of the replicated set that has the entries of `from` plus `places`. Those positions
    * must be new and leave no gap.
    */
-  goOn(from: Copy, places: readonly Place[]): Copy {
+  goOn(from: CachedSet, places: readonly Place[]): CachedSet {
     const sums = addToChecksums(from.sums, places);
     this.leave(from);
     const cached = this.copies.get(keyOf(sums));
@@ -70,7 +70,7 @@ export class Shelf {
   }
 
   /** Removes a reader from a copy, and evicts the smallest unused copies beyond the limit. */
-  leave(copy: Copy): void {
+  leave(copy: CachedSet): void {
     copy.readers -= 1;
     if (copy.readers > 0) return;
     this.unusedCopies.add(copy);
@@ -83,7 +83,7 @@ export class Shelf {
   }
 
   /** The unused copy that is cheapest to extend to the entries of `from` plus `places`. */
-  private closestUnusedCopy(from: Copy, places: readonly Place[]): Copy {
+  private closestUnusedCopy(from: CachedSet, places: readonly Place[]): CachedSet {
     if (from.readers === 0 && places.length <= maxInPlaceEntries) return from;
     const size = from.size + places.length;
     const logEnds = new Map(places.map(({ client, clock }) => [client, clock + 1]));
@@ -94,28 +94,28 @@ export class Shelf {
     return next ?? this.createEmpty();
   }
 
-  private createEmpty(): Copy {
+  private createEmpty(): CachedSet {
     return { content: this.createContent(), sums: [0, 0], readers: 0, size: 0 };
   }
 
-  private addReader(copy: Copy): Copy {
+  private addReader(copy: CachedSet): CachedSet {
     copy.readers += 1;
     this.markUsed(copy);
     return copy;
   }
 
-  private put(copy: Copy): Copy {
+  private put(copy: CachedSet): CachedSet {
     this.copies.set(keyOf(copy.sums), copy);
     this.most = Math.max(this.most, this.copies.size - this.unusedCopies.size);
     return copy;
   }
 
-  private markUsed(copy: Copy): void {
+  private markUsed(copy: CachedSet): void {
     if (this.unusedCopies.delete(copy)) this.unusedEntryCount -= copy.size;
   }
 
   /** Removes a copy from the cache. */
-  private evict(copy: Copy): void {
+  private evict(copy: CachedSet): void {
     this.markUsed(copy);
     const key = keyOf(copy.sums);
     if (this.copies.get(key) === copy) this.copies.delete(key);
@@ -123,7 +123,11 @@ export class Shelf {
 }
 
 /** True if `copy` is a subset of `other` after the logs of `other` are extended to the positions in `logEnds`. */
-function isSubset(copy: Copy, other: Copy, logEnds: ReadonlyMap<number, number>): boolean {
+function isSubset(
+  copy: CachedSet,
+  other: CachedSet,
+  logEnds: ReadonlyMap<number, number>,
+): boolean {
   const { log } = other.content;
   for (const [client, next] of copy.content.log.vector())
     if (next > log.next(client) && next > (logEnds.get(client) ?? 0)) return false;
@@ -131,13 +135,17 @@ function isSubset(copy: Copy, other: Copy, logEnds: ReadonlyMap<number, number>)
 }
 
 /** The entries of `other` and of `places` that `copy` lacks. */
-function missingEntries(copy: Copy, other: Copy, places: readonly Place[]): readonly Place[] {
+function missingEntries(
+  copy: CachedSet,
+  other: CachedSet,
+  places: readonly Place[],
+): readonly Place[] {
   const { log } = copy.content;
   const newPositions = places.filter(({ client, clock }) => clock >= log.next(client));
   return [...other.content.log.missing(log.vector()), ...newPositions];
 }
 
-function addToChecksums(sums: Sums, places: readonly Place[]): Sums {
+function addToChecksums(sums: Checksums, places: readonly Place[]): Checksums {
   let [one, other] = sums;
   for (const { id, client, clock } of places) {
     const positionHash = Math.imul(client ^ (client / 2 ** 32), 0x9e3779b1) ^ clock;
@@ -148,6 +156,6 @@ function addToChecksums(sums: Sums, places: readonly Place[]): Sums {
   return [one, other];
 }
 
-function keyOf([one, other]: Sums): string {
+function keyOf([one, other]: Checksums): string {
   return `${one} ${other}`;
 }

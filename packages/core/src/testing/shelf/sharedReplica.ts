@@ -1,22 +1,22 @@
 /** A replica for clusters of thousands of nodes, which reuses the state that other nodes have computed. */
 import type { Signer } from '../../crypto/types.ts';
 import type { SignedEntry } from '../../entries/types.ts';
-import type { Content, Taken } from '../../replica/content.ts';
+import type { ReplicaContent, TakenPositions } from '../../replica/content.ts';
 import { ReplicaCore } from '../../replica/core.ts';
 import { clientIdOf } from '../../replica/envelope.ts';
-import { findNonMemberLogs, type Log, type Offer } from '../../replica/log.ts';
+import { type AppendOutcome, findNonMemberLogs, type Log } from '../../replica/log.ts';
 import { type EntryCheck, PlainReplica, plainPacker } from '../../replica/plainReplica.ts';
 import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
-import type { Copy, Shelf } from './replicaCache.ts';
+import type { CachedSet, Shelf } from './replicaCache.ts';
 
 /** An empty change of the view. Shared replicas do not compute the real one, because no simulated node uses it. */
-const emptyChange: Taken['change'] = { changed: [], disputes: [] };
+const emptyChange: TakenPositions['change'] = { changed: [], disputes: [] };
 
 /** One node's entries, as a reference to a copy that other nodes may share. */
-class SharedContent implements Content {
+class SharedContent implements ReplicaContent {
   private readonly cache: Shelf;
-  private copy: Copy;
+  private copy: CachedSet;
 
   constructor(shelf: Shelf) {
     this.cache = shelf;
@@ -36,7 +36,7 @@ class SharedContent implements Content {
     this.cache.leave(this.copy);
   }
 
-  take(...[places, keep, onOffered]: Parameters<Content['take']>): Taken {
+  take(...[places, keep, onOffered]: Parameters<ReplicaContent['take']>): TakenPositions {
     const { set, log } = this;
     const skipped = { gap: 0, taken: 0, stranger: 0 };
     const newPositions: Place[] = [];
@@ -50,10 +50,10 @@ class SharedContent implements Content {
         continue;
       }
       const end = logEnds.get(client) ?? log.next(client);
-      const offer = classifyPosition(log, place, end);
-      if (offer === 'gap' || offer === 'taken') skipped[offer] += 1;
-      onOffered(place, offer);
-      if (offer !== 'new') continue;
+      const positionKind = classifyPosition(log, place, end);
+      if (positionKind === 'gap' || positionKind === 'taken') skipped[positionKind] += 1;
+      onOffered(place, positionKind);
+      if (positionKind !== 'new') continue;
       logEnds.set(client, clock + 1);
       newPositions.push(keep(place, log.at(client, 0)));
       if (!set.has(id)) added.set(id, entry);
@@ -63,7 +63,7 @@ class SharedContent implements Content {
   }
 }
 
-function classifyPosition(log: Log, { client, clock, id }: Place, end: number): Offer {
+function classifyPosition(log: Log, { client, clock, id }: Place, end: number): AppendOutcome {
   if (clock > end) return 'gap';
   if (clock === end) return 'new';
   return (log.at(client, clock)?.id ?? id) === id ? 'known' : 'taken';

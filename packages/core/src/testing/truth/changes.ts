@@ -14,18 +14,22 @@ export function changedHoldings(
   const old = before.holdings;
   const current = after.holdings;
   let start = 0;
-  while (start < old.length && start < current.length && isSame(old[start], current[start]))
+  while (start < old.length && start < current.length && isSameHolding(old[start], current[start]))
     start += 1;
   let oldEnd = old.length;
   let currentEnd = current.length;
-  while (oldEnd > start && currentEnd > start && isSame(old[oldEnd - 1], current[currentEnd - 1])) {
+  while (
+    oldEnd > start &&
+    currentEnd > start &&
+    isSameHolding(old[oldEnd - 1], current[currentEnd - 1])
+  ) {
     oldEnd -= 1;
     currentEnd -= 1;
   }
   return { gone: old.slice(start, oldEnd), come: current.slice(start, currentEnd) };
 }
 
-function isSame(one: Holding | undefined, other: Holding | undefined): boolean {
+function isSameHolding(one: Holding | undefined, other: Holding | undefined): boolean {
   if (one === other) return true;
   return (
     one?.prefix === other?.prefix &&

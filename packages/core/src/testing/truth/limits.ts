@@ -3,7 +3,7 @@
  * does not always issue, so they are not violations. Each is counted in `excused` for the report.
  */
 import { covers, prefixOf } from '../../address/index.ts';
-import { minGuardedMembers } from '../../cluster/register/index.ts';
+import { minMembersForGuardians } from '../../cluster/register/index.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import { isShut, overlapping } from '../../estate/index.ts';
 import type { OutboxEntry } from '../../estate/types.ts';
@@ -26,11 +26,12 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
       if (node === undefined || node.isGone) return false;
       const acceptor = node.disk.acceptors.get(`${member} ${set.epoch}`);
       if (acceptor === undefined) return !rolledBackStores.has(key);
-      const isOrphaned = acceptor.previous?.members.every(
+      const arePriorGuardiansGone = acceptor.previous?.members.every(
         (each) => byStore.get(guardianKey(each))?.isGone,
       );
       const missedSeed =
-        acceptor.accepted === undefined && (rolledBackStores.has(key) || isOrphaned === true);
+        acceptor.accepted === undefined &&
+        (rolledBackStores.has(key) || arePriorGuardiansGone === true);
       if (missedSeed && !isReconfigurationStored(cluster, member, set.epoch)) return false;
       return acceptor.abstains === undefined;
     });
@@ -81,8 +82,8 @@ export function hearsTooFew(cluster: World): boolean {
 export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten } = countMembers(cluster);
   const isAlone = cluster.registers.setsOf(member).every(({ members }) => members.length === 1);
-  if (!isAlone || unforgotten < minGuardedMembers) return false;
-  return isFenced(cluster, member) && recordExcuse(cluster, barredMemberLimit);
+  if (!isAlone || unforgotten < minMembersForGuardians) return false;
+  return isFenced(cluster, member) && recordExcuse(cluster, barredMemberExcuse);
 }
 
 /** The number of members that are not forgotten, and how many of them are up. */
@@ -159,7 +160,7 @@ export function isKeptByLeavers(cluster: World, member: string): boolean {
   );
   const staying = runningNodes.filter(({ disk }) => disk.register.estate.sealed !== true);
   const limitApplies =
-    staying.length < minGuardedMembers &&
+    staying.length < minMembersForGuardians &&
     !staying.some((node) => guardians.some((guardian) => guardian.member === node.member));
   return limitApplies && recordExcuse(cluster, 'a register that only leaving members keep');
 }
@@ -176,12 +177,12 @@ export function isBehindDoubleGrant(
   );
 }
 
-const barredMemberLimit = 'a member that returned after others had fenced it for a census';
+const barredMemberExcuse = 'a member that returned after others had fenced it for a census';
 
 /** True if `member` has barred grants with `other` for a census. That is permanent, even if the census fails. */
 export function hasShutOut(cluster: World, member: string, other: string): boolean {
   const limitApplies = cluster.registers.of(member).some((estate) => isShut(estate, other));
-  return limitApplies && recordExcuse(cluster, barredMemberLimit);
+  return limitApplies && recordExcuse(cluster, barredMemberExcuse);
 }
 
 function recordExcuse({ excused }: World, limit: string): true {

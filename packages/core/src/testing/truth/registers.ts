@@ -80,10 +80,10 @@ export class SimRegisters implements Registers<Machine> {
   }
 
   all(): readonly Estate[] {
-    const guarded = [...this.guardedRegisters.values()].flatMap(
+    const guardedEstates = [...this.guardedRegisters.values()].flatMap(
       ({ latest }) => latest?.estate ?? [],
     );
-    return [...this.unguardedEstates.values(), ...guarded];
+    return [...this.unguardedEstates.values(), ...guardedEstates];
   }
 
   of(member: string): readonly Estate[] {
@@ -126,20 +126,21 @@ export class SimRegisters implements Registers<Machine> {
         `two values of version ${version} of the register of ${owner} are decided: S2 and S3 require exactly one`,
       );
     }
-    const order = latest && (set.epoch - latest.epoch || compareBallots(ballot, latest.ballot));
+    const ballotOrder =
+      latest && (set.epoch - latest.epoch || compareBallots(ballot, latest.ballot));
     if (
       latest !== undefined &&
-      order !== undefined &&
+      ballotOrder !== undefined &&
       !this.isReplacedByCensus(owner, set, latest)
     ) {
       const isOlder = version < latest.version;
-      if (order > 0 ? isOlder : version > latest.version) {
+      if (ballotOrder > 0 ? isOlder : version > latest.version) {
         return this.cluster.violated(
           'linearizable',
           `the register of ${owner} decided version ${version} in ${ballotText(set.epoch, ballot)} and ${latest.version} in ${ballotText(latest.epoch, latest.ballot)}: one of the two decisions was lost`,
         );
       }
-      if (order <= 0) return;
+      if (ballotOrder <= 0) return;
     }
     const sets = next === undefined ? [set] : [set, next];
     register.latest = { epoch: set.epoch, ballot, version, estate: value, sets };

@@ -17,10 +17,12 @@ import {
   Space,
 } from '../contract/index.ts';
 
-type Kind = 'whole number' | 'number' | `number of ${string}`;
+type NumberKind = 'whole number' | 'number' | `number of ${string}`;
 
 /** All cluster options. Numeric ones have their kind and their minimum. */
-const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number] | undefined>> = {
+const optionKinds: Readonly<
+  Record<keyof ClusterOptions, readonly [NumberKind, number] | undefined>
+> = {
   pools: undefined,
   spare: undefined,
   founders: ['whole number', 1],
@@ -59,7 +61,7 @@ export const optionNames: readonly string[] = Object.keys(optionKinds);
 /** The most blocks in a simulated cluster, which is the most entries that a `Map` can hold. */
 const maxBlocks = 2 ** 24;
 
-const hooks = Object.keys(groupByHook([]));
+const checkerHookNames = Object.keys(groupByHook([]));
 
 /** Invariants that the simulator checks itself, whichever checkers are configured. */
 const builtInInvariants = ['S5', 'S8', 'L4', 'L5', 'linearizable', 'own'];
@@ -123,9 +125,15 @@ function checkHooks(checker: Checker): void {
   const isFunction = (name: string): boolean =>
     typeof checker[name as keyof Checker] === 'function';
   const { invariant } = checker;
-  mustKnow(`hook of checker ${invariant}`, Object.keys(checker).filter(isFunction), hooks);
-  if (hooks.some(isFunction)) return;
-  throw new Error(`checker ${invariant} has no hook: give it one of ${hooks.join(', ')}`);
+  mustKnow(
+    `hook of checker ${invariant}`,
+    Object.keys(checker).filter(isFunction),
+    checkerHookNames,
+  );
+  if (checkerHookNames.some(isFunction)) return;
+  throw new Error(
+    `checker ${invariant} has no hook: give it one of ${checkerHookNames.join(', ')}`,
+  );
 }
 
 /** Throws if a script has an unknown event, an invalid rate, or an action after its end. */
@@ -176,7 +184,7 @@ export function mustKnow(
 }
 
 /** Throws unless the value is a number of this kind, and at least `least`. */
-export function mustBe(kind: Kind, name: string, value: unknown, least: number = 0): void {
+export function mustBe(kind: NumberKind, name: string, value: unknown, least: number = 0): void {
   const isValidNumber =
     kind === 'whole number' ? Number.isSafeInteger(value) : Number.isFinite(value);
   if (isValidNumber && (value as number) >= least) return;
@@ -185,7 +193,7 @@ export function mustBe(kind: Kind, name: string, value: unknown, least: number =
 }
 
 /** The names of a checker's hooks. */
-export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
+export type CheckerHook = Exclude<keyof Checker, 'invariant' | 'says'>;
 
 /**
  * Groups the checkers by hook, in the given order. That saves time, because most checkers handle only one kind of
@@ -193,8 +201,8 @@ export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
  */
 export function groupByHook(
   checkers: readonly Checker[],
-): Readonly<Record<Hook, readonly Checker[]>> {
-  const checkersWith = (hook: Hook): readonly Checker[] =>
+): Readonly<Record<CheckerHook, readonly Checker[]>> {
+  const checkersWith = (hook: CheckerHook): readonly Checker[] =>
     checkers.filter((each) => each[hook] !== undefined);
   return {
     claimed: checkersWith('claimed'),

@@ -29,7 +29,7 @@ import {
 import { firstWallMs, ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
 import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
-import { checkClusterOptions, groupByHook, type Hook, mustBe } from './checkRun.ts';
+import { type CheckerHook, checkClusterOptions, groupByHook, mustBe } from './checkRun.ts';
 import { Coverage } from './coverage.ts';
 import {
   buildGenesis,
@@ -83,7 +83,7 @@ export class Cluster implements World<SimNode> {
   quiet: Quiet | undefined;
   healedAtMs: number | undefined;
   private readonly queue = new EventQueue<() => void>();
-  private readonly checkersByHook: Readonly<Record<Hook, readonly Checker[]>>;
+  private readonly checkersByHook: Readonly<Record<CheckerHook, readonly Checker[]>>;
   private readonly options: ClusterOptions;
   private readonly byMember = new Map<string, SimNode[]>();
   private readonly random: Random;

@@ -4,10 +4,10 @@ import type { Machine, World } from '../contract/index.ts';
 import { codeOf } from './history.ts';
 
 /** The one-way trips that a connection needs: TCP, encryption and protocol negotiation. */
-const tripsToConnect = 6;
+const oneWayTripsToConnect = 6;
 
 /** The latencies of one cluster. */
-export class Latency {
+export class LatencyModel {
   private readonly cluster: Pick<World, 'seed'>;
   private readonly linkMs: number | undefined;
 
@@ -26,7 +26,9 @@ export class Latency {
   /** The time to connect two machines. Without `linkMs`, it is random up to `maxMs`. */
   dialMs(from: Machine, to: Machine, salt: number, maxMs: number): number {
     const jitter = this.draw(from, to, salt);
-    return this.linkMs === undefined ? 1 + jitter * maxMs : this.linkMs * tripsToConnect + jitter;
+    return this.linkMs === undefined
+      ? 1 + jitter * maxMs
+      : this.linkMs * oneWayTripsToConnect + jitter;
   }
 
   /** Uniform in [0, 1), and fixed for a pair of machines, a `salt`, and one start of the first machine's agent. */

@@ -16,14 +16,14 @@ import type {
   World,
 } from '../contract/index.ts';
 import { describeInput } from './history.ts';
-import { Latency } from './latency.ts';
+import { LatencyModel } from './latency.ts';
 import { LinkTable, pairId } from './linkTable.ts';
-import { Peering } from './peering.ts';
-import { Relay } from './relay.ts';
+import { PeeringModel } from './peering.ts';
+import { GossipRelay } from './relay.ts';
 
 const maxConcurrentUpdates = 2;
 /** The number of hops in which an update reaches all of 5,000 nodes. */
-const hopsToReachAll = 15;
+const maxGossipHops = 15;
 
 /**
  * Limits how many updates spread at once, so that nodes can keep sharing replicas. Further updates wait at their
@@ -39,7 +39,7 @@ class GossipThrottle {
   /** `linkMs`: how long a message travels. */
   constructor(cluster: Pick<World, 'nowMs' | 'at'>, linkMs: number) {
     this.cluster = cluster;
-    this.spreadDurationMs = hopsToReachAll * linkMs;
+    this.spreadDurationMs = maxGossipHops * linkMs;
   }
 
   /** Calls `startSpreading` as soon as another update may spread, in the order of these calls. */
@@ -71,7 +71,7 @@ class RecentMessages {
   }
 }
 
-type Options = Pick<ClusterOptions, 'tokenPlaces' | 'linkMs' | 'counts' | 'isGossipPaced'>;
+type LinkOptions = Pick<ClusterOptions, 'tokenPlaces' | 'linkMs' | 'counts' | 'isGossipPaced'>;
 
 /** All connections of a cluster. */
 export class SimLinks implements Links {
@@ -81,23 +81,23 @@ export class SimLinks implements Links {
   overhears: ((to: Machine, record: SignedRecord) => void) | undefined;
   readonly cluster: World;
   private readonly linkTable = new LinkTable();
-  private readonly options: Options;
-  /** @internal */ readonly latency: Latency;
+  private readonly options: LinkOptions;
+  /** @internal */ readonly latency: LatencyModel;
   /** Decides which nodes stay connected to each other. */
-  private readonly peering: Peering;
-  private readonly relay: Relay;
+  private readonly peering: PeeringModel;
+  private readonly relay: GossipRelay;
   private readonly throttle: GossipThrottle | undefined;
   private readonly recentMessages = new RecentMessages();
 
   /** @internal */
-  constructor(cluster: World, messageFaults: Fates, options: Options) {
+  constructor(cluster: World, messageFaults: Fates, options: LinkOptions) {
     this.cluster = cluster;
     this.fates = messageFaults;
     this.options = options;
-    this.latency = new Latency(cluster, options.linkMs);
-    this.peering = new Peering(this, options.tokenPlaces);
+    this.latency = new LatencyModel(cluster, options.linkMs);
+    this.peering = new PeeringModel(this, options.tokenPlaces);
     if (options.isGossipPaced) this.throttle = new GossipThrottle(cluster, options.linkMs ?? 1);
-    this.relay = new Relay({
+    this.relay = new GossipRelay({
       peersOf: (node) => this.peersOf(node),
       latencyMs: (from, to) => this.latency.messageMs(pairId(from, to)),
       send: (from, to, payload) => this.sendPayload(from, to, payload),
@@ -193,10 +193,10 @@ export class SimLinks implements Links {
   }
 
   refuseDials(node: Machine, isRefused: (from: Machine) => boolean): () => void {
-    const refusal = (from: Machine, to: Machine): boolean => to === node && isRefused(from);
-    this.linkTable.dialFilters.add(refusal);
+    const dialFilter = (from: Machine, to: Machine): boolean => to === node && isRefused(from);
+    this.linkTable.dialFilters.add(dialFilter);
     return () => {
-      if (!this.linkTable.dialFilters.delete(refusal)) return;
+      if (!this.linkTable.dialFilters.delete(dialFilter)) return;
       for (const other of this.cluster.nodes) this.connect(other, node);
     };
   }
@@ -261,7 +261,7 @@ export class SimLinks implements Links {
   }
 
   private sendPayload(from: Machine, to: Machine, payload: Exclude<Parcel, { ids: number }>): void {
-    const n = this.linkTable.get(from, to).sent;
+    const messageNumber = this.linkTable.get(from, to).sent;
     this.sent += 1;
     this.options.counts?.(payload);
     const input: Input =
@@ -269,7 +269,7 @@ export class SimLinks implements Links {
         ? { type: 'message', from: from.member, message: payload.message }
         : { type: 'gossip', from: from.member, update: payload.update };
     if (this.transmit(from, to, () => this.deliver(from, to, input)))
-      this.recentMessages.remember(to, input, n);
+      this.recentMessages.remember(to, input, messageNumber);
   }
 
   /** Applies the network's faults to one message, and schedules its arrivals. Returns false if it is lost. */

@@ -3,26 +3,26 @@
  * keeps dialling its chosen peers, and other connections close when they are idle.
  */
 import type { Machine, World } from '../contract/index.ts';
-import type { Latency } from './latency.ts';
+import type { LatencyModel } from './latency.ts';
 
 /** The idle timeout of a connection that neither node wants to keep, in milliseconds. */
 const idleTimeoutMs = 60_000;
 /** The interval at which a node redials its disconnected permanent peers, in milliseconds. */
 const redialIntervalMs = 5_000;
 
-/** The operations on connections that `Peering` needs. */
+/** The operations on connections that `PeeringModel` needs. */
 interface Connections {
   readonly cluster: World;
   areLinked(one: Machine, other: Machine): boolean;
   connect(one: Machine, other: Machine): void;
   disconnect(one: Machine, other: Machine): void;
   lastMessageMs(one: Machine, other: Machine): number;
-  readonly latency: Latency;
+  readonly latency: LatencyModel;
   peersOf(node: Machine): readonly Machine[];
 }
 
 /** Decides which nodes dial each other, and which connections stay open. */
-export class Peering {
+export class PeeringModel {
   private readonly connections: Connections;
   private readonly initialPeerCount: number;
   /** The permanent peers of each node that stays connected to only some members. */
@@ -69,10 +69,11 @@ export class Peering {
       for (const other of connections.cluster.nodes) this.dialSoon(node, other);
       return;
     }
-    const isFirst = !this.permanentPeers.has(node);
+    const isFirstPeerChoice = !this.permanentPeers.has(node);
     this.permanentPeers.set(node, new Set(to));
-    if (isFirst) for (const other of connections.peersOf(node)) this.startIdleTimer(node, other);
-    this.redial(node, node.life, isFirst);
+    if (isFirstPeerChoice)
+      for (const other of connections.peersOf(node)) this.startIdleTimer(node, other);
+    this.redial(node, node.life, isFirstPeerChoice);
   }
 
   /**

@@ -14,7 +14,7 @@ import type { Update } from '../../replica/types.ts';
 import { mixed } from '../chance/index.ts';
 import type { Machine, Parcel, World } from '../contract/index.ts';
 
-type Gossip = Extract<Input, { type: 'gossip' }>;
+type GossipInput = Extract<Input, { type: 'gossip' }>;
 type GossipPayload = Extract<Parcel, { update: Update }>;
 
 /** The assumed size of a compressed entry, because simulated updates are never encoded. */
@@ -64,7 +64,7 @@ interface GossipState {
 }
 
 /** Spreads updates through the gossip meshes of all nodes. */
-export class Relay {
+export class GossipRelay {
   private readonly network: GossipNetwork;
   /** For each update, when each node accepted it, by node index. */
   private readonly acceptTimes = new WeakMap<object, number[]>();
@@ -95,7 +95,7 @@ export class Relay {
     const missing = Math.max(0, meshSize.wanted - ownMesh.length);
     const peers =
       missing === 0 ? ownMesh : [...ownMesh, ...this.pickRandomPeers(author, others, missing)];
-    for (const to of peers) this.batchesOf(author).publish(to, update, sizeOf(update));
+    for (const to of peers) this.batchesOf(author).publish(to, update, updateSizeBytes(update));
   }
 
   /** Keeps the current node from forwarding the gossip that it is processing. */
@@ -104,7 +104,7 @@ export class Relay {
   }
 
   /** Delivers gossip to a node that lacks it, and forwards it if the node accepts it. */
-  deliver(from: Machine, to: Machine, gossip: Gossip): void {
+  deliver(from: Machine, to: Machine, gossip: GossipInput): void {
     const { update } = gossip;
     const { network } = this;
     if (this.acceptTimesOf(update)[to.index] !== undefined) return;
@@ -113,7 +113,7 @@ export class Relay {
     if (this.isRefused || !to.isUp || to.pausedUntilMs > network.cluster.nowMs) return;
     this.markAccepted(to, update);
     for (const next of this.meshOf(to)) {
-      if (next !== from) this.batchesOf(to).forward(next, update, sizeOf(update));
+      if (next !== from) this.batchesOf(to).forward(next, update, updateSizeBytes(update));
     }
   }
 
@@ -169,7 +169,7 @@ export class Relay {
     if (gossipState === undefined) {
       gossipState = {
         mesh: new Set(),
-        phaseMs: phaseMs(node),
+        phaseMs: timerOffsetMs(node),
         lastHeartbeat: -1,
         drawCount: 0,
         recentUpdates: [],
@@ -187,11 +187,11 @@ export class Relay {
    */
   private meshOf(node: Machine): readonly Machine[] {
     const { cluster } = this.network;
-    const scan = Math.floor(cluster.nowMs / scanIntervalMs);
+    const scanNumber = Math.floor(cluster.nowMs / scanIntervalMs);
     // Skip dead machines, which are the majority in a long run with replacements.
-    if (scan !== this.lastScan)
+    if (scanNumber !== this.lastScan)
       for (const each of cluster.nodes) if (each.isUp || !each.isGone) this.refillMesh(each);
-    this.lastScan = scan;
+    this.lastScan = scanNumber;
     this.refillMesh(node);
     const peers = this.network.peersOf(node);
     return [...this.gossipStateOf(node).mesh].filter((each) => peers.includes(each));
@@ -283,11 +283,11 @@ export class Relay {
   }
 }
 
-function sizeOf(update: Update): number {
+function updateSizeBytes(update: Update): number {
   return update instanceof Uint8Array ? update.length : entryBytes * update.places.length;
 }
 
 /** The offset of a node's one-second gossip timer, so that nodes do not all fire together. */
-function phaseMs(node: Machine): number {
+function timerOffsetMs(node: Machine): number {
   return mixed(node.cluster.seed, node.index, 0, 31) % heartbeatMs;
 }

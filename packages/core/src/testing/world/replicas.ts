@@ -25,7 +25,7 @@ import { Admissions } from '../../membership/index.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Pool, Properties } from '../../pool/types.ts';
 import { adoptCheckpoint } from '../../replica/checkpoints.ts';
-import { OwnContent } from '../../replica/content.ts';
+import { UnsharedContent } from '../../replica/content.ts';
 import {
   createEntryCheck,
   createLedger,
@@ -157,7 +157,7 @@ export class SimReplicas implements Replicas {
     this.rules = sharedRules(this.network, fakeVerify);
     this.encoding = encoding ?? plainEncoding;
     if (areReplicasShared)
-      this.shelf = new Shelf(() => OwnContent.empty(this.ledger(), fakeDigest));
+      this.shelf = new Shelf(() => UnsharedContent.empty(this.ledger(), fakeDigest));
   }
 
   load(signer: Signer, disk: Disk): Replica {

@@ -1,6 +1,6 @@
 import type { Message } from '@hedgerow/core/cluster';
 import { expect, it } from 'vitest';
-import { Guests } from './access.ts';
+import { GuestTracker } from './access.ts';
 
 function setUp() {
   const members = new Set(['member']);
@@ -11,7 +11,7 @@ function setUp() {
   };
   const checkpoint = { id: 'own', base: { tombstones: new Set(['retired', 'revoked']) } };
   const env = { nowMs: 0, replica: { admissions, checkpoint } };
-  const guests = new Guests(env as never, { checkpoints: { reports } } as never);
+  const guests = new GuestTracker(env as never, { checkpoints: { reports } } as never);
   const greet = (peer: string, id?: string): void =>
     guests.onMessage(peer, { type: 'hello', checkpoint: id } as Message);
   return { guests, greet, env, members, reports };

@@ -20,7 +20,7 @@ const reconnectThresholdMs = 2_000;
  * retired member needs the checkpoint to learn that its membership has ended. A new member may have its admission in a
  * later checkpoint than this node's.
  */
-export class Guests {
+export class GuestTracker {
   readonly #env: Pick<Env, 'replica' | 'nowMs'>;
   readonly #state: Pick<NodeState, 'checkpoints'>;
   /** Connected non-members whose `hello` named another checkpoint, and when. */

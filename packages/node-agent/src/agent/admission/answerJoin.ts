@@ -20,14 +20,14 @@ import {
   refuseRevoked,
   validateInvitation,
 } from '../../identity/token/index.ts';
-import { authorityKeyPath, type State } from '../../store/index.ts';
+import { authorityKeyPath, type OpenedState } from '../../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
 import { checkJoinerLevel } from './levels.ts';
 
 /** The parts of a running agent that answering a join needs. */
 export interface JoinContext {
   readonly options: { readonly stateDir: string };
-  readonly state: State;
+  readonly state: OpenedState;
   readonly env: Env;
   readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
@@ -41,7 +41,7 @@ export interface JoinContext {
 const maxJoinsPerToken = 1024;
 
 /** A refusal names at most this many members. */
-const maxNamedMembers = 8;
+const maxMembersInMessage = 8;
 
 /** A joining node is redirected to at most this many addresses of sponsors. */
 const maxRedirectAddresses = 32;
@@ -64,7 +64,7 @@ export function answerJoin(
   // A known member needs no token, unless it asks for the authority key with a voucher.
   if (existingProof !== undefined && voucher === undefined) {
     return levelCheck.ok || signed === undefined
-      ? welcome(context, existingProof)
+      ? welcomeAnswer(context, existingProof)
       : refusalAnswer(levelCheck.error);
   }
   if (signed === undefined || admissions.isRevoked(peer) || isRetired(context.env.replica, peer)) {
@@ -81,10 +81,10 @@ export function answerJoin(
     return redirectToSponsors(context, invitation);
   const redeemed = voucher ? redeemVoucher(context, invitation, voucher) : ok({});
   if (!redeemed.ok) return refusalAnswer(redeemed.error);
-  const used = recordTokenUse(context, peer, signed, invitation);
-  if (!used.ok) return refusalAnswer(used.error);
-  const admitted = existingProof ?? admit(context, peer, invitation, remoteAddress);
-  return { ...welcome(context, admitted), ...redeemed.value };
+  const useRecorded = recordTokenUse(context, peer, signed, invitation);
+  if (!useRecorded.ok) return refusalAnswer(useRecorded.error);
+  const membershipProof = existingProof ?? admit(context, peer, invitation, remoteAddress);
+  return { ...welcomeAnswer(context, membershipProof), ...redeemed.value };
 }
 
 /** Returns the seed of the authority key that created the voucher, if this node stores that key. Code: `token-issuer`. */
@@ -117,7 +117,7 @@ function recordTokenUse(
   if (members.includes(member) || members.length < max) {
     return state.store.recordToken({ id, invitation: signed }, member);
   }
-  const memberList = members.length > maxNamedMembers ? 'as many' : members.join(', ');
+  const memberList = members.length > maxMembersInMessage ? 'as many' : members.join(', ');
   return refuse(
     'token-used',
     `The token was valid for ${max} ${max === 1 ? 'member' : 'members'}, and ${memberList} joined with it. Create a new one on a founder or a ` +
@@ -146,7 +146,7 @@ function admit(
   return [...(env.replica.admissions.proofOf(signer.member) ?? []), admission];
 }
 
-function welcome({ state }: JoinContext, proof: readonly MembershipEntry[]): JoinAnswer {
+function welcomeAnswer({ state }: JoinContext, proof: readonly MembershipEntry[]): JoinAnswer {
   const { genesis } = state.store.identity;
   return { kind: 'welcome', genesis, proof: proof.map((entry) => encodeEntry(entry)) };
 }

@@ -26,7 +26,7 @@ export interface OutdatedMembers {
 }
 
 /** A refusal names at most this many members in each list. */
-const maxNamedMembers = 20;
+const maxMembersInMessage = 20;
 
 /** The members other than `self` below `level`, including those that were admitted and never started. */
 export function membersBelowLevel(
@@ -55,7 +55,11 @@ export function outdatedMembers({ env, shell }: LevelContext, level: number): Ou
  * Refuses a change that needs `level` while a member may be below it. `change` begins a sentence. Codes: `too-old`, or
  * `version-unknown` if none of those members is connected.
  */
-export function checkLevel(context: LevelContext, level: number, change: string): Result<void> {
+export function checkFeatureLevel(
+  context: LevelContext,
+  level: number,
+  change: string,
+): Result<void> {
   const { members, levels } = context.env.replica;
   // Skip the check if the replicated set already needs this level. Every member that can read the set then has the
   // level, whether or not it has announced that.
@@ -64,7 +68,7 @@ export function checkLevel(context: LevelContext, level: number, change: string)
   if (old.length + unknown.length === 0) return ok(undefined);
   const formatNames = (list: readonly MemberId[]): string => {
     const names = list.map((member) => members.get(member)?.name || shortId(member)).sort();
-    return formatList(names, maxNamedMembers);
+    return formatList(names, maxMembersInMessage);
   };
   const sentences = [
     `${change} needs this version of Hedgerow on every host: an older agent would stop following the cluster.`,
@@ -87,11 +91,11 @@ export function checkJoinerLevel(
   level: number,
   hasRevisions = false,
 ): Result<void> {
-  const needed = Math.max(replica.levels?.needed ?? 0, hasRevisions ? nameValueLevel : 0);
+  const neededLevel = Math.max(replica.levels?.needed ?? 0, hasRevisions ? nameValueLevel : 0);
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
-  if (!lacksCheckpoints && level >= needed) return ok(undefined);
+  if (!lacksCheckpoints && level >= neededLevel) return ok(undefined);
   let why = 'whose pools have settings or durable addresses';
-  if (needed >= encryptionLevel) why = 'whose hosts have WireGuard keys';
+  if (neededLevel >= encryptionLevel) why = 'whose hosts have WireGuard keys';
   if (lacksCheckpoints) why = 'whose history has been replaced by a checkpoint';
   return refuse(
     'too-old',

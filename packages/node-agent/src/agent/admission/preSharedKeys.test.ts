@@ -1,8 +1,8 @@
 import { must, ok } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
 import { createKey, signerOf, signKeyRing } from '../../identity/keys/index.ts';
-import type { State } from '../../store/index.ts';
-import { PreSharedKeys, renewKey } from './preSharedKeys.ts';
+import type { OpenedState } from '../../store/index.ts';
+import { addTokenKey, PreSharedKeys } from './preSharedKeys.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;
 const operator = createKey();
@@ -11,7 +11,7 @@ const other = createKey();
 
 interface Node {
   readonly keys: PreSharedKeys;
-  readonly state: State;
+  readonly state: OpenedState;
   /** The members that an authority has revoked. */
   readonly revoked: Set<string>;
   /** The same disk, after a restart. */
@@ -33,7 +33,7 @@ function node(self = operator): Node {
     mayOrder: (member: string) => members.includes(member) && !revoked.has(member),
   };
   const registers = { isGone: () => false };
-  const state = { store, key: self } as unknown as State;
+  const state = { store, key: self } as unknown as OpenedState;
   const parts = { state, env: { replica: { admissions, registers } }, log: {} };
   const again = (): PreSharedKeys =>
     must(PreSharedKeys.open(parts as unknown as Parameters<typeof PreSharedKeys.open>[0]));
@@ -113,7 +113,7 @@ describe('the pre-shared key in a token that an existing member receives', () =>
     must(one.keys.rotate(false));
     meet(one.keys, two.keys);
     const before = two.keys.keys;
-    expect(must(renewKey(two.state, given))).toBe(true);
+    expect(must(addTokenKey(two.state, given))).toBe(true);
     const started = two.again();
     expect(started.keys).toEqual([...before, given]);
     meet(one.keys, started);
@@ -123,7 +123,7 @@ describe('the pre-shared key in a token that an existing member receives', () =>
 
   it('changes nothing if the member already has it', () => {
     const { state, keys } = node();
-    expect(must(renewKey(state, new Uint8Array(32)))).toBe(false);
+    expect(must(addTokenKey(state, new Uint8Array(32)))).toBe(false);
     expect(keys.keys).toHaveLength(1);
   });
 });

@@ -14,7 +14,7 @@ import {
   signKeyRing,
   verify,
 } from '../../identity/keys/index.ts';
-import type { State } from '../../store/index.ts';
+import type { OpenedState } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { JoinContext } from './answerJoin.ts';
 
@@ -26,7 +26,7 @@ const tokenKeyNote = 'pre-shared key of a token';
  */
 const maxMissedRotations = 1024;
 
-type Parts = Pick<JoinContext, 'state' | 'env' | 'log'>;
+type KeyDependencies = Pick<JoinContext, 'state' | 'env' | 'log'>;
 
 /** A list of keys with its signer. `encodedRing` is the signed encoding that members exchange. */
 interface SignedKeyRing {
@@ -38,13 +38,13 @@ interface SignedKeyRing {
 /** The keys in the database. */
 interface StoredKeys {
   readonly signed: SignedKeyRing | undefined;
-  /** The key that `renewKey` took from a token. It is kept until another member confirms this node's keys. */
+  /** The key that `addTokenKey` took from a token. It is kept until another member confirms this node's keys. */
   readonly tokenKey: Uint8Array | undefined;
 }
 
 /** This node's pre-shared keys, and the members that have confirmed them. */
 export class PreSharedKeys {
-  readonly #parts: Parts;
+  readonly #parts: KeyDependencies;
   /** The latest signed list of keys. It is undefined before the first rotation. */
   #signedRing: SignedKeyRing | undefined;
   #tokenKey: Uint8Array | undefined;
@@ -53,14 +53,14 @@ export class PreSharedKeys {
   /** Members that have confirmed the current keys. */
   #confirmedMembers = new Set<MemberId>();
 
-  private constructor(parts: Parts, { signed, tokenKey }: StoredKeys) {
+  private constructor(parts: KeyDependencies, { signed, tokenKey }: StoredKeys) {
     this.#parts = parts;
     this.#signedRing = signed;
     this.#tokenKey = tokenKey;
   }
 
   /** Loads the keys from the database. */
-  static open(parts: Parts): Result<PreSharedKeys> {
+  static open(parts: KeyDependencies): Result<PreSharedKeys> {
     const stored = storedKeys(parts.state);
     return stored.ok ? ok(new PreSharedKeys(parts, stored.value)) : stored;
   }
@@ -107,9 +107,9 @@ export class PreSharedKeys {
   /** This node's keys, if a member has sent those of an earlier generation. That member may have missed the end of a rotation. */
   ringIfNewerThan(encodedRing: Uint8Array): Uint8Array | undefined {
     const decoded = readKeyRing(encodedRing, this.#parts.state.store.identity.network, verify);
-    const own = this.#signedRing;
-    return decoded && own && decoded.ring.generation < own.ring.generation
-      ? own.encodedRing
+    const ownRing = this.#signedRing;
+    return decoded && ownRing && decoded.ring.generation < ownRing.ring.generation
+      ? ownRing.encodedRing
       : undefined;
   }
 
@@ -121,12 +121,12 @@ export class PreSharedKeys {
     const refusal = this.#rotationRefusal(signer.member, endsRotation, keys.length);
     if (refusal !== undefined) return refusal;
     // A restarted rotation keeps both earlier keys: a member that was off during the first attempt has only the oldest.
-    const next = endsRotation
+    const nextKeys = endsRotation
       ? keys.slice(0, 1)
       : [new Uint8Array(randomBytes(32)), ...keys.slice(0, 2)];
     const generation =
       Math.max(this.#signedRing?.ring.generation ?? 0, this.#highestGeneration) + 1;
-    const ring = { generation, keys: next };
+    const ring = { generation, keys: nextKeys };
     const encodedRing = signKeyRing(signer, state.store.identity.network, ring);
     return this.#saveRing({ ring, signer: signer.member, encodedRing });
   }
@@ -202,7 +202,7 @@ export class PreSharedKeys {
   }
 }
 
-function storedKeys({ store }: State): Result<StoredKeys> {
+function storedKeys({ store }: OpenedState): Result<StoredKeys> {
   const tokenKey = store.note(tokenKeyNote);
   if (!tokenKey.ok) return tokenKey;
   const ring = store.note(keyRingNote);
@@ -216,18 +216,21 @@ function storedKeys({ store }: State): Result<StoredKeys> {
 }
 
 /** The keys that a node accepts, given what it has stored. */
-function acceptedKeys({ store }: State, { signed, tokenKey }: StoredKeys): readonly Uint8Array[] {
-  const known = signed?.ring.keys ?? [store.identity.psk];
-  if (tokenKey === undefined) return known;
+function acceptedKeys(
+  { store }: OpenedState,
+  { signed, tokenKey }: StoredKeys,
+): readonly Uint8Array[] {
+  const knownKeys = signed?.ring.keys ?? [store.identity.psk];
+  if (tokenKey === undefined) return knownKeys;
   // The token's key goes last, because it may be older than the others.
-  return [...known.filter((key) => compareBytes(key, tokenKey) !== 0), tokenKey];
+  return [...knownKeys.filter((key) => compareBytes(key, tokenKey) !== 0), tokenKey];
 }
 
 /**
  * Adds a token's key to a stopped member that missed a rotation. Returns false if the member already had it. The
  * earlier keys stay until other members confirm which are current, because the token may be the older one.
  */
-export function renewKey(state: State, psk: Uint8Array): Result<boolean> {
+export function addTokenKey(state: OpenedState, psk: Uint8Array): Result<boolean> {
   const stored = storedKeys(state);
   if (!stored.ok) return stored;
   if (acceptedKeys(state, stored.value).some((key) => compareBytes(key, psk) === 0))

@@ -1,6 +1,6 @@
 // The safeguards are tested through their caller, in integrations/controller/decide.test.ts.
 import { expect, test } from 'vitest';
-import { dueToForget, type ForgetHistory } from './policy.ts';
+import { decideForgets, type ForgetHistory } from './policy.ts';
 
 test('without an inventory of machines, a member is due to be forgotten once it was unreachable for the given time', () => {
   const peers = [
@@ -10,7 +10,7 @@ test('without an inventory of machines, a member is due to be forgotten once it 
   let memory: ForgetHistory = { gone: {}, forgotten: {} };
   const dueAfter = (elapsedMs: number): readonly string[] => {
     const seen = { status: { name: 'me', peers }, elapsedMs, forgetAfterMs: 60_000 };
-    const verdict = dueToForget(memory, seen, () => 'absent');
+    const verdict = decideForgets(memory, seen, () => 'absent');
     memory = verdict.memory;
     return verdict.forget.map(({ name }) => name);
   };

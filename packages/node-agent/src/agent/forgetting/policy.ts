@@ -29,7 +29,7 @@ export interface ForgetHistory {
 type HostPresence = 'present' | 'absent' | 'off' | 'untracked';
 
 /** One observation of the cluster. */
-export interface Observation {
+export interface ClusterObservation {
   readonly status: Pick<Status, 'name' | 'peers'>;
   /** The time since the caller's last observation, or 0 at the first. */
   readonly elapsedMs: number;
@@ -56,18 +56,18 @@ interface ForgetDecision {
 const contactWindowMs = 180_000;
 export const hourSeconds = 3_600;
 /** The share of members that may be forgotten in an hour; at least one. */
-const maxHourlyPercent = 10;
+const maxHourlyForgetPercent = 10;
 /** The highest percentage of members that may be forgotten in an hour, while new members are joining. */
-const maxPercentWithJoins = 25;
+const maxForgetPercentWithJoins = 25;
 /** The percentage of members that each concurrent caller may forget at once. One member is always allowed. */
-const concurrentPercent = 1;
+const concurrentForgetPercent = 1;
 /** The last this many characters of a member's id are enough to identify it. */
-const keyLength = 10;
+const historyKeyLength = 10;
 
 /** Chooses the members to forget now, longest absent first. A chosen member is returned again until it has departed. */
-export function dueToForget(
+export function decideForgets(
   history: ForgetHistory,
-  observation: Observation,
+  observation: ClusterObservation,
   evidenceOf: (peer: PeerStatus) => HostPresence,
 ): ForgetDecision {
   const { peers, duplicateNames, memberCount } = uniquelyNamedPeers(observation.status);
@@ -99,7 +99,7 @@ export function dueToForget(
     },
     forget,
     problems: [
-      ...tracked.flatMap(durableProblem),
+      ...tracked.flatMap(durableAddressWarnings),
       ...[...duplicateNames].map(
         (name) =>
           `two hosts are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
@@ -108,7 +108,10 @@ export function dueToForget(
   };
 }
 
-function durableProblem({ isDue, peer: { name, durable } }: TrackedMember): readonly string[] {
+function durableAddressWarnings({
+  isDue,
+  peer: { name, durable },
+}: TrackedMember): readonly string[] {
   if (!isDue || !durable) return [];
   return [
     `${name} has durable addresses (${durable}), so it is not forgotten automatically; if it is permanently off, run "hedgerow forget ${name}"`,
@@ -117,17 +120,18 @@ function durableProblem({ isDue, peer: { name, durable } }: TrackedMember): read
 
 /** Returns the limit on members forgotten within the last hour. `forgottenCount` is their number before this observation. */
 function forgetLimit(
-  observation: Observation,
+  observation: ClusterObservation,
   memberCount: number,
   forgottenCount: number,
 ): number {
-  const share = (percent: number): number => Math.max(1, Math.floor((memberCount * percent) / 100));
+  const percentOfMembers = (percent: number): number =>
+    Math.max(1, Math.floor((memberCount * percent) / 100));
   const hourlyLimit = Math.min(
-    share(maxHourlyPercent) + (observation.recentJoinCount ?? 0),
-    share(maxPercentWithJoins),
+    percentOfMembers(maxHourlyForgetPercent) + (observation.recentJoinCount ?? 0),
+    percentOfMembers(maxForgetPercentWithJoins),
   );
   return observation.isConcurrent
-    ? Math.min(hourlyLimit, forgottenCount + share(concurrentPercent))
+    ? Math.min(hourlyLimit, forgottenCount + percentOfMembers(concurrentForgetPercent))
     : hourlyLimit;
 }
 
@@ -145,7 +149,7 @@ export function contactGraceMs(forgetAfterMs: number): number {
 }
 
 /** Returns the other members that have unique names, the names that several members share, and the member count. */
-export function uniquelyNamedPeers(status: Observation['status']): {
+export function uniquelyNamedPeers(status: ClusterObservation['status']): {
   readonly peers: readonly PeerStatus[];
   readonly duplicateNames: ReadonlySet<string>;
   readonly memberCount: number;
@@ -174,7 +178,7 @@ interface TrackedMember {
 
 function assessMember(
   history: ForgetHistory,
-  { elapsedMs, forgetAfterMs }: Observation,
+  { elapsedMs, forgetAfterMs }: ClusterObservation,
   peer: PeerStatus,
   evidence: HostPresence,
 ): readonly TrackedMember[] {
@@ -191,5 +195,5 @@ function assessMember(
 
 /** A member's key in the memory. */
 export function historyKey(member: MemberId): string {
-  return member.slice(-keyLength);
+  return member.slice(-historyKeyLength);
 }

@@ -1,5 +1,5 @@
 /**
- * The policy of `--forget-after`: `dueToForget` for an agent whose only evidence is its own contact with each member. Pure.
+ * The policy of `--forget-after`: `decideForgets` for an agent whose only evidence is its own contact with each member. Pure.
  *
  * Time counts against a member only while this node tries to reach it and is not itself cut off. Members that other operators forget
  * count toward this node's hourly limit.
@@ -8,7 +8,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerStatus } from '../../contract/status.ts';
 import {
   contactGraceMs,
-  dueToForget,
+  decideForgets,
   type ForgetHistory,
   historyKey,
   hourSeconds,
@@ -49,7 +49,7 @@ export interface ForgetPlan {
 }
 
 /** Each observation dials at most this many members in rotation, and as many again that have not answered. */
-const maxDials = 16;
+const maxDialsPerObservation = 16;
 
 /** Returns the interval between checks for members to forget: an eighth of `--forget-after`, and at most 15 s. */
 export function observationIntervalMs(forgetAfterMs: number): number {
@@ -70,21 +70,21 @@ export function planUnattendedForgets(
     .flatMap(({ member, apart: unconnected }) => (unconnected ? [member] : []))
     .sort();
   const dialBatch = nextDialBatch(unconnected, before.dialed, observation);
-  const history = withOutcomes(before, members, observation.refused ?? []);
+  const history = withForgetOutcomes(before, members, observation.refused ?? []);
   const missing = silent.filter(
     ({ member, apart: unconnected }) =>
       !unconnected || wasTracked(history, member) || dialBatch.includes(member),
   );
   const absentSeconds = (member: MemberId): number => history.gone[historyKey(member)] ?? 0;
-  const isRecent = (member: MemberId): boolean =>
+  const isRecentlyLost = (member: MemberId): boolean =>
     absentSeconds(member) * 1000 < simultaneousLossMs(forgetAfterMs);
-  const recentlyLostCount = missing.filter(({ member }) => isRecent(member)).length;
+  const recentlyLostCount = missing.filter(({ member }) => isRecentlyLost(member)).length;
   const isCutOff = recentlyLostCount >= members.length + 1 - missing.length;
   const joined = recentJoinAges(before, members, elapsedMs);
   const absent = new Set(isCutOff ? [] : missing.map(({ member }) => member));
-  // Use ids as names, because `dueToForget` skips members that share a name, and autoscaled machines reuse names.
+  // Use ids as names, because `decideForgets` skips members that share a name, and autoscaled machines reuse names.
   const status = { name: '', peers: members.map((peer) => ({ ...peer, name: peer.member })) };
-  const verdict = dueToForget(
+  const verdict = decideForgets(
     history,
     { status, elapsedMs, forgetAfterMs, recentJoinCount: joined.length, isConcurrent: true },
     ({ member }) => (absent.has(member) ? 'absent' : 'untracked'),
@@ -92,7 +92,7 @@ export function planUnattendedForgets(
   // While this node is cut off, the timers of recently lost members are reset, and those of the others are paused.
   const pausedTimers = missing.map(({ member }) => [
     historyKey(member),
-    isRecent(member) ? 0 : absentSeconds(member),
+    isRecentlyLost(member) ? 0 : absentSeconds(member),
   ]);
   const dialed = dialBatch.at(-1) ?? before.dialed;
   const longestAbsent = unconnected
@@ -108,7 +108,7 @@ export function planUnattendedForgets(
       ...(dialed === undefined ? {} : { dialed }),
     },
     forget,
-    dial: [...new Set([...dialBatch, ...longestAbsent.slice(0, maxDials)])],
+    dial: [...new Set([...dialBatch, ...longestAbsent.slice(0, maxDialsPerObservation)])],
     isCutOff,
   };
 }
@@ -151,7 +151,7 @@ function nextDialBatch(
   const from = Math.max(0, next);
   return [...unconnected.slice(from), ...unconnected.slice(0, from)].slice(
     0,
-    Math.min(batchSize, maxDials),
+    Math.min(batchSize, maxDialsPerObservation),
   );
 }
 
@@ -159,7 +159,7 @@ function nextDialBatch(
  * Updates the policy's memory with the outcomes of earlier `forget` orders. A refused order does not count toward the
  * hourly limit. A forgotten member does, even if another operator forgot it.
  */
-function withOutcomes(
+function withForgetOutcomes(
   before: ForgetWatchState,
   members: readonly PeerStatus[],
   refused: readonly MemberId[],

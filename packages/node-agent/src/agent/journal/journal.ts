@@ -16,10 +16,10 @@ import {
 import { type Condition, conditionsOf } from './conditions.ts';
 
 /** How long the journal waits for a member's name before it uses the id instead. */
-const nameTimeoutMs = 10_000;
+const memberNameTimeoutMs = 10_000;
 
 /**
- * Delays events about a member until its name is known, or for `nameTimeoutMs`. Other entries about a new member often
+ * Delays events about a member until its name is known, or for `memberNameTimeoutMs`. Other entries about a new member often
  * arrive just before the announcement with its name.
  */
 class UnnamedMemberFilter {
@@ -39,7 +39,7 @@ class UnnamedMemberFilter {
 
   #isAwaited(member: MemberId, nowMs: number): boolean {
     const sinceMs = this.#unnamedSinceMs.get(member);
-    return sinceMs !== undefined && nowMs - sinceMs < nameTimeoutMs;
+    return sinceMs !== undefined && nowMs - sinceMs < memberNameTimeoutMs;
   }
 }
 
@@ -88,11 +88,11 @@ export class Journal {
    * peers, and the others count as unchanged.
    */
   logChanges(status: Status, nowMs: number, listedMembers?: ReadonlySet<MemberId>): void {
-    const named = this.#unnamedFilter.withoutUnnamed(status, nowMs);
-    const peers = this.#swapPeers(named, listedMembers);
+    const statusWithoutUnnamed = this.#unnamedFilter.withoutUnnamed(status, nowMs);
+    const peers = this.#swapPeers(statusWithoutUnnamed, listedMembers);
     const before = this.#previousStatus && { ...this.#previousStatus, peers };
-    for (const event of changesBetween(before, named)) this.write(event);
-    this.#previousStatus = named;
+    for (const event of changesBetween(before, statusWithoutUnnamed)) this.write(event);
+    this.#previousStatus = statusWithoutUnnamed;
     this.#logRecords(status);
     const conditions = conditionsOf(status);
     for (const [name, condition] of conditions) {
@@ -146,11 +146,15 @@ export class Journal {
     // Return early, because this method runs after every change of the status, and there is rarely a record to log.
     if (this.#pendingRecords.length === 0) return;
     const named = new Set(this.#previousStatus?.peers.map(({ member }) => member));
-    const awaited = new Set(peers.map(({ member }) => member).filter((id) => !named.has(id)));
+    const unnamedMembers = new Set(
+      peers.map(({ member }) => member).filter((id) => !named.has(id)),
+    );
     const pending = this.#pendingRecords;
-    this.#pendingRecords = pending.filter(({ record }) => awaited.has(record.body.owner));
+    this.#pendingRecords = pending.filter(({ record }) => unnamedMembers.has(record.body.owner));
     for (const { record, nameOf } of pending) {
-      const event = awaited.has(record.body.owner) ? undefined : transferEvent(record, nameOf);
+      const event = unnamedMembers.has(record.body.owner)
+        ? undefined
+        : transferEvent(record, nameOf);
       if (event !== undefined) this.write(event);
     }
   }

@@ -46,66 +46,78 @@ type AddressQuery =
   | { type: 'totals' };
 
 /** The reply to each type of question. */
-export interface Replies {
+export interface RepliesByQuery {
   show: Omit<AddressDetail, 'address' | 'owner'> & { isOwner: boolean };
   list: { rows: readonly AddressReport[]; next?: string; unreachable?: readonly MemberId[] };
   totals: readonly (Counts & { pool: string })[];
 }
 
-const text = z.string().max(maxTextLength);
-const address = text.refine((each) => {
+const textSchema = z.string().max(maxTextLength);
+const addressSchema = textSchema.refine((each) => {
   const parsed = parseAddress(each);
   return parsed.ok && formatAddress(parsed.value) === each;
 });
-const optionalMs = z.number().min(0).exactOptional();
-const count = z
+const optionalMsSchema = z.number().min(0).exactOptional();
+const countSchema = z
   .string()
   .regex(/^\d{1,39}$/)
   .transform(BigInt);
-const flag = z.literal(true).exactOptional();
-const optionalText = text.exactOptional();
-const holder = z.object({
-  network: text,
-  container: text,
-  interface: text,
+const flagSchema = z.literal(true).exactOptional();
+const optionalText = textSchema.exactOptional();
+const holderSchema = z.object({
+  network: textSchema,
+  container: textSchema,
+  interface: textSchema,
   pod: optionalText,
-  durable: flag,
+  durable: flagSchema,
 });
 
 const querySchema: z.ZodType<AddressQuery> = z.union([
-  z.object({ type: z.literal('show'), address }),
-  z.object({ type: z.literal('list'), name: text, after: address.optional() }),
+  z.object({ type: z.literal('show'), address: addressSchema }),
+  z.object({ type: z.literal('list'), name: textSchema, after: addressSchema.optional() }),
   z.object({ type: z.literal('totals') }),
 ]);
 
-const netnsState = z.enum(['present', 'gone', 'unknown']);
+const netnsStateSchema = z.enum(['present', 'gone', 'unknown']);
 const unusedCountFields = {
-  kept: count,
-  cooldown: count,
-  heldDown: count,
-  withheld: count,
-  free: count,
+  kept: countSchema,
+  cooldown: countSchema,
+  heldDown: countSchema,
+  withheld: countSchema,
+  free: countSchema,
 };
-const replySchemas: { [Type in keyof Replies]: z.ZodType<Replies[Type]> } = {
+const replySchemas: { [Type in keyof RepliesByQuery]: z.ZodType<RepliesByQuery[Type]> } = {
   show: z.object({
     isOwner: z.boolean(),
-    holder: holder
-      .extend({ claim: text, since: optionalText, netns: optionalText, netnsState })
+    holder: holderSchema
+      .extend({
+        claim: textSchema,
+        since: optionalText,
+        netns: optionalText,
+        netnsState: netnsStateSchema,
+      })
       .exactOptional(),
     reserved: optionalText,
-    restLeftMs: optionalMs,
-    keptLeftMs: optionalMs,
-    holdDownLeftMs: optionalMs,
-    holdDownExtended: flag,
-    holdDownPinned: flag,
+    restLeftMs: optionalMsSchema,
+    keptLeftMs: optionalMsSchema,
+    holdDownLeftMs: optionalMsSchema,
+    holdDownExtended: flagSchema,
+    holdDownPinned: flagSchema,
   }),
   list: z.object({
-    rows: boundedList(holder.extend({ address, pool: text, block: text })),
-    next: address.exactOptional(),
-    unreachable: boundedList(text).exactOptional(),
+    rows: boundedList(
+      holderSchema.extend({ address: addressSchema, pool: textSchema, block: textSchema }),
+    ),
+    next: addressSchema.exactOptional(),
+    unreachable: boundedList(textSchema).exactOptional(),
   }),
   totals: boundedList(
-    z.object({ pool: text, inUse: count, disallowed: count, ...unusedCountFields }),
+    z.object({
+      pool: textSchema,
+      inUse: countSchema,
+      disallowed: countSchema,
+      ...unusedCountFields,
+    }),
   ),
 };
 
@@ -133,27 +145,29 @@ export function decode<T>(schema: z.ZodType<T>, bytes: Uint8Array | undefined): 
 }
 
 /** True if the member is connected, is dialled on demand, or is being dialled without a failure so far. */
-function mayAnswer(parts: QueryParts, member: MemberId): boolean {
+function isMemberQueryable(parts: QueryParts, member: MemberId): boolean {
   if (parts.shell.state.peers.get(member)?.connected || isUnconnectedByDesign(parts, member))
     return true;
   return parts.transport.dials().some((dial) => dial.member === member && dial.failures === 0);
 }
 
 /** The reply of a member, which may be this node, or why there is none. */
-export async function queryMember<Type extends keyof Replies>(
+export async function queryMember<Type extends keyof RepliesByQuery>(
   parts: QueryParts,
   member: MemberId,
   question: AddressQuery & { type: Type },
-): Promise<Replies[Type] | MissingMember['reason']> {
+): Promise<RepliesByQuery[Type] | MissingMember['reason']> {
   const self = parts.shell.state.member;
-  if (member !== self && !mayAnswer(parts, member)) return 'unreachable';
+  if (member !== self && !isMemberQueryable(parts, member)) return 'unreachable';
   const bytes = encode(question);
   const reply = await (member === self
     ? answerQuery(parts, bytes)
     : parts.transport.query(member, bytes));
   if (typeof reply === 'string') return reply;
   await nextTurn();
-  return decode<Replies[Type]>(replySchemas[question.type as Type], reply) ?? 'invalid-reply';
+  return (
+    decode<RepliesByQuery[Type]>(replySchemas[question.type as Type], reply) ?? 'invalid-reply'
+  );
 }
 
 /** This node's reply. Undefined for a malformed question. */
@@ -165,7 +179,7 @@ export async function answerQuery(
   if (question === undefined) return undefined;
   if (question.type === 'totals') return encode(await runInTurns(localTotals(parts)));
   if (question.type === 'list') {
-    const page = await localPage(parts, question.name, question.after);
+    const page = await localAddressPage(parts, question.name, question.after);
     if (question.name !== '' || question.after !== undefined) return encode(page);
     return encode({ ...page, unreachable: unreachableMembers(parts).slice(0, maxPageRows) });
   }
@@ -173,11 +187,11 @@ export async function answerQuery(
   return encode({ ...detail, isOwner: detail.owner?.isSelf === true });
 }
 
-async function localPage(
+async function localAddressPage(
   parts: QueryParts,
   name: string,
   after?: string,
-): Promise<Replies['list']> {
+): Promise<RepliesByQuery['list']> {
   const start = after === undefined ? undefined : must(parseAddress(after));
   const scanned: Address[] = [];
   const allocations = await parts.runDirectory.listAddresses((_, prefix) => {

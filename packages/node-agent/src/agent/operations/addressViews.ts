@@ -19,7 +19,11 @@ import { blockOf, bookPool, explainReserved } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { containing } from '@hedgerow/core/estate';
 import { isClusterSticky, stickyBindingAt } from '@hedgerow/core/internal/names';
-import { holdDownLeftMs, isHeldForPin, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
+import {
+  holdDownLeftMs,
+  isHoldDownExtended,
+  isPinnedInHoldDown,
+} from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/index.ts';
@@ -28,7 +32,7 @@ import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
-import { showShared } from './sharedViews.ts';
+import { showDurableOnlyAddress } from './sharedViews.ts';
 
 /** The parts of the agent that the reports on an address or a block read. */
 export type ViewSources = PoolSources & Pick<Parts, 'bootId' | 'runDirectory'>;
@@ -48,7 +52,7 @@ export function showAddress(
   const { address, pool } = located.value;
   const formatted = formatAddress(address);
   if (pool === undefined) return ok({ address: formatted });
-  if (pool.durable) return ok(showShared(parts, pool, address));
+  if (pool.durable) return ok(showDurableOnlyAddress(parts, pool, address));
   const place = addressLocation(pool, address);
   const state = blockState(nodeFiles, runLocation(parts), pool.name, place.block);
   const holder = parts.runDirectory.holder(place);
@@ -62,13 +66,13 @@ export function showAddress(
   const cause = causesAt(pool, unavailableOnNode(parts, pool), address).find(
     (each) => each.cause !== 'hold-down',
   );
-  const reserved = cause && explainUnavailable(pool, cause);
+  const unavailableText = cause && explainUnavailable(pool, cause);
   return ok({
     address: formatted,
     pool: pool.name,
     block: formatPrefix(place.block),
     ...(typeof state === 'string' ? { blockState: state } : {}),
-    ...(reserved === undefined ? {} : { reserved }),
+    ...(unavailableText === undefined ? {} : { reserved: unavailableText }),
     ...(holder === undefined ? {} : { holder }),
     ...(holder === undefined && cooldownLeftMs > 0
       ? { restLeftMs: Math.round(cooldownLeftMs) }
@@ -78,7 +82,7 @@ export function showAddress(
     ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
       ? { holdDownExtended: true }
       : {}),
-    ...(isHeldForPin(parts.shell.state, pool.name, place.block)
+    ...(isPinnedInHoldDown(parts.shell.state, pool.name, place.block)
       ? { holdDownExtended: true, holdDownPinned: true }
       : {}),
     ...(stickyName === undefined ? {} : { keptFor: stickyName }),

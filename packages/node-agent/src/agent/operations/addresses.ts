@@ -20,7 +20,7 @@ import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { runInTurns } from '../../support/turns.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import { effectiveHeldAddresses, type HeldAddress } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -28,10 +28,10 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { findOwner, locateAddress, showAddress, showBlock } from './addressViews.ts';
 import { type MethodContext, parseFlags, refuseStopped } from './guard.ts';
 import { poolCounts } from './localTotals.ts';
-import { sharedCounts } from './sharedCounts.ts';
+import { durableOnlyPoolCounts } from './sharedCounts.ts';
 
 /** The methods of background tasks that the release of an address calls. */
-interface Watchers {
+interface ReleaseTasks {
   readonly kernel: Pick<Tasks['kernel'], 'check' | 'release'>;
   readonly lan: Pick<Tasks['lan'], 'forget'>;
 }
@@ -39,13 +39,13 @@ interface Watchers {
 /** Creates the agent's methods for addresses. */
 export function addressMethods(
   { parts, stopSignal, guard }: MethodContext,
-  watchers: Watchers,
+  watchers: ReleaseTasks,
 ): AddressMethods {
   const { runDirectory } = parts;
-  const flag = 'true or false?';
+  const optionalBooleanKind = 'true or false?';
   const guardedRelease = guard(
     (_, address: string, isForced?: boolean) => releaseAddress(parts, watchers, address, isForced),
-    { address: 'a text', force: flag },
+    { address: 'a text', force: optionalBooleanKind },
   );
   return {
     addresses: () => runDirectory.addresses(),
@@ -53,27 +53,29 @@ export function addressMethods(
     podUse: () => runDirectory.podUse(),
     poolCounts: async () => [
       ...(await runInTurns(poolCounts(parts))),
-      ...(await sharedCounts(parts)),
+      ...(await durableOnlyPoolCounts(parts)),
     ],
     async collectGarbage(options?: unknown) {
       const { dryRun = false } = must(
-        parseFlags<{ dryRun?: boolean }>([options], { dryRun: flag }),
+        parseFlags<{ dryRun?: boolean }>([options], { dryRun: optionalBooleanKind }),
       );
       return runDirectory.collect(dryRun);
     },
     aboutLoss: () => runDirectory.loss.report(),
     async acceptLoss(options?: unknown) {
       if (stopSignal.aborted) return refuseStopped();
-      const result = parseFlags<{ ignoreBlind?: boolean }>([options], { ignoreBlind: flag });
+      const result = parseFlags<{ ignoreBlind?: boolean }>([options], {
+        ignoreBlind: optionalBooleanKind,
+      });
       return result.ok ? runDirectory.loss.accept(result.value.ignoreBlind) : result;
     },
     showAddress: guard(showAddress, { address: 'a text' }),
     showBlock: guard(showBlock, { block: 'a text' }),
     releaseAddress(address: string, options?: unknown) {
-      const result = parseFlags<{ force?: boolean }>([options], { force: flag });
+      const result = parseFlags<{ force?: boolean }>([options], { force: optionalBooleanKind });
       return result.ok ? guardedRelease(address, result.value.force) : result;
     },
-    dropName: guard(dropName, { address: 'a text' }),
+    dropName: guard(dropStickyName, { address: 'a text' }),
     allocate: async (request) => {
       if (stopSignal.aborted) return refuseStopped();
       const result = await allocate(parts, request, stopSignal);
@@ -87,7 +89,7 @@ export function addressMethods(
 /** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseAllocation`. */
 function releaseAddress(
   parts: Pick<Parts, 'pools' | 'env' | 'shell' | 'findings' | 'runDirectory' | 'probeExempt'>,
-  watchers: Watchers,
+  watchers: ReleaseTasks,
   text: string,
   isForced = false,
 ): Result<ReleaseReport> {
@@ -105,9 +107,9 @@ function releaseAddress(
     if (released.ok) detach(watchers.kernel.check());
     if (released.ok || released.error.code !== 'free') return released;
     const held = findHeldAddress(parts, address);
-    const heldRelease = held && releaseUnclaimed(watchers, held, isForced);
+    const heldRelease = held && releaseHeldAddress(watchers, held, isForced);
     const foreign = findForeignReport(parts, address);
-    if (foreign !== undefined) return releaseForeign(watchers, foreign, isForced);
+    if (foreign !== undefined) return releaseForeignAddress(watchers, foreign, isForced);
     if (heldRelease !== undefined) return heldRelease;
     const { block } = addressLocation(pool, address);
     if (holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [block]) !== undefined)
@@ -144,8 +146,8 @@ function findHeldAddress(
  * Releases a held address. With `isForced`, the operator must confirm that the container which has the address is gone,
  * or is on an unrelated network.
  */
-function releaseUnclaimed(
-  watchers: Watchers,
+function releaseHeldAddress(
+  watchers: ReleaseTasks,
   { pool, text, where }: HeldAddress,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -169,13 +171,13 @@ function exemptFromProbe(
 ): Result<ReleaseReport> {
   const text = formatAddress(address);
   const problem = `${text} is in hold-down, because a container of a forgotten host may still use it.`;
-  const condition = 'If you are sure that it belongs to another machine, such as a printer,';
+  const conditionText = 'If you are sure that it belongs to another machine, such as a printer,';
   if (!isExcluded(pool, address))
     return refuse(
       'in-use',
-      `${problem} ${condition} first run: hedgerow pool set ${pool.name} exclude+=${text}`,
+      `${problem} ${conditionText} first run: hedgerow pool set ${pool.name} exclude+=${text}`,
     );
-  if (!isForced) return refuse('in-use', `${problem} ${condition} add \`force\`.`);
+  if (!isForced) return refuse('in-use', `${problem} ${conditionText} add \`force\`.`);
   parts.probeExempt.set(text, address);
   return ok({ address: text, pool: pool.name, probeExempt: true, holder: emptyHolder });
 }
@@ -189,8 +191,8 @@ const emptyHolder = {
 } as const;
 
 /** Ends the withholding of an address whose machine is gone. */
-function releaseForeign(
-  watchers: Watchers,
+function releaseForeignAddress(
+  watchers: ReleaseTasks,
   { address, pool, mac, device, lastSeen }: ForeignStatus,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -208,7 +210,7 @@ function releaseForeign(
 }
 
 /** Stops keeping an address for its sticky name. Refusals: `address`, `not-kept`. */
-function dropName(
+function dropStickyName(
   { pools, shell }: Pick<Parts, 'pools' | 'shell'>,
   text: string,
 ): Result<DroppedName> {
@@ -248,7 +250,7 @@ async function allocate(
 ): ReturnType<Agent['allocate']> {
   const checked = checkOptions(options, optionKinds);
   if (!checked.ok) return checked;
-  warnOfUnknown('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
+  warnOfUnknownOptions('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
   const { pool, signal = stopSignal, ...request } = options;
   if (parts.env.replica.pools.current.get(pool)?.durable)
     return refuse(
@@ -279,7 +281,7 @@ function release(
 ): ReturnType<Agent['release']> {
   const checked = checkOptions(request, { attachment: 'a text or an object' });
   if (!checked.ok) return checked;
-  warnOfUnknown('release', request, ['attachment']);
+  warnOfUnknownOptions('release', request, ['attachment']);
   const { attachment } = request;
   const freed = releaseOn(allocatorContext(parts, attachment), { attachment });
   return freed.ok ? ok(undefined) : freed;

@@ -2,9 +2,9 @@
 import { type Address, formatAddress } from '@hedgerow/core/address';
 import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
 import type { Pool } from '@hedgerow/core/pool';
-import { type Cause, causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
+import { causesAt, type UnavailableCause, type UnavailablePrefix } from '../runtime/unavailable.ts';
 
-const adoptableReasons: Partial<Record<Cause, string>> = {
+const adoptableCauseTexts: Partial<Record<UnavailableCause, string>> = {
   held: 'is live on this host without an allocation',
   foreign: 'is used by another machine',
   'host-or-router': 'belongs to this host or its router',
@@ -14,7 +14,7 @@ const adoptableReasons: Partial<Record<Cause, string>> = {
   disabled: 'is in a disabled pool',
 };
 
-const forbiddenReasons: Partial<Record<Cause, string>> = {
+const unadoptableCauseTexts: Partial<Record<UnavailableCause, string>> = {
   subnet: "is reserved as the subnet's first or last address, or for its gateway",
   'pool-excluded': 'is excluded from its pool',
   closed: 'is in a closed block',
@@ -33,14 +33,16 @@ export function whyUnavailable(
   isAdopting: boolean,
 ): string | undefined {
   const causes = causesAt(pool, unavailable, address);
-  const [forbiddenReason] = causes.flatMap(({ cause }) => forbiddenReasons[cause] ?? []);
+  const [forbiddenReason] = causes.flatMap(({ cause }) => unadoptableCauseTexts[cause] ?? []);
   if (forbiddenReason !== undefined) return `${formatAddress(address)} ${forbiddenReason}`;
-  const [reason] = isAdopting ? [] : causes.flatMap(({ cause }) => adoptableReasons[cause] ?? []);
+  const [reason] = isAdopting
+    ? []
+    : causes.flatMap(({ cause }) => adoptableCauseTexts[cause] ?? []);
   return reason && `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
 }
 
 /** The settings that may have changed since a name got its address, which it then keeps. */
-const restorableReasons: Partial<Record<ReservedReason, string>> = {
+const restorableCauseTexts: Partial<Record<ReservedReason, string>> = {
   gateway: 'is reserved for the gateway',
   'perhaps-router': 'is reserved for a router',
   'pool-excluded': 'is excluded from its pool',
@@ -58,10 +60,11 @@ export function whyNotImportable(
 ): string | undefined {
   const selectionPool = bookPool(pool);
   const reserved = reservedReason(selectionPool, blockOf(selectionPool, address), address);
-  if (reserved !== undefined && !(reserved in restorableReasons))
+  if (reserved !== undefined && !(reserved in restorableCauseTexts))
     return `${formatAddress(address)} is reserved as the subnet's first or last address`;
   if (isAdopting || (reserved === undefined && !pool.disabled)) return undefined;
-  const reason = reserved === undefined ? adoptableReasons.disabled : restorableReasons[reserved];
+  const reason =
+    reserved === undefined ? adoptableCauseTexts.disabled : restorableCauseTexts[reserved];
   return `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
 }
 
@@ -73,7 +76,7 @@ export function needsAdoption(
 ): boolean {
   const causes = causesAt(pool, unavailable, address).map(({ cause }) => cause);
   return (
-    causes.some((each) => each in adoptableReasons) &&
-    !causes.some((each) => each in forbiddenReasons)
+    causes.some((each) => each in adoptableCauseTexts) &&
+    !causes.some((each) => each in unadoptableCauseTexts)
   );
 }

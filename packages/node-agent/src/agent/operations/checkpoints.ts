@@ -35,7 +35,7 @@ async function takeCheckpoint(
   if (before.id === id) return ok(before);
   if (before.offered?.id !== id) {
     const isRefused = isCheckpointRefused({ state: parts.shell.state, env: parts.env }, id);
-    return isRefused ? refuseFromForgotten() : refuseNotOffered(before);
+    return isRefused ? refuseForgottenCheckpoint() : refuseNotOffered(before);
   }
   parts.shell.dispatch({ type: 'takeCheckpoint', id });
   const deadlineMs = performance.now() + adoptTimeoutMs;
@@ -61,7 +61,7 @@ function checkId(id: string): Result<unknown> {
   );
 }
 
-function refuseFromForgotten(): Result<never> {
+function refuseForgottenCheckpoint(): Result<never> {
   return refuse(
     'not-offered',
     'This checkpoint comes from a force-forgotten machine, so taking it could duplicate addresses. Power that machine off, then check "hedgerow status". Nothing was changed.',

@@ -19,8 +19,8 @@ import { namedMember } from '../status/peers.ts';
 import { decode, maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 import { locateAddress, showAddress } from './addressViews.ts';
 import { checkStrictOptions, type MethodContext, refuseStopped } from './guard.ts';
-import { createTotals } from './poolTotals.ts';
-import { sharedPage, showConfirmed } from './sharedViews.ts';
+import { createTotalsPoller } from './poolTotals.ts';
+import { durableOnlyNamesPage, showConfirmedAddress } from './sharedViews.ts';
 
 const membersPerPage = 16;
 
@@ -39,7 +39,7 @@ const cursorSchema = z.object({
   open: z.array(z.tuple([z.string(), z.int(), z.string().optional()])).max(membersPerPage),
 });
 /** The cursor of the last page, which has the names of `durable=only` pools. */
-const sharedCursor = 'names';
+const durableOnlyCursor = 'names';
 type MemberCursor = [member: string, pages: number, after?: string | undefined];
 
 /** Creates the agent's methods for cluster-wide address reports. */
@@ -47,7 +47,7 @@ export function clusterViewMethods(
   { parts, stopSignal, guard }: MethodContext,
   { duplicates }: Pick<Tasks, 'duplicates'>,
 ): ClusterViewMethods {
-  const totals = createTotals(parts);
+  const pollPoolTotals = createTotalsPoller(parts);
   return {
     showClusterAddress: async (address) => guard(showOnOwner, { address: 'a text' })(address),
     listClusterAddresses: async (options = {}) => {
@@ -55,7 +55,7 @@ export function clusterViewMethods(
       const checked = checkStrictOptions(options, { name: 'a text?', cursor: 'a text?' });
       return checked.ok ? listPage(parts, options.name, options.cursor) : checked;
     },
-    poolTotals: async () => (stopSignal.aborted ? refuseStopped() : ok(await totals())),
+    poolTotals: async () => (stopSignal.aborted ? refuseStopped() : ok(await pollPoolTotals())),
     findDuplicates: async () =>
       stopSignal.aborted ? refuseStopped() : ok(await duplicates.compareAll()),
   };
@@ -64,7 +64,7 @@ export function clusterViewMethods(
 async function showOnOwner(parts: QueryParts, text: string): Promise<Result<ClusterAddressDetail>> {
   const located = locateAddress(parts, text);
   if (located.ok && located.value.pool?.durable)
-    return showConfirmed(parts, located.value.pool, located.value.address);
+    return showConfirmedAddress(parts, located.value.pool, located.value.address);
   const local = showAddress(parts, text);
   if (!local.ok) return local;
   const { restLeftMs: _, ...localDetail } = local.value;
@@ -83,13 +83,16 @@ async function showOnOwner(parts: QueryParts, text: string): Promise<Result<Clus
 
 /** The page of a cluster whose pools are all `durable=only`. This node has every name, so a silent member is not missing. */
 async function durableOnlyPage(parts: QueryParts, name: string): Promise<Result<AddressPage>> {
-  if (name !== '') return sharedPage(parts, name);
+  if (name !== '') return durableOnlyNamesPage(parts, name);
   const queries = knownMembers(parts).map(async (member) => {
     const reply = await queryMember(parts, member, { type: 'list', name });
     if (typeof reply === 'string' || reply.unreachable === undefined) return [];
     return [{ member, unreachable: reply.unreachable }];
   });
-  const [page, reports] = await Promise.all([sharedPage(parts, name), Promise.all(queries)]);
+  const [page, reports] = await Promise.all([
+    durableOnlyNamesPage(parts, name),
+    Promise.all(queries),
+  ]);
   return page.ok ? ok({ ...page.value, reachability: reports.flat() }) : page;
 }
 
@@ -98,27 +101,27 @@ async function listPage(
   name = '',
   cursor?: string,
 ): Promise<Result<AddressPage>> {
-  if (cursor === sharedCursor) return sharedPage(parts, name);
+  if (cursor === durableOnlyCursor) return durableOnlyNamesPage(parts, name);
   if (!cursor && containerPools(parts).length === 0) return durableOnlyPage(parts, name);
-  const from = cursor
+  const pageStart = cursor
     ? decode(cursorSchema, Buffer.from(cursor, 'base64url'))
     : { last: '', open: [] };
-  if (from === undefined)
+  if (pageStart === undefined)
     return refuse('bad-option', 'The cursor is not valid. Pass `next` of the previous page.');
   const remainingMembers = knownMembers(parts)
-    .filter((member) => member > from.last)
+    .filter((member) => member > pageStart.last)
     .sort();
-  const newMembers = remainingMembers.splice(0, membersPerPage - from.open.length);
+  const newMembers = remainingMembers.splice(0, membersPerPage - pageStart.open.length);
   const addresses: ClusterAddress[] = [];
   const missing: MissingMember[] = [];
-  const open: MemberCursor[] = [];
+  const unfinishedMembers: MemberCursor[] = [];
   const reachability: { member: string; unreachable: readonly string[] }[] = [];
   async function listMemberPage([member, pages, after]: MemberCursor): Promise<void> {
     const node = namedMember(parts.env, member);
     const reply = await queryMember(parts, member, { type: 'list', name, after });
     if (typeof reply === 'string') return void missing.push({ ...node, reason: reply });
     if (pages >= maxPages) return void missing.push({ ...node, reason: 'invalid-reply' });
-    if (reply.next !== undefined) open.push([member, pages + 1, reply.next]);
+    if (reply.next !== undefined) unfinishedMembers.push([member, pages + 1, reply.next]);
     if (reply.unreachable) reachability.push({ member, unreachable: reply.unreachable });
     await eachInTurns(reply.rows, (row) => {
       const owner = parts.env.replica.view.lookup(row.pool, withPrefixLength(row.address))?.owner;
@@ -126,18 +129,24 @@ async function listPage(
     });
   }
   const queries: Promise<void>[] = [];
-  for (const position of [...from.open, ...newMembers.map((member): MemberCursor => [member, 0])]) {
+  for (const position of [
+    ...pageStart.open,
+    ...newMembers.map((member): MemberCursor => [member, 0]),
+  ]) {
     queries.push(listMemberPage(position));
     await Promise.race([Promise.all(queries), sleep(staggerMs)]);
   }
   await Promise.all(queries);
-  if (open.length + remainingMembers.length === 0)
+  if (unfinishedMembers.length + remainingMembers.length === 0)
     return ok({
       addresses,
       missing,
       reachability,
-      ...(durablePools(parts).length > 0 && { next: sharedCursor }),
+      ...(durablePools(parts).length > 0 && { next: durableOnlyCursor }),
     });
-  const next = JSON.stringify({ last: newMembers.at(-1) ?? from.last, open });
+  const next = JSON.stringify({
+    last: newMembers.at(-1) ?? pageStart.last,
+    open: unfinishedMembers,
+  });
   return ok({ addresses, missing, reachability, next: Buffer.from(next).toString('base64url') });
 }

@@ -14,10 +14,10 @@ import { namedMember } from '../status/peers.ts';
 import { maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 
 /** How many members are listed at once. */
-const batchSize = 8;
+const membersPerBatch = 8;
 
 /** Which members list each address. */
-interface Listing {
+interface AllocationListing {
   readonly addresses: Map<string, { readonly pool: string; readonly members: Set<MemberId> }>;
   /** The names of Docker's containers by member and address. Only a list has them. */
   readonly dockerNames: Map<string, string>;
@@ -39,11 +39,11 @@ interface Claim extends Holder {
 export async function listAllocations(
   parts: QueryParts,
   members: readonly MemberId[],
-): Promise<Listing> {
-  const listing: Listing = { addresses: new Map(), dockerNames: new Map(), missing: [] };
-  for (let at = 0; at < members.length; at += batchSize) {
-    const queries = members.slice(at, at + batchSize).map(async (member) => {
-      const reason = await listMember(parts, member, listing);
+): Promise<AllocationListing> {
+  const listing: AllocationListing = { addresses: new Map(), dockerNames: new Map(), missing: [] };
+  for (let at = 0; at < members.length; at += membersPerBatch) {
+    const queries = members.slice(at, at + membersPerBatch).map(async (member) => {
+      const reason = await addMemberAllocations(parts, member, listing);
       if (reason !== undefined) listing.missing.push({ ...namedMember(parts.env, member), reason });
     });
     await Promise.all(queries);
@@ -52,10 +52,10 @@ export async function listAllocations(
 }
 
 /** Adds a member's addresses to the listing. Returns the reason if it did not list all. */
-async function listMember(
+async function addMemberAllocations(
   parts: QueryParts,
   member: MemberId,
-  { addresses, dockerNames }: Listing,
+  { addresses, dockerNames }: AllocationListing,
 ): Promise<MissingMember['reason'] | undefined> {
   const isDeparted = parts.env.replica.registers.isGone(member);
   let after: string | undefined;
@@ -83,7 +83,7 @@ export function ownerOf({ env }: QueryParts, pool: string, address: string): Mem
 /** Asks about each address that several members have listed, and returns the duplicates. */
 export async function confirmDuplicates(
   parts: QueryParts,
-  { addresses, dockerNames }: Listing,
+  { addresses, dockerNames }: AllocationListing,
 ): Promise<readonly ConfirmedDuplicate[]> {
   const duplicates: (readonly ConfirmedDuplicate[])[] = [];
   for (const [address, { pool, members }] of addresses) {

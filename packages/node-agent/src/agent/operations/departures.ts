@@ -13,7 +13,7 @@ import {
 } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import {
-  isDurableInheritable,
+  canInheritDurableAddresses,
   isReleaseConfirmed,
   knownDurableCount,
   mayChangeDurable,
@@ -150,11 +150,11 @@ export function forget(
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const member = found.value;
-  const unknown = parts.reports.unknownMembers?.() ?? [];
-  if (unknown.length > 0)
+  const unknownMemberIds = parts.reports.unknownMembers?.() ?? [];
+  if (unknownMemberIds.length > 0)
     return refuse(
       'refused',
-      `The cluster has running hosts that this host does not know yet (${formatList(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
+      `The cluster has running hosts that this host does not know yet (${formatList(unknownMemberIds.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
     );
   if (unsafe !== undefined) {
     const startResult = forceForget(parts, member, now, unsafe, releaseDurable);
@@ -182,14 +182,14 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
   const { view, registers } = env.replica;
   const finalEvent = departures.forgets.get(member);
   const isRequested = departures.forgets.has(member);
-  const answers = answeringMembers(parts).get(member)?.message;
+  const stillAnswersText = answeringMembers(parts).get(member)?.message;
   const waitingEntry = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
   const durable = knownDurableCount(shell.state, env, member);
   const pins = env.replica.pins?.inForce().find((each) => each.member === member);
   const outcome =
-    finalEvent?.outcome === 'done' && isBeingReplaced(parts, member)
+    finalEvent?.outcome === 'done' && isVoterRemovalPending(parts, member)
       ? 'running'
       : finalEvent?.outcome;
   const message = finalEvent?.message ?? waitingEntry?.message;
@@ -199,14 +199,14 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     isConnected: shell.state.peers.get(member)?.connected === true,
     lastHeardMs: msSinceContact(parts, member),
     ...revokedContactFields(parts, member),
-    ...(answers === undefined ? {} : { answers }),
+    ...(stillAnswersText === undefined ? {} : { answers: stillAnswersText }),
     owned: [...view.ownedBy(member)].map(({ pool, prefix }) => ({
       pool,
       prefix,
       size: reportedSize(prefix),
     })),
     ...(durable > 0 && { durable }),
-    ...(durable > 0 && isDurableInheritable(env) && { keepsDurable: true }),
+    ...(durable > 0 && canInheritDurableAddresses(env) && { keepsDurable: true }),
     ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
@@ -216,7 +216,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
 }
 
 /** True while the name log is still removing a forgotten member from its voters. */
-function isBeingReplaced({ sharedNames }: DepartureDeps, member: MemberId): boolean {
+function isVoterRemovalPending({ sharedNames }: DepartureDeps, member: MemberId): boolean {
   const status = sharedNames.status();
   return status?.state === 'serving' && status.voters.includes(member);
 }
@@ -245,7 +245,7 @@ export function leave(
       'ranges',
       'The program of this peer may still use its ranges. Call leave() on the handle of openRanges.',
     );
-  stayIfLast(parts);
+  cancelLeaveIfLastMember(parts);
   const { shell, state, departures } = parts;
   const { bound, pending } = parts.durable;
   const ownCount = [...new Set([...bound.keys(), ...pending.keys()])].filter(
@@ -271,7 +271,7 @@ export function leave(
     });
     if (!noteResult.ok) return noteResult;
     departures.leaveState = 'leaving';
-    detach(tasks.kernel.check().then(() => handOver(parts)));
+    detach(tasks.kernel.check().then(() => handOverVoteAndSpace(parts)));
   }
   if (mustRelease)
     for (const binding of bound.values()) parts.durable.queueChange('unbindDurable', binding);
@@ -295,7 +295,7 @@ function isAlone({ env, state }: DepartureDeps): boolean {
 
 /** True if another member can inherit this node's durable addresses. */
 function hasHeir(parts: DepartureDeps): boolean {
-  return !isAlone(parts) && isDurableInheritable(parts.env);
+  return !isAlone(parts) && canInheritDurableAddresses(parts.env);
 }
 
 function refuseDurableRelease(nodeName: string, count: number, where = ''): Result<never> {
@@ -316,7 +316,7 @@ function quarantineMessage(parts: DepartureDeps): string {
 }
 
 /** Hands over this node's vote on the names of `durable=only` pools, and then its space. */
-function handOver(parts: DepartureDeps): void {
+function handOverVoteAndSpace(parts: DepartureDeps): void {
   const { sharedNames, state, shell, events } = parts;
   sharedNames.leave(() => {
     // If this write fails, the next start only checks again that this node is no longer a voter.
@@ -324,7 +324,7 @@ function handOver(parts: DepartureDeps): void {
     shell.dispatch({ type: 'leave' });
   });
   const check = (): void => {
-    stayIfLast(parts);
+    cancelLeaveIfLastMember(parts);
     if (!sharedNames.isHandingOver) events.off('members', check);
   };
   events.on('members', check);
@@ -335,7 +335,7 @@ function handOver(parts: DepartureDeps): void {
  * Cancels this node's leave if all others have departed first, as when all leave at once. The name log keeps its last
  * voter, so the node has handed over nothing.
  */
-function stayIfLast(parts: DepartureDeps): void {
+function cancelLeaveIfLastMember(parts: DepartureDeps): void {
   const { sharedNames, state, departures, log } = parts;
   if (!sharedNames.isHandingOver || !isAlone(parts)) return;
   // If this write fails, the next start cancels the leave again.
@@ -353,7 +353,7 @@ export function resumeLeave(parts: DepartureDeps): boolean {
   log.info({}, 'resuming the leave that was ordered before this start');
   departures.leaveState = 'leaving';
   const isVoting = noteResult.value === stillVotingValue;
-  if (isVoting) handOver(parts);
+  if (isVoting) handOverVoteAndSpace(parts);
   else parts.sharedNames.leave();
   return !isVoting;
 }
@@ -457,7 +457,7 @@ async function orderLeave(
   }
   const name = env.replica.members.get(member)?.name ?? '';
   const count = knownDurableCount(parts.shell.state, env, member);
-  if (count > 0 && !isDurableInheritable(env))
+  if (count > 0 && !canInheritDurableAddresses(env))
     return refuseDurableRelease(name || member, count, ' on that host');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });

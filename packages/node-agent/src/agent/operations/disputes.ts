@@ -26,7 +26,7 @@ export function disputeMethods({ parts, guard }: MethodContext): DisputeMethods 
 }
 
 /** Limits the report, because a Byzantine member can create any number of disputes. */
-const maxReported = 1000;
+const maxReportedDisputes = 1000;
 
 /** See `Agent.disputes`. */
 function listDisputes(parts: Parts): DisputesReport {
@@ -37,7 +37,7 @@ function listDisputes(parts: Parts): DisputesReport {
   if (disputes.length === 0) return { ...report, disputes: [] };
   const contenders = view.contenders(new Set());
   const acceptedRecords = parts.env.replica.taken();
-  const reported = disputes.slice(0, maxReported);
+  const reported = disputes.slice(0, maxReportedDisputes);
   return {
     ...report,
     disputes: reported.map((dispute) => disputeReport(parts, dispute, contenders, acceptedRecords)),

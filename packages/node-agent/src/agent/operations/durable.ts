@@ -4,11 +4,11 @@ import { contains, formatAddress, parseAddress, prefixOf } from '@hedgerow/core/
 import { bookPool } from '@hedgerow/core/book';
 import { defaultWaitMs } from '@hedgerow/core/claims';
 import {
+  canInheritDurableAddresses,
   type DurableBinding,
   durableKey,
   estateWeight,
-  isDurableInheritable,
-  maxDurable,
+  maxDurableAddresses,
   maxHoldings,
   mayChangeDurable,
 } from '@hedgerow/core/internal/durable';
@@ -18,7 +18,7 @@ import {
   durableId,
   locateBinding,
 } from '@hedgerow/core/internal/durableClaims';
-import { durableLevel } from '@hedgerow/core/internal/levels';
+import { durableAddressLevel } from '@hedgerow/core/internal/levels';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressOptionKinds } from '../../allocator/allocate.ts';
@@ -31,7 +31,7 @@ import type {
 } from '../../contract/durable.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { checkLevel } from '../admission/levels.ts';
+import { checkFeatureLevel } from '../admission/levels.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -44,7 +44,7 @@ type Dependencies = ClaimDeps &
 /** The tasks that these operations call. */
 type TaskDependencies = Pick<Tasks, 'durable' | 'lan'>;
 
-type Outcome = Promise<Result<readonly DurableAllocation[]>>;
+type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** The context of one durable operation. `waitUntil` waits for a condition, and resolves to false on a timeout. */
 interface CallContext {
@@ -55,7 +55,7 @@ interface CallContext {
 }
 
 /** A name's allocation in one pool. */
-interface PoolSlot {
+interface NameInPool {
   readonly id: string;
   readonly key: string;
   readonly pool: Pool;
@@ -63,7 +63,7 @@ interface PoolSlot {
 }
 
 /** The types of the fields of `DurableRequest`, for validation at run time. */
-export const requestKinds: OptionKinds<DurableRequest> = {
+export const durableRequestKinds: OptionKinds<DurableRequest> = {
   ...addressOptionKinds,
   name: 'a text',
   pools: 'a list of texts',
@@ -72,7 +72,7 @@ export const requestKinds: OptionKinds<DurableRequest> = {
   value: 'any value?',
 };
 /** The types of the fields of a selector. */
-export const selectorKinds: OptionKinds<DurableSelector> = {
+export const durableSelectorKinds: OptionKinds<DurableSelector> = {
   name: 'a text?',
   pools: 'a list of texts?',
   address: 'a text?',
@@ -92,12 +92,12 @@ export function durableMethods(
   tasks: TaskDependencies,
 ): DurableMethods {
   async function run(
-    work: (call: CallContext) => Outcome,
+    work: (call: CallContext) => DurableOutcome,
     {
       waitMs = defaultWaitMs,
       signal: callerSignal = stopSignal,
     }: Pick<DurableRequest, 'waitMs'> & Pick<DurableSelector, 'signal'> = {},
-  ): Outcome {
+  ): DurableOutcome {
     if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
     const signal = AbortSignal.any([callerSignal, stopSignal]);
     const waitUntil: CallContext['waitUntil'] = (condition, minWaitMs = 0) =>
@@ -111,20 +111,20 @@ export function durableMethods(
   }
   return {
     async allocateDurable(request) {
-      const optionsCheck = checkStrictOptions(request, requestKinds);
+      const optionsCheck = checkStrictOptions(request, durableRequestKinds);
       if (!optionsCheck.ok) return optionsCheck;
       // Without `waitMs`, retry as long as the node makes progress, which any write of its register shows.
       for (let retriesLeft = request.waitMs === undefined ? 11 : 0; ; retriesLeft -= 1) {
         const { blocks } = parts.durable;
         const outcome = await run((call) => allocate(call, request), request);
-        const isLast =
+        const isLastAttempt =
           retriesLeft === 0 || request.signal?.aborted || parts.durable.blocks === blocks;
-        if (outcome.ok || isLast || !/unconfirmed|no-space/.test(outcome.error.code))
+        if (outcome.ok || isLastAttempt || !/unconfirmed|no-space/.test(outcome.error.code))
           return outcome;
       }
     },
     async releaseDurable(selector) {
-      const optionsCheck = checkStrictOptions(selector, selectorKinds);
+      const optionsCheck = checkStrictOptions(selector, durableSelectorKinds);
       return optionsCheck.ok ? run((call) => release(call, selector), selector) : optionsCheck;
     },
     listDurable: () => run(list),
@@ -146,19 +146,19 @@ export function durableMethods(
   };
 }
 
-async function allocate(call: CallContext, request: DurableRequest): Outcome {
+async function allocate(call: CallContext, request: DurableRequest): DurableOutcome {
   const { parts } = call;
   const { durable, shell } = parts;
   const checked = parseSlots(parts, request);
   if (!checked.ok) return checked;
-  const slots = checked.value.map((slot) => withInherited(parts, slot));
+  const slots = checked.value.map((slot) => withChosenBinding(parts, slot));
   const ids = slots.map(({ id }) => id);
-  const isPossible = (): boolean =>
+  const canProceed = (): boolean =>
     ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
-  return runExclusively(call, ids, isPossible, async () => {
+  return runExclusively(call, ids, canProceed, async () => {
     const nameStored = durable.storeName(ids, request.name);
     if (!nameStored.ok && !ids.every((id) => durable.bound.has(id))) return nameStored;
-    const claimed = await claimMissing(call, slots, request);
+    const claimed = await claimMissingAddresses(call, slots, request);
     if (!claimed.ok) return claimed;
     for (const binding of claimed.value) durable.queueChange('bindDurable', binding);
     if (request.adopt) forgetForeignMachines(call, slots);
@@ -169,7 +169,7 @@ async function allocate(call: CallContext, request: DurableRequest): Outcome {
     // Check the requested addresses again. While this call waited, the node may have inherited a different address for
     // the same name from a departed member.
     const heldCheck = slots
-      .map((slot) => checkHeld(parts, slot, request.name))
+      .map((slot) => checkNoOtherAddress(parts, slot, request.name))
       .find((each) => !each.ok);
     if (heldCheck?.ok === false) return heldCheck;
     if (ids.every((id) => durable.reconcile(id)))
@@ -182,7 +182,7 @@ async function allocate(call: CallContext, request: DurableRequest): Outcome {
 }
 
 /** Stops treating adopted devices as foreign machines, which would raise the alarm for a duplicate address. */
-function forgetForeignMachines({ parts, tasks }: CallContext, slots: readonly PoolSlot[]): void {
+function forgetForeignMachines({ parts, tasks }: CallContext, slots: readonly NameInPool[]): void {
   for (const { text } of parts.findings.foreign.machines)
     if (slots.some(({ requested }) => requested.includes(text))) tasks.lan.forget(text);
 }
@@ -192,8 +192,8 @@ async function runExclusively(
   { parts, tasks, waitUntil }: CallContext,
   ids: readonly string[],
   isPossible: () => boolean,
-  work: () => Outcome,
-): Outcome {
+  work: () => DurableOutcome,
+): DurableOutcome {
   const { durable, shell } = parts;
   const isBusy = (): boolean =>
     ids.some((id) => durable.claimingIds.has(id) || durable.pending.has(id));
@@ -209,7 +209,7 @@ async function runExclusively(
   try {
     // Refuse the call once this node has begun to leave. An heir may already have its durable names, so this node can
     // neither confirm nor release them.
-    if (parts.departures.leaveState !== 'no' && isDurableInheritable(parts.env))
+    if (parts.departures.leaveState !== 'no' && canInheritDurableAddresses(parts.env))
       return refuse('leaving', leavingMessage);
     return await work();
   } finally {
@@ -228,7 +228,7 @@ function untilStored({ parts, waitUntil }: CallContext, ids: readonly string[]):
 function parseSlots(
   parts: Dependencies,
   { name, pools, requested = [] }: DurableRequest,
-): Result<readonly PoolSlot[]> {
+): Result<readonly NameInPool[]> {
   const checked = checkHolderName(name);
   if (!checked.ok) return checked;
   if (pools.length === 0 || new Set(pools).size < pools.length)
@@ -263,16 +263,16 @@ function parseSlots(
  * Selects which of a name's bindings in one pool the request refers to: the one with the requested address, or else the
  * first. A name has several only after an inheritance.
  */
-function withInherited({ durable }: Dependencies, slot: PoolSlot): PoolSlot {
+function withChosenBinding({ durable }: Dependencies, slot: NameInPool): NameInPool {
   const all = durable.bindingsForName({ key: slot.key, pool: slot.pool.name });
   const chosen = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];
   return chosen ? { ...slot, id: durableId(chosen), key: chosen.key } : slot;
 }
 
-/** Refuses with `heldCheck` if the durable name already has an address in the pool, and a different one is requested. */
-function checkHeld(
+/** Refuses with `held` if the durable name already has an address in the pool, and a different one is requested. */
+function checkNoOtherAddress(
   { durable }: Dependencies,
-  { id, pool, requested }: PoolSlot,
+  { id, pool, requested }: NameInPool,
   name: string,
 ): Result<void> {
   const bound = durable.bound.get(id);
@@ -287,23 +287,23 @@ function checkHeld(
  * Claims an address in each requested pool in which the name has none. Call it inside `runExclusively`, whose final
  * recheck drops those claims after a refusal.
  */
-async function claimMissing(
+async function claimMissingAddresses(
   { parts, signal, waitUntil }: CallContext,
-  slots: readonly PoolSlot[],
+  slots: readonly NameInPool[],
   request: DurableRequest,
 ): Promise<Result<readonly DurableBinding[]>> {
   const { name } = request;
   const claimed: DurableBinding[] = [];
   for (const slot of slots) {
     const { id, key, pool, requested } = slot;
-    const heldCheck = checkHeld(parts, slot, name);
+    const heldCheck = checkNoOtherAddress(parts, slot, name);
     if (!heldCheck.ok) return heldCheck;
     if (parts.durable.bound.has(id)) continue;
     // The slot is outdated if the name gained or lost an inherited address while this call waited.
-    if (key !== durableKey(name) || withInherited(parts, slot).id !== id)
+    if (key !== durableKey(name) || withChosenBinding(parts, slot).id !== id)
       return refuse('unconfirmed', unconfirmedMessage);
     // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
-    await waitUntil(() => checkLevel(parts, durableLevel, '').ok);
+    await waitUntil(() => checkFeatureLevel(parts, durableAddressLevel, '').ok);
     const allowed = checkCapacity(parts, 1);
     if (!allowed.ok) return allowed;
     parts.durable.reconcile(id);
@@ -322,20 +322,20 @@ function checkCapacity(parts: Dependencies, extraCount: number): Result<void> {
     return refuse('leaving', 'This host is leaving the cluster. Allocate on another host.');
   const count = durable.bound.size + durable.pending.size;
   if (
-    count + extraCount > maxDurable ||
+    count + extraCount > maxDurableAddresses ||
     estateWeight(shell.state.register.value.estate) >= maxHoldings
   )
     return refuse(
       'limit',
       `This host has reached its limit, with ${count} durable addresses. Release some, or allocate on another host.`,
     );
-  return checkLevel(parts, durableLevel, 'A durable allocation');
+  return checkFeatureLevel(parts, durableAddressLevel, 'A durable allocation');
 }
 
 async function release(
   call: CallContext,
   { name, pools: poolNames, address }: DurableSelector,
-): Outcome {
+): DurableOutcome {
   const { parts } = call;
   const { durable, shell } = parts;
   if (name === undefined && address === undefined)
@@ -355,8 +355,8 @@ async function release(
         ...new Set([id, ...durable.bindingsForName({ key, pool: pool.name }).map(durableId)]),
       ])
     : [...durable.bound.values()].filter(matches).map(durableId);
-  const isPossible = (): boolean => hasConfirmedQuorum(shell.state);
-  return runExclusively(call, ids, isPossible, async () => {
+  const canProceed = (): boolean => hasConfirmedQuorum(shell.state);
+  return runExclusively(call, ids, canProceed, async () => {
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []).filter(matches);
     const released = bindings.flatMap((each) => toAllocations(parts, each));
     for (const binding of bindings) durable.queueChange('unbindDurable', binding);
@@ -367,9 +367,10 @@ async function release(
 }
 
 /** Lists all allocations, or those of one name. */
-async function list({ parts, waitUntil }: CallContext, name?: string): Outcome {
-  const isKnown = (): boolean => mayChangeDurable(parts.shell.state) && !parts.durable.isRecovering;
-  if (!(await waitUntil(isKnown))) return refuse('not-ready', notReadyMessage);
+async function list({ parts, waitUntil }: CallContext, name?: string): DurableOutcome {
+  const areBindingsKnown = (): boolean =>
+    mayChangeDurable(parts.shell.state) && !parts.durable.isRecovering;
+  if (!(await waitUntil(areBindingsKnown))) return refuse('not-ready', notReadyMessage);
   const all: DurableAllocation[] = [];
   const { bound, names } = parts.durable;
   const ids = [...bound.keys()].filter((id) => name === undefined || names.get(id) === name);

@@ -11,17 +11,17 @@ import type { OpenPool } from '@hedgerow/core/claims';
 import { durableKey } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { chooseInZone, servesZone, zoneAdvice } from '@hedgerow/core/internal/zones';
-import { checkChains, readPoolChains } from '../../allocator/chains.ts';
+import { checkFallbackPools, readPoolsWithFallbacks } from '../../allocator/chains.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { requestKinds } from './durable.ts';
+import { durableRequestKinds } from './durable.ts';
 import { checkStrictOptions } from './guard.ts';
 
 type Dependencies = Pick<Parts, 'durable' | 'env' | 'options'>;
-type Outcome = ReturnType<DurableMethods['allocateDurable']>;
+type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;
 
 /** One pool to try for an address. */
-interface Candidate {
+interface PoolCandidate {
   readonly pool: string;
   /** The other pools to try before this one reuses an address that it keeps for a sticky name. */
   readonly fallbacks?: readonly string[];
@@ -33,9 +33,9 @@ export function withPoolChoice(parts: Dependencies, methods: DurableMethods): Du
    * The allocation in progress for each durable name. Calls for one name run in turn, because concurrent calls could
    * allocate from both a pool and its fallback.
    */
-  const running = new Map<string, Outcome>();
-  async function allocateDurable(request: DurableRequest): Outcome {
-    const optionsCheck = checkStrictOptions(request, requestKinds);
+  const allocationsInProgress = new Map<string, DurableOutcome>();
+  async function allocateDurable(request: DurableRequest): DurableOutcome {
+    const optionsCheck = checkStrictOptions(request, durableRequestKinds);
     if (!optionsCheck.ok) return optionsCheck;
     const { name, pools, fallbackPools, adopt, requested = [], signal } = request;
     if (adopt && requested.length === 0)
@@ -44,12 +44,17 @@ export function withPoolChoice(parts: Dependencies, methods: DurableMethods): Du
       servesZone(parts.env.replica.pools.current.get(pool) ?? {}, parts.options.zone);
     if (fallbackPools === undefined && pools.every(isInZone))
       return methods.allocateDurable(request);
-    while (running.has(name) && !signal?.aborted)
-      await Promise.race([running.get(name), ...(signal ? [aborted(signal, request)] : [])]);
+    while (allocationsInProgress.has(name) && !signal?.aborted)
+      await Promise.race([
+        allocationsInProgress.get(name),
+        ...(signal ? [aborted(signal, request)] : []),
+      ]);
     if (signal?.aborted)
       return refuse('aborted', 'The caller stopped waiting; nothing was allocated.');
-    const call = chooseAndAllocate(parts, methods, request).finally(() => running.delete(name));
-    running.set(name, call);
+    const call = chooseAndAllocate(parts, methods, request).finally(() =>
+      allocationsInProgress.delete(name),
+    );
+    allocationsInProgress.set(name, call);
     return call;
   }
   return { ...methods, allocateDurable };
@@ -59,40 +64,40 @@ async function chooseAndAllocate(
   parts: Dependencies,
   methods: DurableMethods,
   request: DurableRequest,
-): Outcome {
+): DurableOutcome {
   const { name, signal, requested = [] } = request;
-  const poolChains = readPoolChains(request);
-  if (!poolChains.ok) return poolChains;
+  const poolsWithFallbacks = readPoolsWithFallbacks(request);
+  if (!poolsWithFallbacks.ok) return poolsWithFallbacks;
   // This lookup waits until the node has confirmed its register.
   const found = await methods.findDurable({
     name,
-    pools: [...new Set(poolChains.value.flat())],
+    pools: [...new Set(poolsWithFallbacks.value.flat())],
     signal,
   });
   if (!found.ok) return found;
   const boundPools = new Set(found.value.allocations.map(({ pool }) => pool));
   // Add the pools in which the name has a binding that `findDurable` did not return. An unconfirmed allocation may
   // still take effect, and a restored disk may have only the key of a binding, without its name.
-  for (const pool of poolChains.value.flat()) {
+  for (const pool of poolsWithFallbacks.value.flat()) {
     const id = durableId({ key: durableKey(name), pool });
     if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) boundPools.add(pool);
   }
-  const all = poolChains.value.map((chain) =>
+  const all = poolsWithFallbacks.value.map((chain) =>
     chain.flatMap((pool) => describePool(parts, pool, boundPools)),
   );
   const zoneChoice = chooseInZone(all, requested);
   if (!zoneChoice.ok)
     return refuse(zoneChoice.error.code, `${zoneChoice.error.message}: ${zoneAdvice}`);
-  const valid = checkChains(zoneChoice.value.chains);
+  const valid = checkFallbackPools(zoneChoice.value.chains);
   if (!valid.ok) return valid;
   const zoneRequest = { ...request, requested: zoneChoice.value.requested };
-  const queues: Candidate[][] = [];
+  const candidateQueues: PoolCandidate[][] = [];
   for (const chain of zoneChoice.value.chains) {
     const candidates = candidatesOf(chain, boundPools, zoneRequest);
     if (!candidates.ok) return candidates;
-    queues.push(candidates.value);
+    candidateQueues.push(candidates.value);
   }
-  return tryInOrder(methods, zoneRequest, queues);
+  return tryPoolsInOrder(methods, zoneRequest, candidateQueues);
 }
 
 /**
@@ -122,7 +127,7 @@ function candidatesOf(
   chain: readonly OpenPool[],
   boundPools: ReadonlySet<string>,
   { name, requested = [] }: DurableRequest,
-): Result<Candidate[]> {
+): Result<PoolCandidate[]> {
   const addresses = requested.map(parseRequested).flatMap((each) => (each.ok ? each.value : []));
   const [requestedPool, other] = chain.filter(({ prefix }) =>
     addresses.some((each) => contains(prefix, each)),
@@ -148,11 +153,11 @@ function candidatesOf(
 }
 
 /** Requests the first candidate of each queue, and replaces a candidate that has no space with the next one. */
-async function tryInOrder(
+async function tryPoolsInOrder(
   methods: DurableMethods,
   request: DurableRequest,
-  queues: readonly Candidate[][],
-): Outcome {
+  queues: readonly PoolCandidate[][],
+): DurableOutcome {
   const startMs = performance.now();
   for (;;) {
     const { waitMs = 0 } = request;

@@ -13,7 +13,7 @@ import { findPools } from './durableRouting.ts';
 import { checkStrictOptions } from './guard.ts';
 
 /** The options of an export. */
-export const exportKinds: OptionKinds<DurableExportOptions> = {
+export const exportOptionKinds: OptionKinds<DurableExportOptions> = {
   pools: 'a list of texts?',
   signal: 'an AbortSignal?',
   format: 'a text?',
@@ -27,7 +27,7 @@ export async function exportFile(
   agent: DurableMethods,
   options: DurableExportOptions,
 ): Promise<Result<string>> {
-  const optionsCheck = checkStrictOptions(options, exportKinds);
+  const optionsCheck = checkStrictOptions(options, exportOptionKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { format = 'json' } = options;
   if (format !== 'json' && format !== 'csv')
@@ -41,13 +41,13 @@ export async function exportFile(
     rows.push({ ...row, parsed: must(parseAddress(row.address)) }),
   );
   const sorted = await sortInTurns(rows, (one, other) => compareAddress(one.parsed, other.parsed));
-  const text = await formatFile(withDefinitions(parts, sorted, options), format);
+  const text = await formatFile(withPoolDefinitions(parts, sorted, options), format);
   if (text !== undefined) return ok(text);
   return refuse('limit', 'The file would be too large to import. Export one pool at a time.');
 }
 
 /** Adds the definitions of the exported pools to the first row. It omits ordinary pools that have no row. */
-function withDefinitions(
+function withPoolDefinitions(
   parts: Parts,
   rows: readonly Row[],
   { pools, discarded }: DurableExportOptions,

@@ -1,6 +1,6 @@
 /** Imports durable allocations. An import changes nothing until it has checked every row. */
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { maxDurable } from '@hedgerow/core/internal/durable';
+import { maxDurableAddresses } from '@hedgerow/core/internal/durable';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/pool';
 import type { DurableMethods } from '../../contract/durable.ts';
@@ -21,20 +21,20 @@ import { findPools } from './durableRouting.ts';
 import { checkStrictOptions, type MethodContext } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
 import { type ExistingAllocations, type ImportAddition, planImport } from './importPlan.ts';
-import { checkDefinitions } from './importPools.ts';
-import { type ImportContent, type ImportResult, withRecovery } from './importRecovery.ts';
+import { checkPoolDefinitions } from './importPools.ts';
+import { type ImportContent, type ImportResult, withNameLogRecovery } from './importRecovery.ts';
 import { submitCommand } from './sharedNames.ts';
 
 type AgentMethods = DurableMethods & ClusterQueries;
 
-interface Context {
+interface ImportContext {
   readonly parts: Parts;
   readonly agent: AgentMethods;
   readonly options: DurableImportOptions;
 }
 
 /** The options of an import. */
-export const importKinds: OptionKinds<DurableImportOptions> = {
+export const importOptionKinds: OptionKinds<DurableImportOptions> = {
   pools: 'a list of texts?',
   signal: 'an AbortSignal?',
   adopt: 'true or false?',
@@ -57,7 +57,7 @@ const maxListedConflicts = 10_000;
  * How many rows an import allocates at once, so that they share a quorum write. Ordinary pools get smaller batches than
  * `durable=only` pools, because their allocations also write files, which blocks the event loop.
  */
-const batchSizes = { only: 256, ordinary: 32 };
+const batchSizeByPoolKind = { only: 256, ordinary: 32 };
 /** How long one row may wait. An idle block of another node moves only after its cooldown, which is 30 s by default. */
 const rowTimeoutMs = 60_000;
 
@@ -72,9 +72,9 @@ export function durableFileMethods(
   };
 }
 
-async function importFile(context: Context, data: string | Uint8Array): ImportResult {
+async function importFile(context: ImportContext, data: string | Uint8Array): ImportResult {
   const { parts, options } = context;
-  const optionsCheck = checkStrictOptions(options, importKinds);
+  const optionsCheck = checkStrictOptions(options, importOptionKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { columns = {}, encoding } = options;
   const columnsCheck = checkStrictOptions(columns, columnKinds);
@@ -86,19 +86,19 @@ async function importFile(context: Context, data: string | Uint8Array): ImportRe
   const rows = await parseFile(data, encoding, { columns, capacity: capacityOf(pools.value) });
   if (!rows.ok) return rows;
   const content = { rows: rows.value, pools: pools.value };
-  const definitionsCheck = checkDefinitions(parts, content);
+  const definitionsCheck = checkPoolDefinitions(parts, content);
   if (!definitionsCheck.ok) return definitionsCheck;
-  return withRecovery(parts, content, options, () => importRows(context, content));
+  return withNameLogRecovery(parts, content, options, () => importRows(context, content));
 }
 
 /** The most addresses that an export of these pools can have. */
 function capacityOf(pools: readonly Pool[]): number {
-  const shared = pools.filter(({ durable }) => durable).length;
-  return shared * maxNames + (shared < pools.length ? maxDurable : 0);
+  const durableOnlyCount = pools.filter(({ durable }) => durable).length;
+  return durableOnlyCount * maxNames + (durableOnlyCount < pools.length ? maxDurableAddresses : 0);
 }
 
-async function importRows(context: Context, { rows, pools }: ImportContent): ImportResult {
-  const existing = await readExisting(context, pools);
+async function importRows(context: ImportContext, { rows, pools }: ImportContent): ImportResult {
+  const existing = await readExistingAllocations(context, pools);
   if (!existing.ok) return existing;
   const { additions, unchanged, conflicts } = await planImport(rows, pools, existing.value);
   const obstacles = await findObstacles(context, additions);
@@ -109,8 +109,8 @@ async function importRows(context: Context, { rows, pools }: ImportContent): Imp
   return result.ok ? ok({ added: additions.length, unchanged }) : result;
 }
 
-async function readExisting(
-  { parts, agent, options: { signal } }: Context,
+async function readExistingAllocations(
+  { parts, agent, options: { signal } }: ImportContext,
   pools: readonly Pool[],
 ): Promise<Result<ExistingAllocations>> {
   const containerPoolNames = pools.flatMap(({ name, durable }) => (durable ? [] : name));
@@ -124,8 +124,10 @@ async function readExisting(
   const read = await parts.sharedNames.call({ type: 'read' }, { signal });
   if (!read.ok) return read;
   // Include the pools that the import omits, because a name has one value in all of them.
-  const shared = durablePools(parts).flatMap(({ name }) => parts.sharedNames.table.list(name));
-  return ok({ own, shared });
+  const durableOnlyBindings = durablePools(parts).flatMap(({ name }) =>
+    parts.sharedNames.table.list(name),
+  );
+  return ok({ own, shared: durableOnlyBindings });
 }
 
 function refuseConflicts(found: readonly DurableConflict[]): Result<never, DurableImportRefusal> {
@@ -143,10 +145,11 @@ function refuseConflicts(found: readonly DurableConflict[]): Result<never, Durab
 
 /** Allocates in batches, and stops after the first batch with a refusal. */
 async function allocateAll(
-  context: Context,
+  context: ImportContext,
   additions: readonly ImportAddition[],
 ): Promise<Result<void>> {
-  const size = batchSizes[additions.every(({ pool }) => pool.durable) ? 'only' : 'ordinary'];
+  const size =
+    batchSizeByPoolKind[additions.every(({ pool }) => pool.durable) ? 'only' : 'ordinary'];
   for (let at = 0; at < additions.length; at += size) {
     await nextTurn();
     const batch = additions.slice(at, at + size);
@@ -163,7 +166,7 @@ async function allocateAll(
 }
 
 function allocateOne(
-  { parts, agent, options: { adopt = false, signal } }: Context,
+  { parts, agent, options: { adopt = false, signal } }: ImportContext,
   { name, pool, address, value }: ImportAddition,
 ): Promise<Result<unknown>> {
   const waitOptions = { waitMs: rowTimeoutMs, ...(signal && { signal }) };

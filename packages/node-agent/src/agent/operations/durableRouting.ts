@@ -2,7 +2,7 @@
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { readPoolChains } from '../../allocator/chains.ts';
+import { readPoolsWithFallbacks } from '../../allocator/chains.ts';
 import type {
   DurableAllocation,
   DurableList,
@@ -16,16 +16,27 @@ import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
-import { requestKinds, selectorKinds } from './durable.ts';
+import { durableRequestKinds, durableSelectorKinds } from './durable.ts';
 import { checkStrictOptions, type MethodContext } from './guard.ts';
-import { allocateShared, findShared, releaseShared, type SharedQuery } from './sharedNames.ts';
-import { updateShared } from './sharedUpdate.ts';
+import {
+  allocateDurableOnly,
+  findDurableOnly,
+  releaseDurableOnly,
+  type SharedQuery,
+} from './sharedNames.ts';
+import { updateDurableOnly } from './sharedUpdate.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
-type Outcome = Promise<Result<readonly DurableAllocation[]>>;
+type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
-const queryKinds: OptionKinds<DurableQuery> = { ...selectorKinds, allowStale: 'true or false?' };
-const releaseKinds: OptionKinds<DurableRelease> = { ...selectorKinds, ifRevision: 'a number?' };
+const durableQueryKinds: OptionKinds<DurableQuery> = {
+  ...durableSelectorKinds,
+  allowStale: 'true or false?',
+};
+const durableReleaseKinds: OptionKinds<DurableRelease> = {
+  ...durableSelectorKinds,
+  ifRevision: 'a number?',
+};
 
 const badPoolListRefusal = refuse('bad-option', 'Name at least one pool, and each only once.');
 const noValuesRefusal = refuse(
@@ -44,7 +55,7 @@ export function withSharedNames(
 ): DurableMethods & DurableUpdateMethods {
   return {
     allocateDurable: (request) => allocate(parts, local, request),
-    updateDurable: (update) => updateShared(parts, update),
+    updateDurable: (update) => updateDurableOnly(parts, update),
     releaseDurable: (selector) => release(parts, local, selector),
     findDurable: (query = {}) => find(parts, local, query),
     async listDurable() {
@@ -67,10 +78,10 @@ async function allocate(
   parts: Dependencies,
   local: DurableMethods,
   request: DurableRequest,
-): Outcome {
-  const optionsCheck = checkStrictOptions(request, requestKinds);
+): DurableOutcome {
+  const optionsCheck = checkStrictOptions(request, durableRequestKinds);
   if (!optionsCheck.ok) return optionsCheck;
-  const parsedChains = readPoolChains(request);
+  const parsedChains = readPoolsWithFallbacks(request);
   if (!parsedChains.ok) return parsedChains;
   const chains = parsedChains.value;
   const pools = findPools(parts, [...new Set(chains.flat())]);
@@ -92,15 +103,15 @@ async function allocate(
   if (!checked.ok) return checked;
   const poolsOf = (chain: readonly string[]): readonly Pool[] =>
     pools.value.filter((pool) => chain.includes(pool.name));
-  return allocateShared(parts, request, chains.map(poolsOf));
+  return allocateDurableOnly(parts, request, chains.map(poolsOf));
 }
 
 async function release(
   parts: Dependencies,
   local: DurableMethods,
   request: DurableRelease,
-): Outcome {
-  const optionsCheck = checkStrictOptions(request, releaseKinds);
+): DurableOutcome {
+  const optionsCheck = checkStrictOptions(request, durableReleaseKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { ifRevision, ...selector } = request;
   const split = splitByPoolKind(parts, selector);
@@ -113,11 +124,12 @@ async function release(
     if (selectsContainerPool || shared.pools.length === 0) return noRevisionsRefusal;
     return releaseAtRevision(parts, shared, ifRevision);
   }
-  const first = shared.pools.length > 0 ? await releaseShared(parts, shared) : ok([]);
-  if (!first.ok || own.pools.length === 0) return first;
-  const second = await local.releaseDurable(own);
-  if (second.ok) return ok([...first.value, ...second.value]);
-  if (first.value.length === 0) return second;
+  const durableOnlyRelease =
+    shared.pools.length > 0 ? await releaseDurableOnly(parts, shared) : ok([]);
+  if (!durableOnlyRelease.ok || own.pools.length === 0) return durableOnlyRelease;
+  const localRelease = await local.releaseDurable(own);
+  if (localRelease.ok) return ok([...durableOnlyRelease.value, ...localRelease.value]);
+  if (durableOnlyRelease.value.length === 0) return localRelease;
   return refuse(
     'unconfirmed',
     'Only the release in the durable=only pools is confirmed. Repeat the request; "hedgerow status" shows what this host waits for.',
@@ -129,12 +141,15 @@ async function find(
   local: DurableMethods,
   query: DurableQuery,
 ): Promise<Result<DurableList>> {
-  const optionsCheck = checkStrictOptions(query, queryKinds);
+  const optionsCheck = checkStrictOptions(query, durableQueryKinds);
   const split = optionsCheck.ok ? splitByPoolKind(parts, query) : optionsCheck;
   if (!split.ok) return split;
   const { shared, own } = split.value;
-  if (own.pools.length === 0) return findShared(parts, shared);
-  const [first, second] = await Promise.all([findShared(parts, shared), local.findDurable(own)]);
+  if (own.pools.length === 0) return findDurableOnly(parts, shared);
+  const [first, second] = await Promise.all([
+    findDurableOnly(parts, shared),
+    local.findDurable(own),
+  ]);
   if (!first.ok) return first;
   if (!second.ok) return second;
   return ok({

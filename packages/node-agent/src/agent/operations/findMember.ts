@@ -5,7 +5,7 @@ import type { Replica } from '@hedgerow/core/replica';
 import { shortId } from '../../support/text.ts';
 
 /** Longest list of members in a refusal. */
-const maxListed = 8;
+const maxMembersInMessage = 8;
 
 /** The parts of an agent that the lookup of a member reads. */
 interface LookupContext {
@@ -46,9 +46,9 @@ export function findMember({ env, state }: LookupContext, text: string): Result<
   const [first, ...otherMatches] = found ?? [];
   const describeMembers = (memberIds: readonly MemberId[]): string =>
     memberIds
-      .slice(0, maxListed)
+      .slice(0, maxMembersInMessage)
       .map((member) => `${members.get(member)?.name || '?'} (${shortId(member)})`)
-      .join(', ') + (memberIds.length > maxListed ? ', ...' : '');
+      .join(', ') + (memberIds.length > maxMembersInMessage ? ', ...' : '');
   if (first === undefined) {
     const others = ids.filter((member) => member !== state.key.member);
     return refuse(

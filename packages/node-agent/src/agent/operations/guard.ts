@@ -11,7 +11,7 @@ export interface MethodContext {
   /** Aborted when the agent stops. */
   readonly stopSignal: AbortSignal;
   /**
-   * Makes a method that refuses with `refuseStopped` or `bad-option` before it calls the operation. It passes on only the arguments that
+   * Makes a method that refuses with `stopped` or `bad-option` before it calls the operation. It passes on only the arguments that
    * `kinds` names. Methods without a guard also answer after the agent has stopped.
    */
   guard<Args extends readonly unknown[], Answer>(

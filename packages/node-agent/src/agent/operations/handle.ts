@@ -2,11 +2,11 @@
 
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import { withRanges } from '../runtime/ownRanges.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { isAllocatingState, servesUnconfirmed } from '../status/readiness.ts';
+import { allocatesWithoutQuorum, isAllocatingState } from '../status/readiness.ts';
 import { addressMethods } from './addresses.ts';
 import { checkpointMethods } from './checkpoints.ts';
 import { clusterViewMethods } from './clusterView.ts';
@@ -62,7 +62,7 @@ export function agentHandle(
     ...departureMethods(context, parts.tasks),
     untilReady: async (options = {}) => {
       const optionsCheck = checkOptions(options, { signal: 'an AbortSignal?' });
-      warnOfUnknown('untilReady', options, ['signal']);
+      warnOfUnknownOptions('untilReady', options, ['signal']);
       return optionsCheck.ok
         ? untilReady(parts, agent, stopController.signal, optionsCheck.value.signal)
         : optionsCheck;
@@ -99,7 +99,7 @@ function untilReady(
           ? refuseStopped()
           : refuse('aborted', 'The caller aborted the wait for this host to become ready.'),
       );
-    const timer = setInterval(() => servesUnconfirmed(parts) && onReady(), pollMs);
+    const timer = setInterval(() => allocatesWithoutQuorum(parts) && onReady(), pollMs);
     if (stopSignal.aborted || signal.aborted) return onAbort();
     if (isAllocatingState(agent.status().state)) return onReady();
     agent.on('ready', onReady);

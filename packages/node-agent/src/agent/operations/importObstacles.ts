@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
 import { containing } from '@hedgerow/core/estate';
-import { durableKey, maxDurable, maxHoldings } from '@hedgerow/core/internal/durable';
+import { durableKey, maxDurableAddresses, maxHoldings } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
 import { servesZone } from '@hedgerow/core/internal/zones';
@@ -27,7 +27,7 @@ export type ClusterQueries = Pick<
   'listClusterAddresses' | 'showClusterAddress'
 >;
 
-interface Context {
+interface ImportContext {
   readonly parts: Parts;
   readonly agent: ClusterQueries;
   readonly options: DurableImportOptions;
@@ -35,7 +35,7 @@ interface Context {
 
 /** Returns a conflict for each addition that cannot be allocated now. Codes: `limit`, `too-old`, `version-unknown`, `aborted`, `stopped`. */
 export async function findObstacles(
-  context: Context,
+  context: ImportContext,
   additions: readonly ImportAddition[],
 ): Promise<Result<readonly DurableConflict[]>> {
   const { parts } = context;
@@ -81,16 +81,16 @@ async function checkCapacity(
     blocks.add(formatPrefix(addressLocation(pool, parsed).block)),
   );
   const total = parts.durable.bound.size + own.length;
-  if (own.length > 0 && (total > maxDurable || blocks.size >= maxHoldings))
+  if (own.length > 0 && (total > maxDurableAddresses || blocks.size >= maxHoldings))
     return refuse(
       'limit',
-      `This host would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurable} and ${maxHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
+      `This host would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurableAddresses} and ${maxHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
     );
   return ok(undefined);
 }
 
 function localObstacle(
-  { parts, options }: Context,
+  { parts, options }: ImportContext,
   { name, address, parsed, pool }: ImportAddition,
   unavailable: readonly UnavailablePrefix[],
 ): string | undefined {
@@ -114,10 +114,10 @@ function needsGrant({ shell }: Parts, { pool, parsed }: ImportAddition): boolean
 
 /** Checks addresses in the blocks of other nodes. An owner grants only a block in which no address is in use. */
 async function remoteObstacles(
-  context: Context,
+  context: ImportContext,
   additions: readonly ImportAddition[],
 ): Promise<Result<readonly DurableConflict[]>> {
-  const users = await usersByBlock(context);
+  const users = await allocationByBlock(context);
   if (!users.ok) return users;
   const reasons = new Map<string, string | undefined>();
   const conflicts: DurableConflict[] = [];
@@ -136,10 +136,10 @@ async function remoteObstacles(
 const abortedRefusal = refuse('aborted', 'The caller stopped the import. Nothing was changed.');
 
 /** Finds one allocation of each block that is in use anywhere in the cluster. */
-async function usersByBlock({
+async function allocationByBlock({
   agent,
   options,
-}: Context): Promise<Result<ReadonlyMap<string, ClusterAddress>>> {
+}: ImportContext): Promise<Result<ReadonlyMap<string, ClusterAddress>>> {
   const users = new Map<string, ClusterAddress>();
   let cursor: string | undefined;
   do {
@@ -153,7 +153,7 @@ async function usersByBlock({
 }
 
 async function blockGrantObstacle(
-  { agent }: Context,
+  { agent }: ImportContext,
   address: string,
   user: ClusterAddress | undefined,
 ): Promise<string | undefined> {

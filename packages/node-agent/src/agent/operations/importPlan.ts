@@ -24,7 +24,7 @@ export interface ExistingAllocations {
   readonly shared: readonly NameBinding[];
 }
 
-interface Plan {
+interface ImportPlan {
   readonly additions: ImportAddition[];
   readonly conflicts: DurableConflict[];
   unchanged: number;
@@ -43,8 +43,8 @@ export async function planImport(
   rows: readonly NumberedRow[],
   pools: readonly Pool[],
   { own, shared }: ExistingAllocations,
-): Promise<Plan> {
-  const plan: Plan = { additions: [], conflicts: [], unchanged: 0 };
+): Promise<ImportPlan> {
+  const plan: ImportPlan = { additions: [], conflicts: [], unchanged: 0 };
   const byAddress = new Map<string, Assignment>();
   const byName = new Map<string, Assignment>();
   const values = new Map<string, Assignment>();

@@ -16,28 +16,28 @@ import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import type { ImportContent } from './importRecovery.ts';
 
-type Steps = ReturnType<typeof adviceTexts>;
+type AdviceSteps = ReturnType<typeof adviceTexts>;
 
 /** A change that a pool needs, as a line of the message and as the argument of `setPool`. */
-interface Repair {
+interface PoolRepair {
   readonly text: string;
   readonly spec: string;
 }
 
 /** How a pool differs from the backup, and the settings that end the difference. */
-interface Difference {
+interface PoolDifference {
   readonly text: string;
   readonly settings: readonly string[];
 }
 
 /** Refuses a file whose pool definitions the cluster does not meet. Codes: `bad-pool`, `bad-file`. */
-export function checkDefinitions(
+export function checkPoolDefinitions(
   parts: Parts,
   { rows, pools: selected }: ImportContent,
 ): Result<void, DurableImportRefusal> {
   const steps = adviceTexts(parts.options);
-  const override = `To keep the pools as they are, pass ${steps.ignoreDefinitions}.`;
-  const repairs: Repair[] = [];
+  const overrideAdvice = `To keep the pools as they are, pass ${steps.ignoreDefinitions}.`;
+  const repairs: PoolRepair[] = [];
   for (const text of rows.flatMap(({ poolDefinitions = [] }) => poolDefinitions)) {
     const parsed = parseDefinition(text);
     if (!parsed.ok)
@@ -48,7 +48,7 @@ export function checkDefinitions(
     if (current && !sharesAddresses(current, savedPool))
       return refuse(
         'bad-pool',
-        `Pool ${current.name} is ${current.prefix}, but ${savedPool.prefix} in the backup. Nothing was changed. Restore into a new cluster with the pool ${formatDefinition(savedPool)}. ${override}`,
+        `Pool ${current.name} is ${current.prefix}, but ${savedPool.prefix} in the backup. Nothing was changed. Restore into a new cluster with the pool ${formatDefinition(savedPool)}. ${overrideAdvice}`,
       );
     repairs.push(
       ...(current ? repairsOf(current, savedPool, steps) : [missingPoolRepair(savedPool, steps)]),
@@ -58,7 +58,7 @@ export function checkDefinitions(
   const message = [
     'The pools differ from those of the backup. Nothing was changed. Make these changes, and repeat the import:',
     ...repairs.map(({ text }) => `  ${text}`),
-    override,
+    overrideAdvice,
   ].join('\n');
   const pools = repairs.map(({ spec }) => spec);
   return { ok: false, error: { code: 'bad-pool', message, pools } };
@@ -74,14 +74,14 @@ function sharesAddresses(one: Pool, other: Pool): boolean {
   return overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }
 
-function missingPoolRepair(savedPool: Pool, steps: Steps): Repair {
+function missingPoolRepair(savedPool: Pool, steps: AdviceSteps): PoolRepair {
   const spec = formatDefinition(savedPool);
   return { text: `pool ${savedPool.name} is missing: ${steps.addPool(spec)}`, spec };
 }
 
-function repairsOf(current: Pool, savedPool: Pool, steps: Steps): readonly Repair[] {
+function repairsOf(current: Pool, savedPool: Pool, steps: AdviceSteps): readonly PoolRepair[] {
   const { name } = current;
-  const repairs: Repair[] = [];
+  const repairs: PoolRepair[] = [];
   const mustGrow = !covers(prefixOf(current.prefix), prefixOf(savedPool.prefix));
   const prefix = mustGrow ? savedPool.prefix : current.prefix;
   if (mustGrow)
@@ -103,7 +103,7 @@ function repairsOf(current: Pool, savedPool: Pool, steps: Steps): readonly Repai
   return repairs;
 }
 
-function* gatewayDifference(current: Pool, savedPool: Pool): Generator<Difference> {
+function* gatewayDifference(current: Pool, savedPool: Pool): Generator<PoolDifference> {
   const [now, before] = [gatewayText(current), gatewayText(savedPool)];
   if (now === before || current.subnet === 'block') return;
   // The default also reserves the last usable address, so prefer it where it means the same gateway.
@@ -120,7 +120,7 @@ function gatewayText(pool: Pool): string {
 }
 
 /** Finds the settings with which the saved pool withheld addresses that the current one does not. */
-function* exclusionDifferences(current: Pool, savedPool: Pool): Generator<Difference> {
+function* exclusionDifferences(current: Pool, savedPool: Pool): Generator<PoolDifference> {
   for (const key of ['exclude', 'static'] as const) {
     const missingRanges = subtractSpans(savedPool[key] ?? [], current[key] ?? []);
     if (missingRanges.length === 0) continue;

@@ -22,7 +22,7 @@ export interface ImportContent {
 }
 
 /** Lets a name log that has lost its voters recover, runs the import, and resumes allocation if the file is complete. */
-export async function withRecovery(
+export async function withNameLogRecovery(
   parts: Parts,
   content: ImportContent,
   { complete, dryRun, signal }: DurableImportOptions,
@@ -48,7 +48,7 @@ export async function withRecovery(
   const dismissed = complete && !dryRun ? parts.reports.archived?.dismiss() : undefined;
   if (dismissed?.ok === false) return dismissed;
   if (!wasSuspended) return report;
-  const isComplete = complete ?? (!omitted && (await hasEveryName(parts, content)));
+  const isComplete = complete ?? (!omitted && (await fileHasEveryName(parts, content)));
   if (!isComplete) return ok({ ...report.value, unverified: true });
   if (dryRun) return report;
   const resumed = await sharedNames.call({ type: 'resume' }, { signal });
@@ -62,7 +62,7 @@ function concernsSharedNames({ rows, pools }: ImportContent): boolean {
 }
 
 /** True if the file lacks no allocation of the table. It has no conflict, so equal addresses have equal names. */
-async function hasEveryName(parts: Parts, { rows }: ImportContent): Promise<boolean> {
+async function fileHasEveryName(parts: Parts, { rows }: ImportContent): Promise<boolean> {
   const listed = new Set<string>();
   await eachInTurns(rows, ({ address }) => {
     const parsed = parseRequested(address.trim());

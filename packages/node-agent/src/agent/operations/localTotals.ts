@@ -9,7 +9,7 @@ import { countAllocatable } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolCounts } from '../../contract/addresses.ts';
-import { claimedNames, nodeFiles } from '../../rundir/index.ts';
+import { blocksByClaimedAddress, nodeFiles } from '../../rundir/index.ts';
 import type { Steps } from '../../support/turns.ts';
 import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
 import { unavailableOnNode } from '../runtime/localPools.ts';
@@ -25,50 +25,57 @@ import { stickyRemainingMs, type ViewSources } from './addressViews.ts';
 type Sources = ViewSources & Pick<Parts, 'durable'>;
 
 /** The states of an allocatable address. */
-export const states = ['inUse', 'kept', 'cooldown', 'heldDown', 'withheld', 'free'] as const;
+export const addressStates = ['inUse', 'kept', 'cooldown', 'heldDown', 'withheld', 'free'] as const;
 
 /** The number of addresses in each state. `disallowed` counts those in use that the pool no longer allocates. */
-export type Counts = Record<(typeof states)[number] | 'disallowed', bigint>;
+export type Counts = Record<(typeof addressStates)[number] | 'disallowed', bigint>;
 
 /** Returns counts that are all zero. */
 export function zeroCounts(): Counts {
-  return Object.fromEntries([...states, 'disallowed'].map((state) => [state, 0n])) as Counts;
+  return Object.fromEntries([...addressStates, 'disallowed'].map((state) => [state, 0n])) as Counts;
 }
 
 /** An address that is unavailable for several reasons counts under the first matching category in this list. */
 const categoryPrecedence = ['never', 'heldDown', 'withheld', 'static'] as const;
 
 /** The categories of an address that nothing makes unavailable: it is in an open block, or in the reserve. */
-const supplyKinds = ['open', 'reserve'] as const;
+const availableCategories = ['open', 'reserve'] as const;
 
-type SupplyKind = (typeof supplyKinds)[number];
-type Tally = Record<(typeof categoryPrecedence)[number] | SupplyKind, bigint>;
+type AvailableCategory = (typeof availableCategories)[number];
+type CountsByCategory = Record<(typeof categoryPrecedence)[number] | AvailableCategory, bigint>;
 
 /**
  * This node's address counts in one pool. `owned` includes the addresses of the other three tallies, except those that
  * are never allocatable.
  */
-type Inventory = { readonly pool: Pool } & Record<'owned' | 'inUse' | 'kept' | 'cooldown', Tally>;
+type PoolInventory = { readonly pool: Pool } & Record<
+  'owned' | 'inUse' | 'kept' | 'cooldown',
+  CountsByCategory
+>;
 
-function emptyTally(): Tally {
+function emptyTally(): CountsByCategory {
   return { never: 0n, heldDown: 0n, withheld: 0n, static: 0n, open: 0n, reserve: 0n };
 }
 
 /** The addresses that are allocated automatically or on request. */
-function available(tally: Tally): bigint {
+function availableCount(tally: CountsByCategory): bigint {
   return tally.open + tally.reserve + tally.static;
 }
 
 /** This node's share of each pool's totals. */
 export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: string })[]> {
-  return (yield* inventories(parts)).map(({ pool, owned, inUse, kept, cooldown }) => ({
+  return (yield* poolInventories(parts)).map(({ pool, owned, inUse, kept, cooldown }) => ({
     pool: pool.name,
-    inUse: available(inUse) + inUse.heldDown + inUse.withheld,
-    kept: available(kept),
-    cooldown: available(cooldown),
+    inUse: availableCount(inUse) + inUse.heldDown + inUse.withheld,
+    kept: availableCount(kept),
+    cooldown: availableCount(cooldown),
     heldDown: owned.heldDown - inUse.heldDown,
     withheld: owned.withheld - inUse.withheld,
-    free: available(owned) - available(inUse) - available(kept) - available(cooldown),
+    free:
+      availableCount(owned) -
+      availableCount(inUse) -
+      availableCount(kept) -
+      availableCount(cooldown),
     disallowed: inUse.never,
   }));
 }
@@ -76,7 +83,7 @@ export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: s
 /** Counts this node's addresses in each pool, in the categories that the metrics use. */
 export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
   const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
-  return (yield* inventories(parts)).map(({ pool, owned, inUse, kept }) => {
+  return (yield* poolInventories(parts)).map(({ pool, owned, inUse, kept }) => {
     const stickyBlocks = isClusterSticky(pool) ? kept.open : 0n;
     return {
       pool: pool.name,
@@ -90,9 +97,9 @@ export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
   });
 }
 
-function* inventories(parts: Sources): Steps<readonly Inventory[]> {
-  const claimed = [...(yield* claimedNames(nodeFiles, runLocation(parts)))];
-  const all: Inventory[] = [];
+function* poolInventories(parts: Sources): Steps<readonly PoolInventory[]> {
+  const claimed = [...(yield* blocksByClaimedAddress(nodeFiles, runLocation(parts)))];
+  const all: PoolInventory[] = [];
   for (const pool of parts.pools) {
     const names = claimed.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
     all.push(yield* inventoryOf(parts, pool, names));
@@ -100,7 +107,11 @@ function* inventories(parts: Sources): Steps<readonly Inventory[]> {
   return all;
 }
 
-function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): Steps<Inventory> {
+function* inventoryOf(
+  parts: Sources,
+  pool: Pool,
+  claimed: readonly string[],
+): Steps<PoolInventory> {
   const unavailable = unavailableOnNode(parts, pool);
   const holdings = shownHoldings(parts.shell.state, parts.env.nowMs).filter(
     (holding) => holding.pool === pool.name,
@@ -112,8 +123,10 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
   const owned = yield* countOwned(pool, space, unavailable);
   const [inUse, kept, cooldown] = [emptyTally(), emptyTally(), emptyTally()];
   const seen = new Set<bigint>();
-  function add(tally: Tally, address: Address): void {
-    const supply = supplyKinds.find((each) => space[each].some((area) => contains(area, address)));
+  function add(tally: CountsByCategory, address: Address): void {
+    const supply = availableCategories.find((each) =>
+      space[each].some((area) => contains(area, address)),
+    );
     if (supply === undefined || seen.has(address.value)) return;
     seen.add(address.value);
     const categories = causesAt(pool, unavailable, address).map(categoryOf);
@@ -144,11 +157,11 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
  */
 function* countOwned(
   pool: Pool,
-  space: Record<SupplyKind, readonly Prefix[]>,
+  space: Record<AvailableCategory, readonly Prefix[]>,
   unavailable: readonly UnavailablePrefix[],
-): Steps<Tally> {
+): Steps<CountsByCategory> {
   const tally = emptyTally();
-  for (const supply of supplyKinds) {
+  for (const supply of availableCategories) {
     let remaining = space[supply];
     let count = yield* countAddresses(pool, remaining);
     for (const category of categoryPrecedence) {

@@ -19,8 +19,8 @@ import { isMemberId, verify } from '../../identity/keys/index.ts';
 import { decodeToken, readClusterEntry } from '../../identity/token/index.ts';
 import { openState } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { checkLevel } from '../admission/levels.ts';
-import { dialsPerSecond, renewKey } from '../admission/preSharedKeys.ts';
+import { checkFeatureLevel } from '../admission/levels.ts';
+import { addTokenKey, dialsPerSecond } from '../admission/preSharedKeys.ts';
 import { mergeTokenContacts, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from '../status/peers.ts';
@@ -105,7 +105,7 @@ export function handleRevocation(parts: Parts, bytes: Uint8Array): boolean {
   const entry = readClusterEntry(bytes, verify);
   const revokesSelf = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
   if (entry === undefined || !(revokesSelf || entry.type === 'authorities')) return false;
-  const published = publish(parts, [bytes]);
+  const published = publishEntries(parts, [bytes]);
   // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
   // authority, this node already has the vote.
   if (!published.ok && revokesSelf)
@@ -123,7 +123,7 @@ export function revokedSelfMessage({ env, state }: Parts): string | undefined {
 function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
   const revokedMessage = revokedSelfMessage(parts);
   if (revokedMessage !== undefined) return refuse('revoked', revokedMessage);
-  const published = publish(parts, encoded);
+  const published = publishEntries(parts, encoded);
   const storageAlarm = [...parts.shell.state.alarms.values()].find(
     ({ code }) => code === 'storage',
   );
@@ -134,7 +134,7 @@ function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result
   );
 }
 
-function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
+function publishEntries(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
   const { network } = parts.state.store.identity;
   const entries: ClusterEntry[] = [];
   for (const bytes of encoded) {
@@ -147,7 +147,7 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
     }
     const allowed = checkAuthority(parts.env, entry.writer);
     if (!allowed.ok) return allowed;
-    const levelCheck = checkLevel(parts, levelOfEntry(entry), 'This change');
+    const levelCheck = checkFeatureLevel(parts, levelOfEntry(entry), 'This change');
     if (!levelCheck.ok) return levelCheck;
     entries.push(entry);
   }
@@ -244,8 +244,8 @@ export function changeKey(
 ): Result<KeyChangeReport> {
   const { preSharedKeys, transport } = parts;
   const { lacking: membersWithoutKey } = keyReport(parts);
-  const canEnd = preSharedKeys.keys.length > 1 && !preSharedKeys.isOrphaned;
-  if (endsRotation && membersWithoutKey.length > 0 && !isForced && canEnd) {
+  const canEndRotation = preSharedKeys.keys.length > 1 && !preSharedKeys.isOrphaned;
+  if (endsRotation && membersWithoutKey.length > 0 && !isForced && canEndRotation) {
     return refuse(
       'lacking',
       `${unconfirmedKeyText(membersWithoutKey)}${dialUnconfirmed(parts, membersWithoutKey)} With \`force\` the old key is retired anyway; those hosts then need a new token and ` +
@@ -273,13 +273,13 @@ function dialUnconfirmed(
 
 /** Names the members that retiring the old key would lock out, and says what to do. */
 function unconfirmedKeyText(membersWithoutKey: KeyChangeReport['lacking']): string {
-  const started = membersWithoutKey.map(({ name }) => name).filter(Boolean);
+  const startedMemberNames = membersWithoutKey.map(({ name }) => name).filter(Boolean);
   const neverStarted = membersWithoutKey
     .filter(({ name }) => name === '')
     .map(({ member }) => member);
   const sentences = [
-    started.length > 0 &&
-      `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the hosts that are off, or forget them.`,
+    startedMemberNames.length > 0 &&
+      `No confirmation of the new key from ${startedMemberNames.join(', ')}, which would be locked out: start the hosts that are off, or forget them.`,
     neverStarted.length > 0 &&
       `${neverStarted.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
   ];
@@ -306,7 +306,7 @@ function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
  * Adds the pre-shared key and the addresses of a token to a stopped member of the same cluster. Returns false if it already had that key.
  * Codes: those of a token and of a state directory, and `token-network`.
  */
-export function renewMember(stateDir: string, token: string): Result<boolean> {
+export function applyTokenToMember(stateDir: string, token: string): Result<boolean> {
   const decoded = decodeToken(token);
   if (!decoded.ok) return decoded;
   const state = openState(stateDir);
@@ -322,7 +322,7 @@ export function renewMember(stateDir: string, token: string): Result<boolean> {
     const ownToken = readOwnToken(store, token);
     if (!ownToken.ok) return ownToken;
     const stored = storeContacts(store, mergeTokenContacts(store, ownToken.value));
-    return stored.ok ? renewKey(state.value, ownToken.value.psk) : stored;
+    return stored.ok ? addTokenKey(state.value, ownToken.value.psk) : stored;
   } finally {
     store.close();
   }

@@ -5,7 +5,7 @@ import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   coversAll,
-  hasConfirmed,
+  hasConfirmedFence,
   type MigrationFacts,
   migrationState,
   stageOf,
@@ -29,21 +29,23 @@ const fenceLevel = 1;
  * Refuses a step before anything is published, if some member could not confirm a fence over `range`. The check only
  * gives an earlier error: safety rests on the confirmations. Codes: `too-old`, `not-operator`.
  */
-export async function checkMembers(
+export async function checkMembersCanConfirm(
   parts: Parts,
   { fence, self, pool, members, isOperator }: MigrationFacts,
   range: readonly Prefix[],
 ): Promise<Result<void>> {
   const isFenced = fence !== undefined && coversAll(fence.range, range);
   const others = members().filter(
-    (member) => member !== self && !(isFenced && hasConfirmed(fence, member)),
+    (member) => member !== self && !(isFenced && hasConfirmedFence(fence, member)),
   );
   const withoutStatement = others.filter((member) => fence?.statements.has(member) !== true);
-  const old = membersTooOld(parts).filter((member) => withoutStatement.includes(member));
-  if (old.length > 0) {
+  const outdatedMemberIds = membersTooOld(parts).filter((member) =>
+    withoutStatement.includes(member),
+  );
+  if (outdatedMemberIds.length > 0) {
     return refuse(
       'too-old',
-      `The agent on ${old.join(', ')} is too old to fence pool ${pool}, and could allocate addresses that the old allocator uses. Upgrade it, then repeat this command. Nothing was changed.`,
+      `The agent on ${outdatedMemberIds.join(', ')} is too old to fence pool ${pool}, and could allocate addresses that the old allocator uses. Upgrade it, then repeat this command. Nothing was changed.`,
     );
   }
   if (isFenced || isOperator(self)) return ok(undefined);
@@ -98,7 +100,7 @@ export function refuseUnconfirmed(
  * Refuses with `used-elsewhere` if another node may have allocations in `range`, which the old allocator is about to
  * get back. The old allocator would not know of those allocations, and could allocate their addresses again.
  */
-export async function checkUnused(
+export async function checkRangeUnused(
   parts: Parts,
   { fence, self, pool, members }: MigrationFacts,
   range: readonly Prefix[],
@@ -139,12 +141,12 @@ export async function checkUnused(
 // Guarantee: the end is refused while a member finds an address of the old allocator, cannot inspect all its network namespaces, or
 // does not answer. A member answers with CBOR `[unseen, [pool, ...]]`: what it could not inspect, and the pools with such an address.
 
-const maxUnseenLength = 1_000;
-const answerSchema = z.tuple([
-  z.string().max(maxUnseenLength),
+const maxProblemTextLength = 1_000;
+const scanAnswerSchema = z.tuple([
+  z.string().max(maxProblemTextLength),
   z.array(z.string().max(63)).max(256),
 ]);
-type Answer = z.infer<typeof answerSchema>;
+type ScanAnswer = z.infer<typeof scanAnswerSchema>;
 
 const maxNamedMembers = 5;
 const noAnswerText = 'it does not answer, or its agent is too old to check';
@@ -156,7 +158,7 @@ export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
   return encode(await scanForOrphans(parts));
 }
 
-async function scanForOrphans(parts: Parts): Promise<Answer> {
+async function scanForOrphans(parts: Parts): Promise<ScanAnswer> {
   const pools = [...(parts.shell.state.fences?.keys() ?? [])];
   const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
     scanAddresses(),
@@ -165,34 +167,35 @@ async function scanForOrphans(parts: Parts): Promise<Answer> {
   await parts.tasks.kernel.check();
   // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
   // check may have found one first, and the operator may not have received that fence statement yet.
-  const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
-  return [inspectionProblem.slice(0, maxUnseenLength), running];
+  const stillMigratingPools = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
+  return [inspectionProblem.slice(0, maxProblemTextLength), stillMigratingPools];
 }
 
-async function requestScan(parts: Parts, member: MemberId): Promise<Answer | undefined> {
+async function requestScan(parts: Parts, member: MemberId): Promise<ScanAnswer | undefined> {
   if (member === parts.shell.state.member) return scanForOrphans(parts);
   const bytes = await parts.transport.requestScan(member);
-  return bytes && decodeAnswer(answerSchema, bytes);
+  return bytes && decodeAnswer(scanAnswerSchema, bytes);
 }
 
-/** Refuses to end a migration unless each member finds no orphaned address. Codes: `not-imported`, `uninspectedMembers`. */
+/** Refuses to end a migration unless each member finds no orphaned address. Codes: `not-imported`, `blind`. */
 export async function checkMigrationEnd(
   parts: Parts,
   request: Extract<MigrationStep, { step: 'end' }>,
 ): Promise<Result<void>> {
   const { pool, abandon = false, ignoreBlind = false } = request;
-  const position = migrationState(parts.shell.state, parts.env, pool);
-  const { fence } = position;
+  const migrationFacts = migrationState(parts.shell.state, parts.env, pool);
+  const { fence } = migrationFacts;
   // Skip this check for a step that is invalid anyway. Taking the step reports the reason.
-  if (fence?.state !== 'open' || !statementAfterStep(position, request).ok) return ok(undefined);
-  const members = position.members();
+  if (fence?.state !== 'open' || !statementAfterStep(migrationFacts, request).ok)
+    return ok(undefined);
+  const members = migrationFacts.members();
   const answers = await Promise.all(members.map((member) => requestScan(parts, member)));
   if (abandon) return ok(undefined);
-  const running = members.filter((_, at) => answers[at]?.[1].includes(pool));
-  if (running.length > 0) {
+  const stillMigratingMembers = members.filter((_, at) => answers[at]?.[1].includes(pool));
+  if (stillMigratingMembers.length > 0) {
     return refuse(
       'not-imported',
-      `The old allocator of pool ${pool} may still run on ${running.join(', ')}: a container there has an address of its range that Hedgerow did not allocate. Run "hedgerow import" there again. The migration stays open.`,
+      `The old allocator of pool ${pool} may still run on ${stillMigratingMembers.join(', ')}: a container there has an address of its range that Hedgerow did not allocate. Run "hedgerow import" there again. The migration stays open.`,
     );
   }
   const uninspectedMembers = members.flatMap((member, at) => {

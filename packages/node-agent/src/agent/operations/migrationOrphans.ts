@@ -40,21 +40,21 @@ const lastScans = new WeakMap<Dependencies, Promise<unknown>>();
 export function holdOrphans(parts: Dependencies, pool: string): Promise<boolean> {
   // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
   // none while this node's import still counts as finished.
-  const next = (): Promise<boolean> => scanForOrphans(parts, pool);
-  const scan = lastScans.get(parts)?.then(next, next) ?? next();
+  const runScan = (): Promise<boolean> => scanForOrphans(parts, pool);
+  const scan = lastScans.get(parts)?.then(runScan, runScan) ?? runScan();
   lastScans.set(parts, scan);
   return scan;
 }
 
 async function scanForOrphans(parts: Dependencies, pool: string): Promise<boolean> {
-  const first = await findOrphans(parts, pool, oldAllocatorRange(parts, pool));
-  if (first.length === 0) return false;
+  const firstScanOrphans = await findOrphans(parts, pool, oldAllocatorRange(parts, pool));
+  if (firstScanOrphans.length === 0) return false;
   // Keep checking that this node's import still counts as finished. The operator may undo or repeat the import, or end
   // the migration, during the pause.
   const isImported = (): boolean => oldAllocatorRange(parts, pool).length > 0;
   const rescanAtMs = performance.now() + rescanDelayMs;
   while (isImported() && performance.now() < rescanAtMs) await sleep(tickMs);
-  const held = await findOrphans(parts, pool, first);
+  const held = await findOrphans(parts, pool, firstScanOrphans);
   if (held.length === 0) return false;
   if (!isImported()) return true;
   await dispatchStep(parts, pool, () => ({ step: 'hold', held }));

@@ -24,7 +24,7 @@ import {
   statementAfterStep,
   unconfirmedMembers,
 } from '@hedgerow/core/internal/fence';
-import { refuseFence } from '@hedgerow/core/internal/pool';
+import { refuseDurableOnlyMigration } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import type {
   MigratingMember,
@@ -33,23 +33,23 @@ import type {
   MigrationStep,
 } from '../../contract/migrations.ts';
 import { hostPrefix } from '../../support/addresses.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { migrationReport, migrationReports } from '../status/migrations.ts';
 import { withMemberNames } from '../status/reports.ts';
 import { type ArgumentKinds, type MethodContext, refuseStopped } from './guard.ts';
 import {
-  checkMembers,
+  checkMembersCanConfirm,
   checkMigrationEnd,
-  checkUnused,
+  checkRangeUnused,
   membersTooOld,
   refuseUnconfirmed,
   unreachableForFence,
 } from './migratingMembers.ts';
 
 /** The fields of all kinds of `MigrationStep`. */
-const stepOptions = [
+const stepFieldNames = [
   'pool',
   'step',
   'range',
@@ -70,7 +70,7 @@ export function migrationMethods({ parts, stopSignal }: MethodContext): Migratio
     migrate: async (step) => {
       const optionsCheck = checkOptions({ step }, { step: 'an object' });
       if (!optionsCheck.ok) return optionsCheck;
-      warnOfUnknown('migrate', step, stepOptions);
+      warnOfUnknownOptions('migrate', step, stepFieldNames);
       const result = stopSignal.aborted ? refuseStopped() : await migrate(parts, step, stopSignal);
       return stopSignal.aborted && !result.ok ? refuseStopped() : result;
     },
@@ -139,11 +139,11 @@ async function awaitEndConfirmations(
     () => performance.now() >= untilMs || !migrationReport(parts, pool)?.members.some(isBehind),
   );
   const scanDeadlineMs = performance.now() + finalScanMs;
-  if (migrationPosition(parts, pool).members().length > 1)
+  if (migrationFactsOf(parts, pool).members().length > 1)
     await waitUntil(() => performance.now() >= scanDeadlineMs);
 }
 
-function migrationPosition({ shell, env }: Parts, pool: string): MigrationFacts {
+function migrationFactsOf({ shell, env }: Parts, pool: string): MigrationFacts {
   return migrationState(shell.state, env, pool);
 }
 
@@ -159,7 +159,7 @@ async function recordStep(
     node.booted && !node.isInDoubt && !isFencePending(node) && parts.poolFiles.isFencePublished();
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
-  const next = statementAfterStep(migrationPosition(parts, pool), step);
+  const next = statementAfterStep(migrationFactsOf(parts, pool), step);
   if (!next.ok) return refuse(next.error.code, `${next.error.message} Nothing was changed.`);
   parts.shell.dispatch({ type: 'migration', pool, step });
   return (await waitUntil(isIdle)) ? ok(undefined) : refuseNotReady();
@@ -179,30 +179,31 @@ async function raiseFence(
   waitUntil: WaitUntil,
 ): Promise<Result<void>> {
   const { pool } = request;
-  const position = (): MigrationFacts => migrationPosition(parts, pool);
+  const currentFacts = (): MigrationFacts => migrationFactsOf(parts, pool);
   const isUndo = step.step === 'undo';
-  const wasOwnRange = coversAll(position().fence?.own ?? [], step.range);
-  const allowed = statementAfterStep(position(), step);
+  const wasOwnRange = coversAll(currentFacts().fence?.own ?? [], step.range);
+  const allowed = statementAfterStep(currentFacts(), step);
   if (!allowed.ok)
     return refuse(allowed.error.code, `${allowed.error.message} Nothing was changed.`);
-  const absent = (): readonly string[] => unreachableForFence(parts, position(), step.range);
-  if (!(await waitUntil(() => absent().length === 0)))
-    return refuseUnconfirmed(pool, absent(), 'Nothing was changed.');
+  const unreachableNow = (): readonly string[] =>
+    unreachableForFence(parts, currentFacts(), step.range);
+  if (!(await waitUntil(() => unreachableNow().length === 0)))
+    return refuseUnconfirmed(pool, unreachableNow(), 'Nothing was changed.');
   const announceDeadlineMs = performance.now() + announceTimeoutMs;
   await waitUntil(
     () => membersTooOld(parts).length === 0 || performance.now() >= announceDeadlineMs,
   );
-  const membersCheck = await checkMembers(parts, position(), step.range);
+  const membersCheck = await checkMembersCanConfirm(parts, currentFacts(), step.range);
   const recorded = membersCheck.ok ? await recordStep(parts, pool, step, waitUntil) : membersCheck;
   if (!recorded.ok) return recorded;
-  const isFenceLifted = (): boolean => !coversAll(position().fence?.range ?? [], step.range);
-  await waitUntil(() => isFenceLifted() || unconfirmedMembers(position(), isUndo).length === 0);
-  if (isFenceLifted()) return refuseLiftedFence(position());
-  const missing = unconfirmedMembers(position(), isUndo);
+  const isFenceLifted = (): boolean => !coversAll(currentFacts().fence?.range ?? [], step.range);
+  await waitUntil(() => isFenceLifted() || unconfirmedMembers(currentFacts(), isUndo).length === 0);
+  if (isFenceLifted()) return refuseLiftedFence(currentFacts());
+  const missing = unconfirmedMembers(currentFacts(), isUndo);
   if (missing.length > 0)
     return refuseUnconfirmed(pool, missing, 'The fence stays in place meanwhile.');
-  const isChecked = request.step === 'undo' && request.force !== true && !wasOwnRange;
-  return isChecked ? checkUnused(parts, position(), step.range) : ok(undefined);
+  const needsUnusedCheck = request.step === 'undo' && request.force !== true && !wasOwnRange;
+  return needsUnusedCheck ? checkRangeUnused(parts, currentFacts(), step.range) : ok(undefined);
 }
 
 /**
@@ -255,7 +256,7 @@ function readStep(
   });
   if (!optionsCheck.ok) return optionsCheck;
   const pool = pools.find(({ name }) => name === step.pool);
-  if (pool?.durable) return refuseFence();
+  if (pool?.durable) return refuseDurableOnlyMigration();
   if (pool !== undefined) return parseStepInPool(step, prefixOf(pool.prefix));
   if (step.step === 'begin' && step.isNewPool === true && /^[a-z0-9-]{1,63}$/.test(step.pool)) {
     if (isOperator) return parseStepInPool(step, undefined);

@@ -10,13 +10,13 @@ import { runInTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { namedMember } from '../status/peers.ts';
-import { queryMember, type Replies } from './addressQueries.ts';
-import { states, zeroCounts } from './localTotals.ts';
-import { sharedTotals } from './sharedViews.ts';
+import { queryMember, type RepliesByQuery } from './addressQueries.ts';
+import { addressStates, zeroCounts } from './localTotals.ts';
+import { durableOnlyTotals } from './sharedViews.ts';
 
 type ReplyCache = Map<
   MemberId,
-  { atMs: number; reply: Replies['totals'] | MissingMember['reason'] }
+  { atMs: number; reply: RepliesByQuery['totals'] | MissingMember['reason'] }
 >;
 
 const [concurrency, largeClusterSize, pollTimeoutMs] = [16, 64, 7000];
@@ -25,7 +25,7 @@ const [concurrency, largeClusterSize, pollTimeoutMs] = [16, 64, 7000];
  * Returns a function that polls the members for pool totals. Concurrent calls share one poll. In a large cluster the
  * poll continues after the call returns, so that the next call finds the replies.
  */
-export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]> {
+export function createTotalsPoller(parts: Parts): () => Promise<readonly PoolTotals[]> {
   const replyCache: ReplyCache = new Map();
   let polling: Promise<void> | undefined;
   async function poll(): Promise<void> {
@@ -35,13 +35,13 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
     for (const [member, { atMs, reply }] of replyCache)
       if (atMs <= oldestMs || typeof reply === 'string') replyCache.delete(member);
     const queue = [...owners].filter((member) => !replyCache.has(member)).values();
-    async function work(): Promise<void> {
+    async function queryQueuedMembers(): Promise<void> {
       for (const member of queue) {
         const reply = await queryMember(parts, member, { type: 'totals' });
         replyCache.set(member, { atMs: performance.now(), reply });
       }
     }
-    await Promise.all(Array.from({ length: concurrency }, work));
+    await Promise.all(Array.from({ length: concurrency }, queryQueuedMembers));
   }
   return async () => {
     polling ??= poll().finally(() => {
@@ -51,7 +51,9 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
     const replies = new Map(replyCache);
     return Promise.all(
       allPools(parts).map((pool) =>
-        pool.durable ? sharedTotals(parts, pool) : runInTurns(sumPoolTotals(parts, pool, replies)),
+        pool.durable
+          ? durableOnlyTotals(parts, pool)
+          : runInTurns(sumPoolTotals(parts, pool, replies)),
       ),
     );
   };
@@ -78,7 +80,7 @@ function* sumPoolTotals({ env }: Parts, pool: Pool, replyCache: ReplyCache): Ste
       (shares.get(member) ?? allocatable) - allocatable,
     );
     let remaining = allocatable;
-    for (const state of states) {
+    for (const state of addressStates) {
       const count = minBigInt(counts[state], remaining);
       sum[state] += count;
       remaining -= count;
@@ -100,7 +102,7 @@ function* sumPoolTotals({ env }: Parts, pool: Pool, replyCache: ReplyCache): Ste
     withheld: `${sum.withheld}`,
     free: `${sum.free}`,
     neverAllocatable: `${size - allocatable - sum.disallowed}`,
-    unknown: `${states.reduce((remaining, state) => remaining - sum[state], allocatable)}`,
+    unknown: `${addressStates.reduce((remaining, state) => remaining - sum[state], allocatable)}`,
     missing,
   };
 }

@@ -19,7 +19,7 @@ import { blockOf, bookPool, gatewayOf, reservedReason, usableCount } from '@hedg
 import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
-import { growthLevel, levelOfPool } from '@hedgerow/core/internal/levels';
+import { levelOfPool, poolGrowthLevel } from '@hedgerow/core/internal/levels';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import {
   addedPrefixes,
@@ -34,7 +34,7 @@ import {
   rangeWarnings,
   specifiesBlockLength,
   splitSettings,
-  withLiftableExclusions,
+  withOwnedExclusions,
   withoutSpans,
 } from '@hedgerow/core/internal/pool';
 import { isQuotaWaived } from '@hedgerow/core/internal/quota';
@@ -57,13 +57,13 @@ import type {
 } from '../../contract/pools.ts';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
-import { addressCount, escapeInvisible } from '../../support/text.ts';
-import { checkLevel } from '../admission/levels.ts';
+import { addressCountText, escapeInvisible } from '../../support/text.ts';
+import { checkFeatureLevel } from '../admission/levels.ts';
 import { effectiveCooldownMs } from '../runtime/assemble.ts';
 import { adviceTexts } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import { emptyZonesOf, outsideZoneOf, zoneChangeWarnings } from '../status/zones.ts';
+import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status/zones.ts';
 import type { MethodContext } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
@@ -73,14 +73,20 @@ type Dependencies = Pick<Parts, 'env' | 'genesis' | 'options' | 'runDirectory' |
 export function poolMethods({ guard }: MethodContext): PoolMethods {
   return {
     pools: guard(listPools, {}),
-    planPool: guard(planPool, { name: 'a text', changes: 'a list of texts', writer: 'a text' }),
-    planAddition: guard(planAddition, { pool: 'a text', writer: 'a text' }),
-    planGrowth: guard(planGrowth, { name: 'a text', prefix: 'a text', writer: 'a text' }),
+    planPool: guard(planPoolChange, {
+      name: 'a text',
+      changes: 'a list of texts',
+      writer: 'a text',
+    }),
+    planAddition: guard(planPoolAddition, { pool: 'a text', writer: 'a text' }),
+    planGrowth: guard(planPoolGrowth, { name: 'a text', prefix: 'a text', writer: 'a text' }),
   };
 }
 
-const keys = poolProperties.flatMap(({ key, alias }) => (alias === undefined ? key : [alias, key]));
-const keysText = `The properties are: ${keys.join(', ')}.`;
+const propertyKeys = poolProperties.flatMap(({ key, alias }) =>
+  alias === undefined ? key : [alias, key],
+);
+const keysText = `The properties are: ${propertyKeys.join(', ')}.`;
 
 /** See `Agent.pools`. */
 function listPools(parts: Dependencies): readonly PoolReport[] {
@@ -104,7 +110,7 @@ function refuseSameProperties(pool: Pool, isEnabled: boolean): Result<PoolPlan> 
 }
 
 /** See `Agent.planPool`. */
-function planPool(
+function planPoolChange(
   parts: Dependencies & Pick<Parts, 'sharedNames'>,
   name: string,
   changes: readonly string[],
@@ -137,7 +143,7 @@ function planPool(
       `${text} was excluded when pool ${name} was created, so no host owns it or can allocate from it. Keep it excluded: add exclude+=${text}.`,
     );
   }
-  const levelCheck = checkSettings(parts, properties.value);
+  const levelCheck = checkSettingsSupported(parts, properties.value);
   if (!levelCheck.ok) return levelCheck;
   const { network } = parts.state.store.identity;
   const sequence = pools.nextSequence(pool);
@@ -150,7 +156,7 @@ function planPool(
       ...oldGatewayWarnings(before, next),
       ...newRangeWarnings(pool, next),
       ...zoneChangeWarnings(parts, pool, next),
-      ...droppedWarnings(pool, next, changes),
+      ...droppedRangeWarnings(pool, next, changes),
       ...dualStackNotes(allPools(parts), pool, next),
     ],
   });
@@ -171,13 +177,13 @@ function checkGateway(
   );
 }
 
-/** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */
-function checkSettings(parts: Dependencies, settings: Pool | Properties): Result<void> {
+/** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkFeatureLevel`. */
+function checkSettingsSupported(parts: Dependencies, settings: Pool | Properties): Result<void> {
   const newerKeys = poolProperties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
   if ('durable' in settings) newerKeys.unshift('"durable"');
-  return checkLevel(parts, levelOfPool(settings), `Setting ${newerKeys.join(' and ')}`);
+  return checkFeatureLevel(parts, levelOfPool(settings), `Setting ${newerKeys.join(' and ')}`);
 }
 
 /** The refusal of a name that no pool has. */
@@ -203,7 +209,7 @@ function checkKeys(changes: readonly string[]): Result<void> {
       return refuseNoChange('bad-pool', `"${key}" is not KEY=VALUE, as in gateway=192.0.2.254.`);
     }
     if (findSetting(key) !== undefined || fixedKeys.includes(key)) continue;
-    const guess = suggest(key, keys);
+    const guess = suggest(key, propertyKeys);
     const suggestion = guess === undefined ? '' : ` Did you mean "${guess}"?`;
     return refuseNoChange('bad-pool', `Unknown pool property "${key}".${suggestion} ${keysText}`);
   }
@@ -237,8 +243,8 @@ function poolReport(parts: Dependencies, pool: Pool): PoolReport {
     ...Object.fromEntries(properties),
     ...(pool.durable && { durable: pool.durable, routes: 'none', restMs: 0 }),
     ...(isQuotaWaived(state, disabled ? enabled : pool) && { isQuotaWaived: true }),
-    ...outsideZoneOf(parts, pool),
-    ...emptyZonesOf(parts, pool),
+    ...outsideZoneField(parts, pool),
+    ...emptyZonesField(parts, pool),
     kept: disallowedAllocations(parts, pool),
   };
 }
@@ -294,14 +300,18 @@ function dualStackNotes(all: readonly Pool[], before: Pool, after: Pool): readon
   ];
 }
 
-const dropEffectTexts = {
+const droppedRangeTexts = {
   range: 'no longer allocated automatically',
   static: 'no longer static',
   exclude: 'no longer excluded',
 } as const;
 
 /** Warns of the addresses that `KEY=` drops by replacing a whole list, because the user may have meant `KEY+=`. */
-function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]): readonly string[] {
+function droppedRangeWarnings(
+  before: Pool,
+  after: Pool,
+  changes: readonly string[],
+): readonly string[] {
   const replaced = splitSettings(changes)
     .filter(({ sign, value }) => sign === undefined && value !== 'default')
     .map(({ key }) => findSetting(key)?.key);
@@ -312,7 +322,7 @@ function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]):
     if (dropped.length === 0) return [];
     const undo = dropped.map((item) => `${key}+=${item}`).join(' ');
     return [
-      `warning: ${key}= replaced the whole list, so these addresses are ${dropEffectTexts[key]}: ${dropped.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undo}`,
+      `warning: ${key}= replaced the whole list, so these addresses are ${droppedRangeTexts[key]}: ${dropped.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undo}`,
     ];
   });
 }
@@ -327,12 +337,16 @@ function oldGatewayWarnings({ name, gateway = 'none' }: PoolReport, next: Pool):
 }
 
 /** See `Agent.planAddition`. */
-function planAddition(parts: Dependencies, text: string, writer: MemberId): Result<AdditionPlan> {
+function planPoolAddition(
+  parts: Dependencies,
+  text: string,
+  writer: MemberId,
+): Result<AdditionPlan> {
   const parsed = parseNewPools([text], allPools(parts));
   if (!parsed.ok) return refuseUnchanged(parsed.error);
   const hasBlockSize = specifiesBlockLength(text);
   const [parsedPool] = parsed.value as readonly [Pool];
-  const pool = hasBlockSize ? parsedPool : withExclusionsKept(parts, parsedPool);
+  const pool = hasBlockSize ? parsedPool : withRemovableExclusions(parts, parsedPool);
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
@@ -341,13 +355,13 @@ function planAddition(parts: Dependencies, text: string, writer: MemberId): Resu
   }
   const validated = checkPools([...allPools(parts), pool]);
   if (!validated.ok) {
-    const inner = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
-    const growAdvice = inner
-      ? `, or ${adviceTexts(parts.options).grow(inner.name, pool.prefix)}`
+    const containedPool = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
+    const growAdvice = containedPool
+      ? `, or ${adviceTexts(parts.options).grow(containedPool.name, pool.prefix)}`
       : '';
     return refuseUnchanged({ ...validated.error, message: validated.error.message + growAdvice });
   }
-  const levelCheck = checkSettings(parts, pool);
+  const levelCheck = checkSettingsSupported(parts, pool);
   if (!levelCheck.ok) return levelCheck;
   const isRequested = pools.wanted.some(
     ({ body }) => !body.grows && isSamePool(body.pool, pool, hasBlockSize),
@@ -365,9 +379,9 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
  * Sets `ownsExcluded` on a new pool whose automatic block size would otherwise make its exclusions permanent. If some
  * member's agent is too old to read that field, returns the pool with large blocks instead.
  */
-function withExclusionsKept(parts: Dependencies, pool: Pool): Pool {
-  const marked = withLiftableExclusions(pool);
-  if (marked === pool || checkSettings(parts, marked).ok) return marked;
+function withRemovableExclusions(parts: Dependencies, pool: Pool): Pool {
+  const liftablePool = withOwnedExclusions(pool);
+  if (liftablePool === pool || checkSettingsSupported(parts, liftablePool).ok) return liftablePool;
   return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
@@ -407,7 +421,7 @@ function describeKeystoneWait({ genesis, env, shell, state, options }: Dependenc
 }
 
 /** See `Agent.planGrowth`. */
-function planGrowth(
+function planPoolGrowth(
   parts: Dependencies,
   name: string,
   text: string,
@@ -431,7 +445,7 @@ function planGrowth(
   // Validate again, because the reserved addresses that the pool retains count against the limit on exclusions.
   const validated = parseProperties(grown, []);
   if (!validated.ok) return refuseUnchanged(validated.error);
-  const levelCheck = checkLevel(parts, growthLevel, 'Growing a pool');
+  const levelCheck = checkFeatureLevel(parts, poolGrowthLevel, 'Growing a pool');
   if (!levelCheck.ok) return levelCheck;
   const { network } = parts.state.store.identity;
   return ok({
@@ -470,7 +484,7 @@ export function smallBlockWarnings({ range: _, ...pool }: Pool): readonly string
   const [size, fittedLength] = [2 ** (bits - pool.blockLength), autoBlockLength(pool)];
   if (size > 8 || pool.blockLength - fittedLength < 2) return [];
   return [
-    `The pool keeps its very small blocks of /${pool.blockLength} (${addressCount(size)} each); a new pool of this size would get /${fittedLength}. ` +
+    `The pool keeps its very small blocks of /${pool.blockLength} (${addressCountText(size)} each); a new pool of this size would get /${fittedLength}. ` +
       'Each block takes a write to a quorum, so many containers start more slowly, and routes can multiply. ' +
       'For larger blocks, add a pool with "hedgerow pool add NAME=CIDR" and move networks to it.',
   ];

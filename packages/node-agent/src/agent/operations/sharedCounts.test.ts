@@ -1,10 +1,10 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { tallyShared } from './sharedCounts.ts';
+import { countUnallocated } from './sharedCounts.ts';
 
 const tally = (spec: string, addresses: readonly string[]) =>
-  tallyShared(
+  countUnallocated(
     must(parsePoolSpec(`vpn=${spec},durable=only`)),
     addresses.map((address) => ({ address })),
   );

@@ -10,7 +10,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 
-interface Tally {
+interface UnallocatedCounts {
   /** The addresses that new names can get automatically. */
   readonly free: bigint;
   /** The further addresses that they can get on request. */
@@ -24,10 +24,10 @@ interface Tally {
 const minBigInt = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 /** Counts the unallocated addresses of a pool that has these bindings. */
-export async function tallyShared(
+export async function countUnallocated(
   pool: Pool,
   bindings: readonly Pick<NameBinding, 'address'>[],
-): Promise<Tally> {
+): Promise<UnallocatedCounts> {
   const selectionPool = bookPool(pool);
   const autoAllocatableCount = countAllocatable(
     selectionPool,
@@ -57,11 +57,13 @@ export async function tallyShared(
 }
 
 /** The counts of each whole `durable=only` pool, according to this replica. */
-export function sharedCounts(parts: Pick<Parts, 'env' | 'sharedNames'>): Promise<PoolCounts[]> {
+export function durableOnlyPoolCounts(
+  parts: Pick<Parts, 'env' | 'sharedNames'>,
+): Promise<PoolCounts[]> {
   return Promise.all(
     durablePools(parts).map(async (pool) => {
       const bindings = parts.sharedNames.table.list(pool.name);
-      const tally = await tallyShared(pool, bindings);
+      const tally = await countUnallocated(pool, bindings);
       return {
         pool: pool.name,
         used: bindings.length,

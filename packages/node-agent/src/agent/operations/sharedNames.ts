@@ -4,12 +4,12 @@ import { bitsOf, formatAddress, formatPrefix, parseAddress } from '@hedgerow/cor
 import { type BookPool, bookPool, checkRequested, parseExcluded } from '@hedgerow/core/book';
 import {
   isSameValue,
-  maxRequests,
+  maxRequestsPerBatch,
   type NameBinding,
   type NameCommand,
 } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/pool';
-import { checkChains } from '../../allocator/chains.ts';
+import { checkFallbackPools } from '../../allocator/chains.ts';
 import { allocationOf } from '../../allocator/context.ts';
 import type {
   DurableAllocation,
@@ -24,7 +24,7 @@ import { defaultWaitMs, type WaitOptions } from '../runtime/sharedNames.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
-type Outcome = Promise<Result<readonly DurableAllocation[]>>;
+type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
 export type SharedQuery = DurableQuery & { readonly pools: readonly string[] };
@@ -33,7 +33,7 @@ export type SharedQuery = DurableQuery & { readonly pools: readonly string[] };
 const staleAfterMs = 3_000;
 
 /** Maps refusal codes of the name log to the codes that ordinary pools use for the same failures. */
-const publicCodes: Readonly<Record<string, string>> = {
+const publicRefusalCodes: Readonly<Record<string, string>> = {
   'has-other': 'held',
   full: 'no-space',
   disabled: 'no-space',
@@ -73,18 +73,18 @@ export function allocationFor(
 }
 
 /** Allocates one address from each chain, all or none. A chain is a pool followed by its fallbacks. */
-export async function allocateShared(
+export async function allocateDurableOnly(
   parts: Dependencies & Pick<Parts, 'shell'>,
   request: DurableRequest,
   chains: readonly (readonly Pool[])[],
-): Outcome {
+): DurableOutcome {
   const { name, requested = [], exclude = [], adopt } = request;
-  if (chains.length > maxRequests)
-    return refuse('bad-option', `Name at most ${maxRequests} pools in one request.`);
+  if (chains.length > maxRequestsPerBatch)
+    return refuse('bad-option', `Name at most ${maxRequestsPerBatch} pools in one request.`);
   const encoded = request.value === undefined ? ok(undefined) : encodeValue(request.value);
   if (!encoded.ok) return encoded;
   const { value } = encoded;
-  const valid = checkChains(chains.map((chain) => chain.map(cachedSelectionPool)));
+  const valid = checkFallbackPools(chains.map((chain) => chain.map(cachedSelectionPool)));
   if (!valid.ok) return valid;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
@@ -92,7 +92,7 @@ export async function allocateShared(
     .flat()
     .map((pool) => cachedSelectionPool(adopt ? withoutRanges(pool) : pool));
   const places = checkRequested(requestable, requested, excluded.value);
-  if (!places.ok) return existingOrRefusal(parts, request, places);
+  if (!places.ok) return existingAllocationsOrRefusal(parts, request, places);
   const requests = [];
   for (const chain of chains) {
     const pools = chain.map((pool) => pool.name);
@@ -121,13 +121,13 @@ function withoutRanges({ range = [], ...pool }: Pool): Pool {
  * Returns the name's allocations if it already has the requested addresses, even if the pool has excluded them since.
  * Otherwise returns the refusal.
  */
-async function existingOrRefusal(
+async function existingAllocationsOrRefusal(
   parts: Dependencies,
   { name, pools, requested = [], value, signal }: DurableRequest,
   refusal: Result<never>,
-): Outcome {
+): DurableOutcome {
   if (refusal.ok || refusal.error.code !== 'reserved') return refusal;
-  const found = await findShared(parts, { name, pools, signal });
+  const found = await findDurableOnly(parts, { name, pools, signal });
   if (!found.ok) return found;
   const { allocations } = found.value;
   const stored = JSON.stringify(allocations[0]?.value);
@@ -138,10 +138,10 @@ async function existingOrRefusal(
 }
 
 /** Releases the matching names, and returns them. */
-export function releaseShared(
+export function releaseDurableOnly(
   parts: Dependencies,
   { pools, name, address, signal }: SharedQuery,
-): Outcome {
+): DurableOutcome {
   return submitCommand(parts, { type: 'release', pools, name, address }, { signal });
 }
 
@@ -150,7 +150,7 @@ export async function submitValueCommand(
   parts: Dependencies & Pick<Parts, 'shell'>,
   command: NameCommand,
   waitOptions: WaitOptions,
-): Outcome {
+): DurableOutcome {
   if (checkValueSupport(parts).ok) return submitCommand(parts, command, waitOptions);
   const untilMs = parts.env.nowMs + (waitOptions.waitMs ?? defaultWaitMs);
   const levelCheck = await awaitValueSupport(parts, waitOptions);
@@ -166,15 +166,15 @@ export async function submitCommand(
   parts: Dependencies,
   command: NameCommand,
   waitOptions: WaitOptions,
-): Outcome {
+): DurableOutcome {
   const outcome = await parts.sharedNames.call(command, waitOptions);
   if (outcome.ok) return ok(outcome.value.map((binding) => allocationFor(parts, binding)));
   const { code, message } = outcome.error;
-  return refuse(publicCodes[code] ?? code, message);
+  return refuse(publicRefusalCodes[code] ?? code, message);
 }
 
 /** Reads the matching names, after a quorum has confirmed that this replica has every earlier change. */
-export async function findShared(
+export async function findDurableOnly(
   parts: Dependencies,
   query: SharedQuery,
 ): Promise<Result<DurableList>> {

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
 import { checkRequested } from '@hedgerow/core/book';
-import { maxRequests, withSortedKeys } from '@hedgerow/core/internal/nameLog';
+import { maxRequestsPerBatch, withSortedKeys } from '@hedgerow/core/internal/nameLog';
 import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
 import { checkHolderName } from '../../support/holderNames.ts';
 import { encodeValue } from '../../support/nameValues.ts';
@@ -12,7 +12,7 @@ import { durablePools } from '../runtime/poolKinds.ts';
 import { checkStrictOptions } from './guard.ts';
 import { cachedSelectionPool, submitValueCommand } from './sharedNames.ts';
 
-const kinds: OptionKinds<DurableUpdate> = {
+const updateOptionKinds: OptionKinds<DurableUpdate> = {
   name: 'a text',
   newName: 'a text?',
   value: 'any value?',
@@ -23,7 +23,7 @@ const kinds: OptionKinds<DurableUpdate> = {
 };
 
 /** See `Agent.updateDurable`. */
-export async function updateShared(
+export async function updateDurableOnly(
   parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
   update: DurableUpdate,
 ): Promise<Result<readonly DurableAllocation[]>> {
@@ -47,7 +47,7 @@ export async function updateShared(
   const { value } = encoded;
   const fields = { name, newName, value, moves, ifRevision };
   const renameId = newName && digestOf({ ...fields, value: value && withSortedKeys(value) });
-  const poolCount = Math.min(pools.length, maxRequests);
+  const poolCount = Math.min(pools.length, maxRequestsPerBatch);
   const updated = await submitValueCommand(
     parts,
     { type: 'update', ...fields, renameId, poolCount },
@@ -59,7 +59,7 @@ export async function updateShared(
 }
 
 function checkUpdate(update: DurableUpdate): Result<unknown> {
-  const optionsCheck = checkStrictOptions(update, kinds);
+  const optionsCheck = checkStrictOptions(update, updateOptionKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
   if (newName === undefined && value === undefined && requested.length === 0)

@@ -11,24 +11,24 @@ import type {
   MissingMember,
   PoolTotals,
 } from '../../contract/clusterView.ts';
-import { sharedHolder, sharedRow } from '../../contract/sharedRows.ts';
+import { durableNameHolderFields, durableOnlyAddressRow } from '../../contract/sharedRows.ts';
 import { matchesName } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { namedMember } from '../status/peers.ts';
-import { tallyShared } from './sharedCounts.ts';
-import { findShared } from './sharedNames.ts';
+import { countUnallocated } from './sharedCounts.ts';
+import { findDurableOnly } from './sharedNames.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
 
 /** Returns the entry that marks a report as stale, because no quorum of the name log has confirmed it. */
-function noQuorum({ env }: Dependencies): MissingMember {
+function noQuorumMarker({ env }: Dependencies): MissingMember {
   return { ...namedMember(env, env.signer.member), reason: 'unconfirmed', stale: true };
 }
 
 /** Describes an address from this node's replica of the name log, without asking a quorum. */
-export function showShared(
+export function showDurableOnlyAddress(
   { sharedNames }: Dependencies,
   pool: Pool,
   address: Address,
@@ -42,25 +42,27 @@ export function showShared(
     pool: pool.name,
     durableOnly: true,
     ...(reason && { reserved: explainReserved(selectionPool, block, reason) }),
-    ...(binding && { holder: { ...sharedHolder(binding.name), claim: '', netnsState: 'unknown' } }),
+    ...(binding && {
+      holder: { ...durableNameHolderFields(binding.name), claim: '', netnsState: 'unknown' },
+    }),
   };
 }
 
-/** Like `showShared`, after a read from a quorum. */
-export async function showConfirmed(
+/** Like `showDurableOnlyAddress`, after a read from a quorum. */
+export async function showConfirmedAddress(
   parts: Dependencies,
   pool: Pool,
   address: Address,
 ): Promise<Result<ClusterAddressDetail>> {
-  const read = await findShared(parts, {
+  const read = await findDurableOnly(parts, {
     pools: [pool.name],
     address: formatAddress(address),
     allowStale: true,
   });
   if (!read.ok) return read;
   return ok({
-    ...showShared(parts, pool, address),
-    ...(read.value.stale && { missing: noQuorum(parts) }),
+    ...showDurableOnlyAddress(parts, pool, address),
+    ...(read.value.stale && { missing: noQuorumMarker(parts) }),
   });
 }
 
@@ -68,24 +70,27 @@ export async function showConfirmed(
  * Lists the allocations of `durable=only` pools that match the name filter `text`. Every member stores them all, so the
  * page lists each one once, under this node.
  */
-export async function sharedPage(parts: Dependencies, text: string): Promise<Result<AddressPage>> {
+export async function durableOnlyNamesPage(
+  parts: Dependencies,
+  text: string,
+): Promise<Result<AddressPage>> {
   const pools = durablePools(parts).map(({ name }) => name);
-  const found = await findShared(parts, { pools, allowStale: true });
+  const found = await findDurableOnly(parts, { pools, allowStale: true });
   if (!found.ok) return found;
   const node = namedMember(parts.env, parts.env.signer.member);
   const addresses: ClusterAddress[] = [];
   await eachInTurns(found.value.allocations, (allocation) => {
-    const row = sharedRow(allocation);
+    const row = durableOnlyAddressRow(allocation);
     if (matchesName(row, text)) addresses.push({ ...row, node });
   });
-  return ok({ addresses, missing: found.value.stale ? [noQuorum(parts)] : [] });
+  return ok({ addresses, missing: found.value.stale ? [noQuorumMarker(parts)] : [] });
 }
 
 /** The totals of a pool according to this replica. */
-export async function sharedTotals(parts: Dependencies, pool: Pool): Promise<PoolTotals> {
+export async function durableOnlyTotals(parts: Dependencies, pool: Pool): Promise<PoolTotals> {
   const selectionPool = bookPool(pool);
   const bindings = parts.sharedNames.table.list(pool.name);
-  const tally = await tallyShared(pool, bindings);
+  const tally = await countUnallocated(pool, bindings);
   const free = tally.free + tally.static;
   const size = sizeOf(selectionPool.prefix);
   return {
@@ -99,6 +104,6 @@ export async function sharedTotals(parts: Dependencies, pool: Pool): Promise<Poo
     free: `${free}`,
     neverAllocatable: `${size - free - tally.withheld - BigInt(bindings.length)}`,
     unknown: '0',
-    missing: parts.sharedNames.status()?.state === 'serving' ? [] : [noQuorum(parts)],
+    missing: parts.sharedNames.status()?.state === 'serving' ? [] : [noQuorumMarker(parts)],
   };
 }

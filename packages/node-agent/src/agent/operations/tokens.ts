@@ -13,8 +13,8 @@ import {
   timeText,
   tokenText,
 } from '../../identity/token/index.ts';
-import type { KnownToken, State, Store, TokenUse } from '../../store/index.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import type { KnownToken, OpenedState, Store, TokenUse } from '../../store/index.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { containerPools } from '../runtime/poolKinds.ts';
@@ -41,7 +41,7 @@ export function createToken(
   prepared?: Prepared,
   nowMs: number = Date.now(),
 ): Result<string> {
-  warnOfUnknown('createToken', options, ['ttlMs', 'uses', 'role', 'member']);
+  warnOfUnknownOptions('createToken', options, ['ttlMs', 'uses', 'role', 'member']);
   const preparedInvitation = prepared && decodeInvitation(prepared.signed)?.invitation;
   const problem =
     revokedSelfMessage(parts) ??
@@ -61,7 +61,7 @@ export function createToken(
 }
 
 /** A token names at most this many other sponsors. */
-const maxOtherSponsors = 3;
+const maxOtherSponsorsInToken = 3;
 
 /** The addresses of some other connected sponsors, so that the token works while this node is off. */
 function otherSponsorAddresses(parts: Parts, role: Role | undefined): readonly string[] {
@@ -73,7 +73,7 @@ function otherSponsorAddresses(parts: Parts, role: Role | undefined): readonly s
     const [address] = env.replica.members.get(member)?.dial ?? [];
     return address === undefined ? [] : [withMemberId(address, member)];
   });
-  return addresses.slice(0, maxOtherSponsors);
+  return addresses.slice(0, maxOtherSponsorsInToken);
 }
 
 /** The current members that may admit a node in this role. */
@@ -157,7 +157,7 @@ function unusableTokenMessage(parts: Parts, { signed }: Prepared): string | unde
 
 /** Signs an invitation with this node's key, for a newly generated bearer key. */
 export function createInvitation(
-  { key, store }: State,
+  { key, store }: OpenedState,
   options: TokenWish,
   nowMs: number,
 ): Prepared {
@@ -170,7 +170,7 @@ export function createInvitation(
 
 /** Encodes an invitation as a token, and records it in the store. */
 export function makeToken(
-  { store }: State,
+  { store }: OpenedState,
   dial: readonly string[],
   prepared: Prepared,
   psk: Uint8Array = store.identity.psk,

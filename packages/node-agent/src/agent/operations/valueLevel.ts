@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { nameValueLevel } from '@hedgerow/core/internal/levels';
-import { checkLevel } from '../admission/levels.ts';
+import { checkFeatureLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { WaitOptions } from '../runtime/sharedNames.ts';
 
@@ -15,7 +15,11 @@ const pollMs = 50;
 /** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
 export function checkValueSupport(parts: Dependencies): Result<void> {
   if (parts.sharedNames.table.revision > 0) return ok(undefined);
-  return checkLevel(parts, nameValueLevel, 'A value, an update or a conditional release of a name');
+  return checkFeatureLevel(
+    parts,
+    nameValueLevel,
+    'A value, an update or a conditional release of a name',
+  );
 }
 
 /** Like `checkValueSupport`, but first waits briefly for missing announcements. Further code: `aborted`. */

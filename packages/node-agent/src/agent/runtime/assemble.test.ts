@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { bytesOf } from '@hedgerow/core/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { openState, type State } from '../../store/index.ts';
+import { type OpenedState, openState } from '../../store/index.ts';
 import { createTasks } from '../createAgent.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { assembleParts, effectiveCooldownMs, runLocation } from './assemble.ts';
@@ -12,7 +12,7 @@ import type { Parts } from './parts.ts';
 
 const bootId = '01234567-89ab-cdef-0123-456789abcdef';
 let home = '';
-let state: State;
+let state: OpenedState;
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'hg-parts-'));
   const stateDir = join(home, 'state');

@@ -6,13 +6,17 @@ import type { Address } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
-import { hasSelfDeparted, isDurableInheritable } from '@hedgerow/core/internal/durable';
+import { canInheritDurableAddresses, hasSelfDeparted } from '@hedgerow/core/internal/durable';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/announcement.ts';
-import { areSameNetworks, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
+import {
+  AgentEnabledForwarding,
+  areSameNetworks,
+  type HostNetwork,
+} from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressInBlock,
@@ -23,13 +27,18 @@ import {
   nodeFiles,
   type RunDirectory,
 } from '../../rundir/index.ts';
-import { importedNameNote, repeatedOverrides, type State, wasCopied } from '../../store/index.ts';
+import {
+  importedNameNote,
+  type OpenedState,
+  repeatedOverrides,
+  wasCopied,
+} from '../../store/index.ts';
 import { reportBug } from '../../support/bugs.ts';
-import { Guests } from '../admission/access.ts';
+import { GuestTracker } from '../admission/access.ts';
 import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { chooseBootId } from './bootId.ts';
-import { CheckedVotes } from './checkedVotes.ts';
+import { VerifiedVoteCache } from './checkedVotes.ts';
 import { openFindings } from './findings.ts';
 import { openTransport } from './network.ts';
 import { OwnRanges } from './ownRanges.ts';
@@ -44,12 +53,12 @@ import { createDeferredStore, openReplicatedSet, storedGenesis } from './storedS
 import { emptyReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
-type ScanHost = Tasks['kernel']['check'];
+type HostScanner = Tasks['kernel']['check'];
 
 /** Builds all parts over an open state. Nothing runs yet. `createTasks` must not read `parts.tasks`. */
 export async function assembleParts(
   options: AgentOptions,
-  state: State,
+  state: OpenedState,
   createTasks: (parts: Parts) => Tasks,
 ): Promise<Result<Parts>> {
   const opened = openNode(options, state);
@@ -65,12 +74,12 @@ export async function assembleParts(
     ({ file }) => file,
   );
   const durable = createDurableAddresses(node, () => parts.journal);
-  const ownForwarding = new OwnForwarding(node.options.runDir ?? defaultRunDir, bootId);
+  const ownForwarding = new AgentEnabledForwarding(node.options.runDir ?? defaultRunDir, bootId);
   const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.check(reuse), durable);
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
-  const access = { guests: new Guests(env, shell.state), preSharedKeys: preSharedKeys.value };
+  const access = { guests: new GuestTracker(env, shell.state), preSharedKeys: preSharedKeys.value };
   const transport = await openTransport({ ...node, ...access }, () => parts);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
@@ -104,12 +113,12 @@ export async function assembleParts(
   return ok(parts);
 }
 
-function openNode(options: AgentOptions, state: State): Result<StoredNode> {
+function openNode(options: AgentOptions, state: OpenedState): Result<StoredNode> {
   const { store, key } = state;
   const [log, name] = [options.log ?? silentLog, nodeName(options.name || importedName(state))];
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
   const signatures = withRecentSignatures({ signer: signerOf(key), verify });
-  const votes = new CheckedVotes(signatures.verify, store, log);
+  const votes = new VerifiedVoteCache(signatures.verify, store, log);
   const set = openReplicatedSet({ store, ...signatures }, genesis, votes, log);
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
@@ -118,8 +127,8 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   if (!bootId.ok) return bootId;
   const register = store.loadRegister();
   if (!register.ok) return register;
-  const copied = needsConfirmation(options, state);
-  if (!copied.ok) return copied;
+  const confirmationNeeded = needsConfirmation(options, state);
+  if (!confirmationNeeded.ok) return confirmationNeeded;
   const loadedState = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
   const node = createNode({
@@ -145,14 +154,14 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     shell,
     deferredStore,
     votes,
-    isCopied: copied.value,
+    isCopied: confirmationNeeded.value,
     bootId: bootId.value,
     ranges: ranges.value,
   });
 }
 
 /** True if the state directory is a copy, and no newly set `alone` confirms it. */
-function needsConfirmation(options: AgentOptions, { store }: State): Result<boolean> {
+function needsConfirmation(options: AgentOptions, { store }: OpenedState): Result<boolean> {
   const repeated = repeatedOverrides(store, options);
   if (!repeated.ok) return repeated;
   if (options.alone && !repeated.value.includes('alone')) return ok(false);
@@ -160,7 +169,7 @@ function needsConfirmation(options: AgentOptions, { store }: State): Result<bool
 }
 
 /** Returns the name that this node had in release 0.1.0, if `hedgerow import 623671a` converted it. */
-function importedName({ store }: State): string | undefined {
+function importedName({ store }: OpenedState): string | undefined {
   const note = store.note(importedNameNote);
   return note.ok ? note.value : undefined;
 }
@@ -191,7 +200,7 @@ function createDurableAddresses(
       journal().write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
     onDuplicate: (message) =>
       journal().write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
-    isInheritable: () => isDurableInheritable(env),
+    isInheritable: () => canInheritDurableAddresses(env),
     nowMs: () => performance.now(),
     log: (fields, message) => node.log.info(fields, message),
     hasEnded: () => hasSelfDeparted(shell.state, env),
@@ -201,7 +210,7 @@ function createDurableAddresses(
 function openRunDirectory(
   { options, log, name, state, env, shell, bootId, ranges }: StoredNode,
   pools: readonly Pool[],
-  scanHost: ScanHost,
+  scanHost: HostScanner,
   durable: DurableAddresses,
 ): Result<RunDirectory> {
   if (ranges !== undefined) return ok(ranges.asRunDirectory(orderedDispatcher(shell, scanHost)));
@@ -240,7 +249,7 @@ function openRunDirectory(
  * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a scan
  * of this host's containers, because it returns the block to the reserve.
  */
-function orderedDispatcher(shell: Shell, scanHost: ScanHost): (event: Input) => void {
+function orderedDispatcher(shell: Shell, scanHost: HostScanner): (event: Input) => void {
   let last: Promise<unknown> = Promise.resolve();
   return (event) => {
     const scanDone = event.type === 'withdrawn' ? scanHost(true) : undefined;

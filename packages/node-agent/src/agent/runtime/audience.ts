@@ -39,16 +39,16 @@ export function withLibraryMarker(options: AgentOptions): AgentOptions {
   return Object.assign({ [libraryMarker]: true }, options);
 }
 
-const upCheckKey: unique symbol = Symbol('set up by up');
+const isSetUpByUpKey: unique symbol = Symbol('set up by up');
 
 /** Adds the test of whether `hedgerow up` has set up this host. That command finishes after the agent has started. */
-export function withUpCheck(options: AgentOptions, check: () => boolean): AgentOptions {
-  return Object.assign({ [upCheckKey]: check }, options);
+export function withSetUpByUpCheck(options: AgentOptions, check: () => boolean): AgentOptions {
+  return Object.assign({ [isSetUpByUpKey]: check }, options);
 }
 
 /** True if advice should use `hedgerow up` and `hedgerow down`. */
-export function isSetUpByUp(options: AgentOptions & { [upCheckKey]?: () => boolean }): boolean {
-  return options[upCheckKey]?.() === true;
+export function isSetUpByUp(options: AgentOptions & { [isSetUpByUpKey]?: () => boolean }): boolean {
+  return options[isSetUpByUpKey]?.() === true;
 }
 
 /** The steps in the form that the user of this agent can take. */
@@ -71,12 +71,12 @@ export function rewordAlarm(options: AgentOptions | undefined, alarm: Alarm): Al
 export function rewordStatus(options: AgentOptions, status: Status): Status {
   if (adviceTexts(options) === cliAdvice || options.api) return status;
   const { alarms, waiting, notices, warnings, recovery } = status;
-  const withSteps = <T extends StatusAdvice>(each: T): T =>
+  const withRewordedSteps = <T extends StatusAdvice>(each: T): T =>
     each.steps ? { ...each, steps: each.steps.map(rewordForLibrary) } : each;
   return {
     ...status,
-    alarms: alarms.map(withSteps),
-    waiting: waiting.map(withSteps),
+    alarms: alarms.map(withRewordedSteps),
+    waiting: waiting.map(withRewordedSteps),
     ...(warnings && { warnings: warnings.map(rewordForLibrary) }),
     ...(notices && {
       notices: notices.map((each) =>

@@ -8,7 +8,7 @@ import type { AgentOptions } from '../../contract/agent.ts';
 import { noBootId, readBootId } from '../../rundir/index.ts';
 import { checkPrivate, type Store } from '../../store/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { isForRanges } from './ownRanges.ts';
+import { isOpenedByOpenRanges } from './ownRanges.ts';
 
 /** The note that is set if the latest start had no run directory. */
 const noRunDirNote = 'no run directory';
@@ -19,7 +19,7 @@ export function chooseBootId(
   store: Pick<Store, 'note' | 'putNotes'>,
   hasContainerPools: boolean,
 ): Result<string> {
-  if (isForRanges(options)) return ok(noBootId);
+  if (isOpenedByOpenRanges(options)) return ok(noBootId);
   const noteResult = store.note(noRunDirNote);
   if (!noteResult.ok) return noteResult;
   const wasAbsent = noteResult.value !== undefined;

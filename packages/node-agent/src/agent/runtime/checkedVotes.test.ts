@@ -3,7 +3,7 @@ import { fakeSigner, fakeVerify } from '@hedgerow/core/crypto';
 import { expect, it } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
-import { CheckedVotes } from './checkedVotes.ts';
+import { VerifiedVoteCache } from './checkedVotes.ts';
 
 const votes = Array.from({ length: 3000 }, (_, n) => {
   const bytes = Uint8Array.of(n >> 8, n & 255);
@@ -11,7 +11,9 @@ const votes = Array.from({ length: 3000 }, (_, n) => {
 });
 
 /** A store of notes, and a function that starts a vote cache on it and counts the signature checks. */
-function createStore(): { readonly start: () => { votes: CheckedVotes; checked: () => number } } {
+function createStore(): {
+  readonly start: () => { votes: VerifiedVoteCache; checked: () => number };
+} {
   const kept = new Map<string, string>();
   const store = {
     notes: () => ok(kept),
@@ -29,12 +31,12 @@ function createStore(): { readonly start: () => { votes: CheckedVotes; checked: 
       count += 1;
       return fakeVerify(...vote);
     };
-    return { votes: new CheckedVotes(verify, store, silentLog), checked: () => count };
+    return { votes: new VerifiedVoteCache(verify, store, silentLog), checked: () => count };
   };
   return { start };
 }
 
-const areTrue = ({ verify }: CheckedVotes, some = votes): boolean =>
+const areTrue = ({ verify }: VerifiedVoteCache, some = votes): boolean =>
   some.every(({ member, bytes, signature }) => verify(member, bytes, signature));
 
 it('a restart verifies no vote again, and after a crash only the last unsaved batch', () => {
@@ -88,6 +90,6 @@ it('votes are still verified if the store cannot be read or written', () => {
     Store,
     'notes' | 'putNotes'
   >;
-  const checked = new CheckedVotes(fakeVerify, store, silentLog);
+  const checked = new VerifiedVoteCache(fakeVerify, store, silentLog);
   expect(areTrue(checked)).toBe(true);
 });

@@ -11,14 +11,14 @@ import type { Log } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
 
 /** The prefix of the numbered notes that store the cache. Each holds the concatenated hashes of some votes. */
-const noteName = 'votes ';
+const voteNotePrefix = 'votes ';
 /** The length of one hash in base64 characters: 132 bits. */
 const hashLength = 22;
 /** New hashes are stored in batches of this size. */
 const saveBatchSize = 1024;
 
 /** Verifies the signatures of votes, and remembers the valid ones across restarts. */
-export class CheckedVotes {
+export class VerifiedVoteCache {
   readonly #verify: Verify;
   readonly #store: Pick<Store, 'notes' | 'putNotes'>;
   readonly #log: Log;
@@ -36,13 +36,13 @@ export class CheckedVotes {
     this.#verify = verify;
     this.#store = store;
     this.#log = log;
-    const notes = store.notes(noteName);
+    const notes = store.notes(voteNotePrefix);
     // Start with an empty cache if the notes cannot be read. Every vote is then verified again.
     if (!notes.ok) return;
     for (const [name, hashes] of notes.value) {
       this.#lastNoteNumber = Math.max(
         this.#lastNoteNumber,
-        Number(name.slice(noteName.length)) || 0,
+        Number(name.slice(voteNotePrefix.length)) || 0,
       );
       for (let at = 0; at < hashes.length; at += hashLength)
         this.#unusedHashes.add(hashes.slice(at, at + hashLength));
@@ -66,7 +66,7 @@ export class CheckedVotes {
    */
   prune(): void {
     [this.#unusedHashes, this.#usedHashes] = [this.#usedHashes, new Set()];
-    const stored = this.#store.notes(noteName);
+    const stored = this.#store.notes(voteNotePrefix);
     if (!stored.ok) return;
     this.#unsavedHashes = [...this.#unusedHashes];
     this.#write(Object.fromEntries([...stored.value.keys()].map((name) => [name, undefined])));
@@ -79,7 +79,7 @@ export class CheckedVotes {
 
   #write(dropped: Readonly<Record<string, undefined>>): void {
     this.#lastNoteNumber += 1;
-    const name = `${noteName}${String(this.#lastNoteNumber).padStart(8, '0')}`;
+    const name = `${voteNotePrefix}${String(this.#lastNoteNumber).padStart(8, '0')}`;
     const noteResult = this.#store.putNotes({ ...dropped, [name]: this.#unsavedHashes.join('') });
     this.#unsavedHashes = [];
     if (!noteResult.ok)

@@ -4,7 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import type { Agent, AgentEvents } from '../../contract/agent.ts';
-import { callGuarded } from '../../support/bugs.ts';
+import { callReportingBugs } from '../../support/bugs.ts';
 
 const eventNames: Readonly<Record<keyof AgentEvents, true>> = {
   ready: true,
@@ -37,7 +37,7 @@ export function createEventBuffer(events: {
     events.on(name, (...args: readonly unknown[]) => {
       const emit = () => emitter.emit(name, ...args);
       // A listener that throws must not stop the reducer. The task that emits `durable` logs such exceptions itself.
-      const deliver = name === 'durable' ? emit : () => callGuarded(emit);
+      const deliver = name === 'durable' ? emit : () => callReportingBugs(emit);
       if (queue === undefined) deliver();
       else queue.push(deliver);
     });

@@ -17,14 +17,14 @@ import { formatMachines, type Machine, parseMachines } from '../../host/lan/inde
 import {
   type LocalNetwork,
   readLocalNetwork,
-  tunnelDevice,
+  tunnelDeviceName,
   withCurrentAddresses,
 } from '../../host/network/index.ts';
 import { noBootId } from '../../rundir/index.ts';
-import type { State } from '../../store/index.ts';
+import type { OpenedState } from '../../store/index.ts';
 import { awaitsImport, isInMigration } from './unavailable.ts';
 
-const heldNote = 'held-addresses';
+const heldAddressesNote = 'held-addresses';
 
 /** What this node knows about its host. */
 interface HostFindings {
@@ -50,16 +50,20 @@ export interface FindingsStore extends HostFindings {
 }
 
 /** Inspects the host's networks, and loads the held addresses and foreign machines that the previous start stored. */
-export async function openFindings(state: State, log: Log, bootId: string): Promise<FindingsStore> {
-  const tunnel = tunnelDevice(state.store.identity.network);
-  const unknown: LocalNetwork = { networks: [], addresses: [], routers: [], tunnel };
+export async function openFindings(
+  state: OpenedState,
+  log: Log,
+  bootId: string,
+): Promise<FindingsStore> {
+  const tunnel = tunnelDeviceName(state.store.identity.network);
+  const emptyNetwork: LocalNetwork = { networks: [], addresses: [], routers: [], tunnel };
   const localNetwork =
-    bootId === noBootId ? unknown : await readLocalNetwork(tunnel).catch(() => unknown);
+    bootId === noBootId ? emptyNetwork : await readLocalNetwork(tunnel).catch(() => emptyNetwork);
   const findings = {
     localNetwork,
     addresses: localNetwork.addresses,
-    foreign: loadForeign(state, log),
-    held: loadHeld(state, log, bootId),
+    foreign: loadForeignMachines(state, log),
+    held: loadHeldAddresses(state, log, bootId),
     readAddresses(): void {
       findings.addresses = withCurrentAddresses(findings.localNetwork).addresses;
     },
@@ -95,8 +99,12 @@ const heldSchema = z.object({
  * Loads the held addresses that the previous start stored on this boot. A damaged note is only logged, because the
  * first scan of the host finds them again.
  */
-function loadHeld({ store }: State, log: Log, bootId: string): readonly HeldAddress[] {
-  const text = store.note(heldNote);
+function loadHeldAddresses(
+  { store }: OpenedState,
+  log: Log,
+  bootId: string,
+): readonly HeldAddress[] {
+  const text = store.note(heldAddressesNote);
   if (text.ok && text.value === undefined) return [];
   try {
     const stored = heldSchema.parse(JSON.parse((text.ok && text.value) || ''));
@@ -111,15 +119,15 @@ function loadHeld({ store }: State, log: Log, bootId: string): readonly HeldAddr
 }
 
 /** Stores the held addresses, replacing the previous list. */
-export function storeHeld(
-  { store }: State,
+export function storeHeldAddresses(
+  { store }: OpenedState,
   log: Log,
   bootId: string,
   all: readonly HeldAddress[],
 ): void {
   const held = all.map(({ pool, text, where }) => ({ pool, text, where }));
   const text = held.length === 0 ? undefined : JSON.stringify({ bootId, held });
-  const stored = store.putNotes({ [heldNote]: text });
+  const stored = store.putNotes({ [heldAddressesNote]: text });
   if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
 }
 
@@ -137,7 +145,7 @@ export function effectiveHeldAddresses(
   );
 }
 
-const foreignNote = 'foreign-machines';
+const foreignMachinesNote = 'foreign-machines';
 
 /** The foreign machines that this node knows of. Replaced after each scan of the neighbour table. */
 export interface ForeignMachines {
@@ -147,8 +155,8 @@ export interface ForeignMachines {
 }
 
 /** Loads the stored foreign machines. A damaged note is only logged, because the agent detects the machines again. */
-function loadForeign({ store }: State, log: Log): ForeignMachines {
-  const text = store.note(foreignNote);
+function loadForeignMachines({ store }: OpenedState, log: Log): ForeignMachines {
+  const text = store.note(foreignMachinesNote);
   const machines = text.ok ? parseMachines(text.value ?? '[]') : undefined;
   if (machines === undefined)
     log.warn({}, 'cannot read the stored list of foreign machines; it is built again');
@@ -156,10 +164,15 @@ function loadForeign({ store }: State, log: Log): ForeignMachines {
 }
 
 /** Stores the foreign machines, except static neighbour entries, which count only while the kernel has them. */
-export function storeForeign({ store }: State, log: Log, machines: readonly Machine[]): void {
+export function storeForeignMachines(
+  { store }: OpenedState,
+  log: Log,
+  machines: readonly Machine[],
+): void {
   const dynamicMachines = machines.filter(({ seenAtMs }) => seenAtMs > 0);
   const stored = store.putNotes({
-    [foreignNote]: dynamicMachines.length === 0 ? undefined : formatMachines(dynamicMachines),
+    [foreignMachinesNote]:
+      dynamicMachines.length === 0 ? undefined : formatMachines(dynamicMachines),
   });
   if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);
 }

@@ -1,14 +1,14 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
 import { isDraining } from '@hedgerow/core/internal/drains';
-import { isInForce } from '@hedgerow/core/internal/fence';
+import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { internalState } from '@hedgerow/core/internal/state';
-import { isTakeover, type KernelInputs } from '../../host/network/index.ts';
+import { isInFirstMigration, type KernelInputs } from '../../host/network/index.ts';
 import type { StoredNode } from './parts.ts';
 
 type Node = Pick<StoredNode, 'env' | 'shell'>;
 
 /** Membership and ownership as this node knows them now. */
-export function clusterInputs(
+export function clusterKernelInputs(
   node: Node,
 ): Pick<
   KernelInputs,
@@ -35,9 +35,9 @@ export function clusterInputs(
       isDraining(node.shell.state, member),
     ),
     holdings: confirmedHoldings(node),
-    fenced: [...fences].flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : [])),
+    fenced: [...fences].flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : [])),
     fencedRanges: [...fences].flatMap(([, fence]) => [fence.range, ...fence.held.values()].flat()),
-    takeovers: new Map([...fences].filter(([, fence]) => isTakeover(fence))),
+    takeovers: new Map([...fences].filter(([, fence]) => isInFirstMigration(fence))),
   };
 }
 

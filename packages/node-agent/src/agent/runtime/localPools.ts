@@ -5,7 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
-import { announcedInPool } from '../../host/machine/poolAddresses.ts';
+import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from './parts.ts';
 import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
 
@@ -70,22 +70,28 @@ export function withExclusions(pool: Pool, prefixes: readonly Prefix[]): Pool {
 }
 
 /** The members whose hosts have addresses inside a pool, with those addresses. Most clusters have none. */
-type Hosts = readonly (readonly [MemberId, MemberBody, readonly Prefix[]])[];
+type MemberHostAddresses = readonly (readonly [MemberId, MemberBody, readonly Prefix[]])[];
 
 /** Caches the last result of `hostsInPools` for each replica. `cacheKey` identifies the inputs of that result. */
-const hostsCache = new WeakMap<object, { readonly cacheKey: string; readonly hosts: Hosts }>();
+const hostsCache = new WeakMap<
+  object,
+  { readonly cacheKey: string; readonly hosts: MemberHostAddresses }
+>();
 
 /**
  * Lists the members whose hosts have addresses inside a pool, including departed and revoked members until they are
  * retired. The result is cached until an announcement, a pool's prefix or the checkpoint changes.
  */
-export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 'env'>): Hosts {
+export function hostsInPools({
+  pools,
+  env: { replica },
+}: Pick<Parts, 'pools' | 'env'>): MemberHostAddresses {
   const { members, memberChanges, checkpoint } = replica;
   const cacheKey = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
   const cached = hostsCache.get(replica);
   if (memberChanges !== undefined && cached?.cacheKey === cacheKey) return cached.hosts;
-  const hosts = [...members].flatMap(([member, body]): Hosts => {
-    const prefixes = pools.flatMap((pool) => announcedInPool(pool, body));
+  const hosts = [...members].flatMap(([member, body]): MemberHostAddresses => {
+    const prefixes = pools.flatMap((pool) => announcedAddressesInPool(pool, body));
     return prefixes.length === 0 ? [] : [[member, body, prefixes]];
   });
   hostsCache.set(replica, { cacheKey, hosts });

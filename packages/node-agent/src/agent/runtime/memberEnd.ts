@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Alarm, stillUsed } from '@hedgerow/core/cluster';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import type { State } from '../../store/index.ts';
+import type { OpenedState } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import type { Parts } from './parts.ts';
 
@@ -10,7 +10,7 @@ import type { Parts } from './parts.ts';
 const leftNote = 'left';
 
 /** The note that marks a member that was forgotten or revoked. */
-const endNote = 'ended';
+const membershipEndNote = 'ended';
 
 const hasLeftMessage = refusal('left', 'start', {}).error.message;
 
@@ -41,15 +41,15 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
 }
 
 /** How a membership ended. */
-export type MemberEnd = 'left' | 'forgotten' | 'revoked';
+export type MembershipEnd = 'left' | 'forgotten' | 'revoked';
 
 /** Stores that this member was forgotten or revoked, for commands that read the state directory without an agent. */
-export function recordMemberEnd(
+export function recordMembershipEnd(
   { state, log }: Pick<Parts, 'state' | 'log'>,
   { code }: Alarm,
 ): void {
   if (code !== 'forgotten' && code !== 'revoked') return;
-  const noteResult = state.store.putNotes({ [endNote]: code });
+  const noteResult = state.store.putNotes({ [membershipEndNote]: code });
   if (!noteResult.ok)
     log.warn({ problem: noteResult.error.message }, `cannot record that this host is ${code}`);
 }
@@ -58,8 +58,10 @@ export function recordMemberEnd(
  * Reads from the database whether this member left, was forgotten or was revoked. Returns undefined if its agent
  * recorded none of these.
  */
-export function readMemberEnd({ store }: Pick<State, 'store'>): Result<MemberEnd | undefined> {
-  const ended = store.note(endNote);
+export function readMembershipEnd({
+  store,
+}: Pick<OpenedState, 'store'>): Result<MembershipEnd | undefined> {
+  const ended = store.note(membershipEndNote);
   if (!ended.ok) return ended;
   if (ended.value === 'revoked' || ended.value === 'forgotten') return ok(ended.value);
   const left = store.note(leftNote);

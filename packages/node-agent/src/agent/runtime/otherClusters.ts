@@ -4,14 +4,14 @@ import { alarm } from '@hedgerow/core/internal/diagnostics';
 import type { DialState } from '../../transport/types.ts';
 
 /** A separately founded cluster has its own pre-shared key, so the dial usually fails before it learns that cluster's id. */
-const causes = [
+const causeByDialFault = [
   ['other-network', 'other-id'],
   ['wrong-key', 'other-key'],
 ] as const;
 
 /** At most one alarm per cause, because a node that missed a key rotation fails to dial every member. */
 export function otherClusterAlarms(dials: readonly DialState[]): readonly Alarm[] {
-  return causes.flatMap(([fault, cause]) => {
+  return causeByDialFault.flatMap(([fault, cause]) => {
     const failed = dials.find(({ connected, refusal }) => !connected && refusal?.code === fault);
     if (failed === undefined) return [];
     const address = failed.addresses.map((each) => each.replace(/\/p2p\/\w+$/, '')).join(' or ');

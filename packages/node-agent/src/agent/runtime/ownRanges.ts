@@ -9,7 +9,7 @@ import { type Piece, usableChosenBlocks } from '@hedgerow/core/internal/offline'
 import * as z from 'zod';
 import type { Agent, AgentOptions } from '../../contract/agent.ts';
 import { absentRunDirectory, type RunDirectory } from '../../rundir/index.ts';
-import type { State, Store } from '../../store/index.ts';
+import type { OpenedState, Store } from '../../store/index.ts';
 import type { Shell } from './shell.ts';
 
 /** The parts of the agent that ranges need. */
@@ -17,33 +17,33 @@ interface Node {
   readonly env: Env;
   readonly options: AgentOptions;
   readonly shell: Shell;
-  readonly state: State;
+  readonly state: OpenedState;
 }
 
 /** The note that lists the ranges. It marks the state directory of a peer, and is `null` until that has its first ones. */
 const rangesNote = 'ranges';
 const rangesShape = z.array(z.object({ pool: z.string(), prefix: z.string() })).nullable();
 
-const rangesKey = Symbol('opened by openRanges');
+const openRangesMarker = Symbol('opened by openRanges');
 
 /** Marks the options of an agent that `openRanges` starts, without adding a public option. */
 export function withRangesMarker(options: AgentOptions): AgentOptions {
-  return Object.assign({ [rangesKey]: true }, options);
+  return Object.assign({ [openRangesMarker]: true }, options);
 }
 
 /** True for options that `withRangesMarker` has marked. */
-export function isForRanges(options: AgentOptions): boolean {
-  return rangesKey in options;
+export function isOpenedByOpenRanges(options: AgentOptions): boolean {
+  return openRangesMarker in options;
 }
 
 /** Attaches the ranges to their agent, without making them public. */
 export function withRanges(agent: Agent, ranges: OwnRanges | undefined): Agent {
-  return ranges === undefined ? agent : Object.assign({ [rangesKey]: ranges }, agent);
+  return ranges === undefined ? agent : Object.assign({ [openRangesMarker]: ranges }, agent);
 }
 
 /** The ranges that `withRanges` has attached. */
 export function rangesOf(agent: Agent): OwnRanges {
-  const ranges = (agent as { [rangesKey]?: OwnRanges })[rangesKey];
+  const ranges = (agent as { [openRangesMarker]?: OwnRanges })[openRangesMarker];
   if (ranges === undefined) throw new Error('openRanges did not start this agent');
   return ranges;
 }
@@ -55,9 +55,9 @@ export function rangesOf(agent: Agent): OwnRanges {
 export function checkStateKind(options: AgentOptions, store: Store, hasRun: boolean): Result<void> {
   const note = store.note(rangesNote);
   if (!note.ok) return note;
-  const isPeer = note.value !== undefined;
-  if (isPeer === isForRanges(options)) return ok(undefined);
-  if (isPeer)
+  const isRangesPeer = note.value !== undefined;
+  if (isRangesPeer === isOpenedByOpenRanges(options)) return ok(undefined);
+  if (isRangesPeer)
     return refuse(
       'state-kind',
       `${options.stateDir} belongs to a program that uses openRanges, whose ranges this agent would give away. Use another state directory.`,
@@ -117,13 +117,13 @@ export class OwnRanges {
   /** The stored ranges that the program may use now. */
   get usable(): readonly Piece[] {
     const blocks = usableChosenBlocks(this.node.shell.state, this.node.env);
-    return blocks.filter((block) => includes(this.stored, block));
+    return blocks.filter((block) => includesBlock(this.stored, block));
   }
 
   /** True if all these blocks are pinned, and this start has no reason to doubt them. */
   areUsable(blocks: readonly Piece[]): boolean {
     const usable = usableChosenBlocks(this.node.shell.state, this.node.env);
-    return blocks.every((block) => includes(usable, block));
+    return blocks.every((block) => includesBlock(usable, block));
   }
 
   /** Pins open blocks, and stores them as ranges if `untilUsable` succeeds. Otherwise it changes nothing. */
@@ -135,14 +135,14 @@ export class OwnRanges {
     this.#notifyReducer();
     const usable = await untilUsable();
     const stored = usable.ok ? this.#store([...this.stored, ...blocks]) : usable;
-    this.#pending = this.#pending.filter((block) => !includes(blocks, block));
+    this.#pending = this.#pending.filter((block) => !includesBlock(blocks, block));
     this.#notifyReducer();
     return stored;
   }
 
   /** Ends these ranges. Codes: `storage-...`. */
   drop(blocks: readonly Piece[]): Result<void> {
-    const stored = this.#store(this.stored.filter((block) => !includes(blocks, block)));
+    const stored = this.#store(this.stored.filter((block) => !includesBlock(blocks, block)));
     if (stored.ok) this.#notifyReducer();
     return stored;
   }
@@ -159,7 +159,7 @@ export class OwnRanges {
       reopen: publish,
       defer: (_, block) => () => publish(block),
       withdraw: (block) =>
-        onEvent({ ...block, type: includes(this.chosen, block) ? 'published' : 'withdrawn' }),
+        onEvent({ ...block, type: includesBlock(this.chosen, block) ? 'published' : 'withdrawn' }),
       setReadiness: notify,
       stop: notify,
     };
@@ -176,6 +176,6 @@ export class OwnRanges {
   }
 }
 
-function includes(blocks: readonly Piece[], { prefix }: Piece): boolean {
+function includesBlock(blocks: readonly Piece[], { prefix }: Piece): boolean {
   return blocks.some((each) => each.prefix === prefix);
 }

@@ -13,12 +13,12 @@ import type { Log } from '../../contract/log.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { Route, RouteProblem } from '../../host/network/index.ts';
 import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
-import type { State } from '../../store/index.ts';
+import type { OpenedState } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import type { Guests } from '../admission/access.ts';
+import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
-import type { CheckedVotes } from './checkedVotes.ts';
+import type { VerifiedVoteCache } from './checkedVotes.ts';
 import type { FindingsStore } from './findings.ts';
 import type { OwnRanges } from './ownRanges.ts';
 import type { SharedNames } from './sharedNames.ts';
@@ -34,7 +34,7 @@ export interface StoredNode {
   readonly name: string;
   /** The genesis without its pools, which may be outdated. Use `Parts.pools` for those. */
   readonly genesis: Omit<Genesis, 'pools'>;
-  readonly state: State;
+  readonly state: OpenedState;
   /** True if this start found its state directory copied, moved or restored, and `alone` does not override that. */
   readonly isCopied: boolean;
   /** The register as it was loaded from the database at the start. */
@@ -44,7 +44,7 @@ export interface StoredNode {
   readonly deferredStore: DeferredStore;
   readonly evictUpdate: StoredSet['evictUpdate'];
   readonly compact: StoredSet['compact'];
-  readonly votes: CheckedVotes;
+  readonly votes: VerifiedVoteCache;
   /**
    * The machine's boot id. It is `noBootId` if this agent has no run directory, in which case the agent neither
    * inspects nor changes its host.
@@ -60,7 +60,7 @@ export interface Parts extends StoredNode {
   readonly pools: readonly Pool[];
   readonly transport: Transport;
   readonly preSharedKeys: PreSharedKeys;
-  readonly guests: Guests;
+  readonly guests: GuestTracker;
   readonly pollMembers: MemberPoll;
   readonly runDirectory: RunDirectory;
   readonly routes: Routes | undefined;

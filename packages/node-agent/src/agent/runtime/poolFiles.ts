@@ -10,7 +10,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { type FencedPool, fitIntoFile, withFence } from '@hedgerow/core/internal/fence';
+import { type FencedPool, fitIntoPoolFile, withFence } from '@hedgerow/core/internal/fence';
 import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
@@ -114,10 +114,10 @@ function publicationOf(
   blocks: readonly Prefix[],
   zone: string,
 ): PoolPublication {
-  const machines = machinesToList(pool, unavailable, blocks);
+  const machines = machinesForPoolFile(pool, unavailable, blocks);
   const withMachines = poolInZone(withExclusions(pool, machines), zone);
   const held = prefixesWithCause(unavailable, 'held');
-  const heldInFile = fitIntoFile(withMachines, mergePrefixes(held), blocks);
+  const heldInFile = fitIntoPoolFile(withMachines, mergePrefixes(held), blocks);
   const fenced = prefixesWithCause(unavailable, 'fenced');
   return {
     file: withFence(withExclusions(withMachines, heldInFile), fenced, blocks),
@@ -126,7 +126,7 @@ function publicationOf(
   };
 }
 
-function machinesToList(
+function machinesForPoolFile(
   pool: Pool,
   unavailable: readonly UnavailablePrefix[],
   blocks: readonly Prefix[],

@@ -9,14 +9,14 @@ export interface PortSharing {
   readonly polls?: PollService;
 }
 
-const key = Symbol('port sharing');
+const portSharingKey = Symbol('port sharing');
 
 /** Attaches the sharing to the options, without making it a public option. */
 export function withPortSharing(options: AgentOptions, sharing: PortSharing): AgentOptions {
-  return Object.assign({ [key]: sharing }, options);
+  return Object.assign({ [portSharingKey]: sharing }, options);
 }
 
 /** The sharing that `withPortSharing` attached, if any. */
 export function portSharingOf(options: AgentOptions): PortSharing {
-  return (options as { [key]?: PortSharing })[key] ?? {};
+  return (options as { [portSharingKey]?: PortSharing })[portSharingKey] ?? {};
 }

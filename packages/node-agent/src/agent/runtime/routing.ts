@@ -13,8 +13,9 @@ import { defaultTunnelPort } from '../../contract/routing.ts';
 import { hostAddresses } from '../../host/machine/host.ts';
 import { outerInterfaces } from '../../host/machine/interfaces.ts';
 import {
+  type AgentEnabledForwarding,
   applyState,
-  awaitingDocker,
+  awaitingDockerMessage,
   defaultHops,
   desiredState,
   emptyState,
@@ -24,21 +25,20 @@ import {
   hostRoutes,
   type KernelInputs,
   KernelLoop,
+  type KernelPartName,
   type KernelState,
   type Outcome,
-  type OwnForwarding,
-  type PartName,
   publishState,
   type Route,
   type RouteProblem,
-  readClosedBridges,
+  readBridgeRestrictions,
   realKernel,
   repairedParts,
   routeModeOf,
   routeProblems,
   scriptState,
   unmanagedState,
-  watchClosedBridges,
+  watchBridgeRestrictions,
   withDriverBridges,
 } from '../../host/network/index.ts';
 import { watchKernelEvents } from '../../host/network/kernel/kernelEvents.ts';
@@ -46,7 +46,7 @@ import { tunnelKeyOf } from '../../identity/keys/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { Transport } from '../../transport/index.ts';
-import { clusterInputs } from './kernelInputs.ts';
+import { clusterKernelInputs } from './kernelInputs.ts';
 import type { Routes, StoredNode, Tunnel } from './parts.ts';
 import { TunnelTracker } from './tunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses, usedWhileDraining } from './tunnelAddresses.ts';
@@ -58,7 +58,7 @@ interface Dependencies
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
-  readonly ownForwarding: OwnForwarding;
+  readonly ownForwarding: AgentEnabledForwarding;
   pools(): readonly Pool[];
   /** Receives the host's networks each time that the desired state is computed, but never during `openRoutes`. */
   onNetworks(networks: readonly HostNetwork[]): void;
@@ -74,23 +74,23 @@ export function openRoutes(deps: Dependencies): {
   readonly tunnel?: Tunnel;
 } {
   const { options } = deps;
-  const isManaging =
+  const managesKernel =
     routeModeOf(options).writesRoutes ||
     options.preserveSource !== undefined ||
     options.forwarding !== undefined ||
     options.dns !== undefined ||
     scriptState(options.stateDir) !== 'absent';
-  if (!isManaging || deps.bootId === noBootId)
+  if (!managesKernel || deps.bootId === noBootId)
     return { routes: undefined, routeProblems: () => [] };
   // Remove the desired state that the previous agent left in the run directory. Otherwise `up` would confirm the old
   // settings before this agent has applied the new ones.
   publishState(options.runDir ?? defaultRunDir, undefined);
-  const routes = new Routing(deps);
+  const routes = new RouteManager(deps);
   const { tunnel } = routes;
   return { routes, routeProblems: () => routes.problems, ...(tunnel && { tunnel }) };
 }
 
-class Routing implements Routes {
+class RouteManager implements Routes {
   readonly tunnel: TunnelTracker | undefined;
   problems: readonly RouteProblem[] = [];
   readonly firewallWritten: Promise<void>;
@@ -114,19 +114,22 @@ class Routing implements Routes {
       state: { key },
     } = deps;
     const { encrypts, hasTunnel } = routeModeOf(options);
-    const pair = encrypts ? tunnelKeyOf(key, network) : undefined;
+    const tunnelKeyPair = encrypts ? tunnelKeyOf(key, network) : undefined;
     const port = options.tunnelPort ?? defaultTunnelPort;
     this.#sessions =
-      pair &&
-      new WireguardSessions({ network, self: key.member, port, key: pair.publicKey }, realKernel);
+      tunnelKeyPair &&
+      new WireguardSessions(
+        { network, self: key.member, port, key: tunnelKeyPair.publicKey },
+        realKernel,
+      );
     this.tunnel = hasTunnel ? new TunnelTracker(deps, this.#underlay, this.#sessions) : undefined;
-    this.#bridgeWatch = watchClosedBridges(deps.options.stateDir, () => this.update());
+    this.#bridgeWatch = watchBridgeRestrictions(deps.options.stateDir, () => this.update());
     let onFirewall: () => void;
     this.firewallWritten = new Promise((resolve) => {
       onFirewall = resolve;
     });
     this.#loop = new KernelLoop({
-      kernel: { ...realKernel, tunnelSecret: pair?.privateKey, ownTables: new Map() },
+      kernel: { ...realKernel, tunnelSecret: tunnelKeyPair?.privateKey, ownTables: new Map() },
       watch: watchKernelEvents,
       periodMs: Math.min(30_000, 6 * deps.shell.state.tuning.heartbeatMs),
       desired: () => this.#desiredState(),
@@ -160,7 +163,9 @@ class Routing implements Routes {
 
   turnsOnForwarding(): boolean {
     const failure = this.#lastRound?.outcome.failures['forwarding settings'];
-    return this.#managesForwarding() && (failure === undefined || failure === awaitingDocker);
+    return (
+      this.#managesForwarding() && (failure === undefined || failure === awaitingDockerMessage)
+    );
   }
 
   stop(): Promise<void> {
@@ -194,7 +199,7 @@ class Routing implements Routes {
         routed.map(({ prefix }) => familyOf(prefix)),
       ),
       hostBridges: await hostBridges(),
-      closedBridges: readClosedBridges(this.#deps.options.stateDir),
+      closedBridges: readBridgeRestrictions(this.#deps.options.stateDir),
     };
   }
 
@@ -204,7 +209,7 @@ class Routing implements Routes {
     const forwarding = await this.#forwardingInputs();
     const networks = withDriverBridges(await hostNetworks(), options.stateDir);
     deps.onNetworks(networks);
-    const otherRoutes = clusterInputs(deps).takeovers.size > 0 ? await hostRoutes() : [];
+    const otherRoutes = clusterKernelInputs(deps).takeovers.size > 0 ? await hostRoutes() : [];
     const routers = routeModeOf(options).exportsBlocks ? await defaultHops() : [];
     const pools = deps.pools();
     const allocated = this.tunnel && (await tunnelAddresses({ ...deps, pools }));
@@ -214,7 +219,7 @@ class Routing implements Routes {
     this.#hasExpiredPeers = sessions !== undefined && sessions.expired.length > 0;
     const paths = await this.#underlay.inputs(networks, ownAddresses);
     return desiredState({
-      ...clusterInputs(deps),
+      ...clusterKernelInputs(deps),
       options,
       network,
       pools,
@@ -244,7 +249,7 @@ class Routing implements Routes {
       this.#sessions?.record(state.tunnel?.peers ?? []);
     if (failures['tunnel device'] === undefined)
       releaseTunnelAddresses(this.#deps, state.tunnel?.device.addresses);
-    const trafficParts: PartName[] = [
+    const trafficParts: KernelPartName[] = [
       'WireGuard device',
       'tunnel device',
       'WireGuard peers',
@@ -262,7 +267,7 @@ class Routing implements Routes {
       ...refusedRoutes,
     ];
     for (const [part, reason] of Object.entries(failures)) {
-      if (reason === this.#lastRound?.outcome.failures[part as PartName]) continue;
+      if (reason === this.#lastRound?.outcome.failures[part as KernelPartName]) continue;
       log.warn(
         {},
         `cannot write the ${part} yet: ${reason}. "hedgerow doctor" shows what is missing`,
@@ -284,10 +289,10 @@ export function createRouteRefresher({
   routes,
   shell,
 }: Pick<StoredNode, 'shell'> & { readonly routes: Routes | undefined }): () => void {
-  let last: readonly unknown[] = [];
+  let lastInputs: readonly unknown[] = [];
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
-    const copy = cloneEvidenceOf(shell.state);
+    const cloneEvidence = cloneEvidenceOf(shell.state);
     const drain = [internalState(shell.state).drains?.listed, usedWhileDraining(shell)];
     const current = [
       register.value.estate.holdings,
@@ -295,11 +300,11 @@ export function createRouteRefresher({
       isLeaving,
       quarantined,
       fences,
-      copy,
+      cloneEvidence,
       ...drain,
     ];
-    if (current.some((each, at) => each !== last[at])) routes?.update();
-    last = current;
+    if (current.some((each, at) => each !== lastInputs[at])) routes?.update();
+    lastInputs = current;
   };
 }
 

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { drainEndsVote } from '@hedgerow/core/internal/drains';
+import { drainEndsNameLogVote } from '@hedgerow/core/internal/drains';
 import {
   type NameBinding,
   type NameChange,
@@ -18,25 +18,25 @@ import {
   type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
 import type { AgentOptions } from '../../contract/agent.ts';
-import type { State } from '../../store/index.ts';
+import type { OpenedState } from '../../store/index.ts';
 import { realTimers, type Timers } from '../../support/timers.ts';
 import { nextTurn, oncePerTurn } from '../../support/turns.ts';
 import { nameLogView, type ViewSources } from './nameLogView.ts';
 import { durablePools } from './poolKinds.ts';
 import type { Shell } from './shell.ts';
-import { refuseUnanswered } from './unanswered.ts';
+import { refuseNameLogUnanswered } from './unanswered.ts';
 
 interface Dependencies extends ViewSources {
   readonly state: {
-    readonly key: Pick<State['key'], 'member'>;
-    readonly store: Pick<State['store'], 'storeId' | 'persistNameLog'>;
+    readonly key: Pick<OpenedState['key'], 'member'>;
+    readonly store: Pick<OpenedState['store'], 'storeId' | 'persistNameLog'>;
   };
   readonly shell: Pick<Shell, 'state'>;
   readonly options?: AgentOptions;
 }
 
 /** The callbacks through which the name log's replica reaches the rest of the agent. */
-interface Ports {
+interface NameLogPorts {
   send(to: MemberId, frame: Uint8Array): void;
   onChanges(changes: readonly NameChange[]): void;
   /** Called when the leader, the voters or the condition of the replica have changed. */
@@ -50,13 +50,13 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-type Outcome = Result<readonly NameBinding[]>;
+type BindingsResult = Result<readonly NameBinding[]>;
 
 /** A call that waits for its answer. */
 interface PendingCall {
   readonly deadlineMs: number;
   readonly isRead: boolean;
-  end(outcome: Outcome): void;
+  end(outcome: BindingsResult): void;
 }
 
 /**
@@ -73,17 +73,18 @@ const viewRefreshMs = 1_000;
 /** A start loads this many rows in one turn of the event loop. */
 const rowsPerTurn = 500;
 
-const refusals = {
+const refusalMessages = {
   storage:
     'This host cannot write its database, usually because its disk is full. A change may still take effect. Remove the cause that its status names, then repeat the request.',
   aborted: 'The caller stopped waiting; nothing was changed.',
   stopped: 'This agent was stopped. A change that it had sent may still take effect.',
 } as const;
 
-const refusalOf = (code: keyof typeof refusals): Outcome => refuse(code, refusals[code]);
+const refusalOf = (code: keyof typeof refusalMessages): BindingsResult =>
+  refuse(code, refusalMessages[code]);
 
 /** Reads the stored rows of the name log in slices. Codes: `storage-...`. */
-export async function loadNames(store: State['store']): Promise<Result<NameLogLoader>> {
+export async function loadNameLogRows(store: OpenedState['store']): Promise<Result<NameLogLoader>> {
   const loader = new NameLogLoader();
   let after = '';
   for (;;) {
@@ -107,7 +108,7 @@ export class SharedNames {
   readonly #calls = new Map<number, PendingCall>();
   readonly #timers: Timers;
   readonly #flushSoon: () => void;
-  #ports: Ports | undefined;
+  #ports: NameLogPorts | undefined;
   #timer: ReturnType<Timers['every']> | undefined;
   #viewUpdatedAtMs = 0;
   #lastStatus = '';
@@ -133,8 +134,10 @@ export class SharedNames {
   }
 
   /** Loads the stored replica in slices. Codes: `storage-...`. */
-  static async open(node: Dependencies & { readonly state: State }): Promise<Result<SharedNames>> {
-    const loaded = await loadNames(node.state.store);
+  static async open(
+    node: Dependencies & { readonly state: OpenedState },
+  ): Promise<Result<SharedNames>> {
+    const loaded = await loadNameLogRows(node.state.store);
     return loaded.ok ? ok(new SharedNames(node, loaded.value)) : loaded;
   }
 
@@ -167,7 +170,7 @@ export class SharedNames {
     );
   }
 
-  start(ports: Ports): void {
+  start(ports: NameLogPorts): void {
     this.#ports = ports;
     this.refresh();
   }
@@ -184,7 +187,7 @@ export class SharedNames {
     if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
     this.#viewUpdatedAtMs = this.#node.env.nowMs;
     const { env, shell } = this.#node;
-    const stopsVoting = this.#isLeaving || drainEndsVote({ state: shell.state, env });
+    const stopsVoting = this.#isLeaving || drainEndsNameLogVote({ state: shell.state, env });
     this.#log.setView(nameLogView(this.#node, stopsVoting));
     this.#timer ??= this.#timers.every(tickMs, () => this.#runGuarded(() => this.#tick()));
     this.#flushSoon();
@@ -201,7 +204,7 @@ export class SharedNames {
    * Submits a command to the name log, and waits for its result. Codes: those of the name log, `not-ready`, `aborted`,
    * `unconfirmed`, `storage` and `stopped`.
    */
-  call(command: NameCommand, waitOptions: WaitOptions = {}): Promise<Outcome> {
+  call(command: NameCommand, waitOptions: WaitOptions = {}): Promise<BindingsResult> {
     return new Promise((resolve) => this.submit(command, waitOptions, resolve));
   }
 
@@ -209,17 +212,18 @@ export class SharedNames {
   submit(
     command: NameCommand,
     { waitMs = defaultWaitMs, signal }: WaitOptions,
-    resolve: (outcome: Outcome) => void,
+    resolve: (outcome: BindingsResult) => void,
   ): void {
     if (this.#ports === undefined) return resolve(refusalOf('stopped'));
     if (signal?.aborted) return resolve(refusalOf('aborted'));
-    if (!this.#isRunning) return resolve(refuseUnanswered(this.#node, this.status(), 'not-ready'));
+    if (!this.#isRunning)
+      return resolve(refuseNameLogUnanswered(this.#node, this.status(), 'not-ready'));
     const callId = this.#log.call(command);
     this.#flushSoon();
     // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
     const derivedSignal = signal && AbortSignal.any([signal]);
     const abort = (): void => this.#cancel(callId, 'aborted');
-    const end = (outcome: Outcome): void => {
+    const end = (outcome: BindingsResult): void => {
       derivedSignal?.removeEventListener('abort', abort);
       this.#calls.delete(callId);
       resolve(outcome);
@@ -258,7 +262,7 @@ export class SharedNames {
     const mayApply = this.#log.cancel(callId);
     const outcome = mayApply && !call?.isRead ? 'unconfirmed' : code;
     if (code === 'not-ready' && this.storageProblem !== undefined) call?.end(refusalOf('storage'));
-    else call?.end(refuseUnanswered(this.#node, this.status(), outcome));
+    else call?.end(refuseNameLogUnanswered(this.#node, this.status(), outcome));
   }
 
   #tick(): void {

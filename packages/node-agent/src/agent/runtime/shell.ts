@@ -19,7 +19,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Estate } from '@hedgerow/core/estate';
 import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
 import type { Update } from '@hedgerow/core/replica';
-import type { Verdict } from '../../transport/index.ts';
+import type { GossipVerdict } from '../../transport/index.ts';
 
 /** The database operations that effects need. */
 export interface StoragePorts {
@@ -99,13 +99,13 @@ export class Shell {
    * Passes gossip to the reducer, and returns the verdict for the transport. `reject`: the update is hostile. `ignore`:
    * a non-member sent or published it, or it was not validated because the shell is unconnected, busy or stopped.
    */
-  dispatchGossip(update: Update, from: MemberId): Verdict {
+  dispatchGossip(update: Update, from: MemberId): GossipVerdict {
     const gossip: Input = { type: 'gossip', update, from };
     this.#inputs.push(gossip);
     const effects = this.#processInputs(gossip);
     if (effects === undefined) return 'ignore';
     const verdict = effects.find(({ type }) => type === 'reject' || type === 'ignore');
-    return verdict === undefined ? 'accept' : (verdict.type as Verdict);
+    return verdict === undefined ? 'accept' : (verdict.type as GossipVerdict);
   }
 
   /** Stops the shell permanently, so that no further input reaches the reducer. */

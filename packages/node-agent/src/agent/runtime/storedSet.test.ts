@@ -4,9 +4,9 @@ import { must, refuse } from '@hedgerow/core';
 import { signMember } from '@hedgerow/core/entries';
 import {
   adoptCheckpoint,
-  type Base,
-  baseAt,
   buildCheckpoint,
+  type CheckpointBase,
+  computeBaseAt,
   currentCut,
 } from '@hedgerow/core/internal/checkpoint';
 import { expect, it, onTestFinished } from 'vitest';
@@ -14,7 +14,7 @@ import { silentLog } from '../../contract/log.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import { openState, type Store } from '../../store/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { CheckedVotes } from './checkedVotes.ts';
+import { VerifiedVoteCache } from './checkedVotes.ts';
 import { openReplicatedSet, storedGenesis } from './storedSet.ts';
 
 it('a set is loaded from its checkpoint and the later entries, compacted or not', () => {
@@ -33,7 +33,7 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
       openReplicatedSet(
         { store: on, signer: signerOf(key), verify },
         genesis,
-        new CheckedVotes(verify, on, silentLog),
+        new VerifiedVoteCache(verify, on, silentLog),
         silentLog,
       ),
     ).replica;
@@ -60,7 +60,11 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
     must(store.appendUpdates(updates));
   };
   publish(200);
-  const checkpoint = buildCheckpoint(baseAt(first, currentCut(first)) as Base, 1, new Map());
+  const checkpoint = buildCheckpoint(
+    computeBaseAt(first, currentCut(first)) as CheckpointBase,
+    1,
+    new Map(),
+  );
   publish(200);
   const last = signMember(signerOf(key), { ...said, sequence: sequence + 1 });
   const carried = first.prepare([last]) as Uint8Array;

@@ -11,8 +11,8 @@ import {
 } from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
 import type { Log } from '../../contract/log.ts';
-import type { State, Store } from '../../store/index.ts';
-import type { CheckedVotes } from './checkedVotes.ts';
+import type { OpenedState, Store } from '../../store/index.ts';
+import type { VerifiedVoteCache } from './checkedVotes.ts';
 import type { Signatures } from './recentSignatures.ts';
 
 /** The replicated set, with the operations that maintain its copy in the database. */
@@ -32,9 +32,9 @@ const readBatchSize = 32;
 
 /** Loads the replicated set from the store. */
 export function openReplicatedSet(
-  { store, signer, verify }: Pick<State, 'store'> & Signatures,
+  { store, signer, verify }: Pick<OpenedState, 'store'> & Signatures,
   genesis: Genesis,
-  votes: CheckedVotes,
+  votes: VerifiedVoteCache,
   log: Log,
 ): Result<StoredSet> {
   const { network } = store.identity;
@@ -66,7 +66,7 @@ export function openReplicatedSet(
   };
   const checkpoint = loadCheckpoint(store, replica);
   if (!checkpoint.ok) return checkpoint;
-  const loaded = load(store, replica, log);
+  const loaded = loadStoredUpdates(store, replica, log);
   if (!loaded.ok) return loaded;
   if (!checkpoint.value.isCompacted) compact(store, replica, log);
   return ok({ replica, evictUpdate, compact: () => compact(store, replica, log) });
@@ -86,7 +86,7 @@ function loadCheckpoint(
 }
 
 /** Loads the updates in batches, and frees each batch before it reads the next. */
-function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
+function loadStoredUpdates(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   let batch = store.loadUpdates(0, readBatchSize);
   function* updates(): Generator<Uint8Array> {
     while (batch.ok && batch.value.length > 0) {

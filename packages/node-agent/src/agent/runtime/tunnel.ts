@@ -5,7 +5,7 @@ import {
   type KernelState,
   type Outcome,
   type Route,
-  tunnelDevice,
+  tunnelDeviceName,
   tunnelRouteBuilder,
 } from '../../host/network/index.ts';
 import type { StoredNode, Tunnel } from './parts.ts';
@@ -87,7 +87,7 @@ export class TunnelTracker implements Tunnel {
       failure &&
       `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to hosts (${failure}). Install nftables, or add the rule that "hedgerow doctor" prints`;
     return {
-      device: tunnelDevice(this.#network),
+      device: tunnelDeviceName(this.#network),
       port,
       addresses: this.#addresses,
       encrypted,

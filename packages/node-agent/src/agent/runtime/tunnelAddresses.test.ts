@@ -3,7 +3,7 @@ import { runPlace } from '@hedgerow/core/claims';
 import { expect, it, onTestFinished } from 'vitest';
 import { allocate } from '../../allocator/allocate.ts';
 import { nodeHost } from '../../allocator/context.ts';
-import { claimedNames, nodeFiles, PreviousAddresses } from '../../rundir/index.ts';
+import { blocksByClaimedAddress, nodeFiles, PreviousAddresses } from '../../rundir/index.ts';
 import * as run from '../../rundir/testRun.ts';
 import { runAllSteps } from '../../support/turns.ts';
 import { tunnelAddresses } from './tunnelAddresses.ts';
@@ -50,7 +50,7 @@ function boot(bootId: string) {
     shell: { state: { booted: true, register } },
   } as unknown as Parameters<typeof tunnelAddresses>[0];
   const store = (): void =>
-    runAllSteps(record.update(run.pool, runAllSteps(claimedNames(nodeFiles, place))));
+    runAllSteps(record.update(run.pool, runAllSteps(blocksByClaimedAddress(nodeFiles, place))));
   return { directory, record, node, store };
 }
 

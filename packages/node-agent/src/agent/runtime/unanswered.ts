@@ -13,19 +13,19 @@ interface Dependencies {
   readonly options?: AgentOptions;
 }
 
-const outcomes = {
+const outcomeTexts = {
   'not-ready': 'Nothing was changed.',
   unconfirmed: 'No quorum has confirmed the change yet, and it may still take effect.',
   aborted: 'The caller stopped waiting; nothing was changed.',
 } as const;
 
 /** The refusal of a call without an answer. With the code `unconfirmed`, its change may still take effect. */
-export function refuseUnanswered(
+export function refuseNameLogUnanswered(
   node: Dependencies,
   log: NameLogStatus | undefined,
-  code: keyof typeof outcomes,
+  code: keyof typeof outcomeTexts,
 ): Result<never> {
-  const outcome = outcomes[code];
+  const outcome = outcomeTexts[code];
   const ownCause = quarantineText(node) ?? unconfirmedCopyText(node, log);
   if (ownCause !== undefined) return refuse(code, `${ownCause}. ${outcome}`);
   const { status } = adviceTexts(node.options);

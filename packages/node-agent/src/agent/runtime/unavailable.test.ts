@@ -3,7 +3,12 @@ import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Fence } from '@hedgerow/core/internal/fence';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { type Cause, causesAt, type PoolFacts, unavailablePrefixes } from './unavailable.ts';
+import {
+  causesAt,
+  type PoolFacts,
+  type UnavailableCause,
+  unavailablePrefixes,
+} from './unavailable.ts';
 
 const address = must(parseAddress('10.0.0.70'));
 const block = { prefix: '10.0.0.64/26', use: 'committed', isClosed: false } as const;
@@ -34,7 +39,7 @@ function migration(stage: 'none' | 'imported'): Fence {
   } as unknown as Fence;
 }
 
-test.each<[string, string, Partial<PoolFacts>, Cause[]]>([
+test.each<[string, string, Partial<PoolFacts>, UnavailableCause[]]>([
   ['is free', '', {}, []],
   [
     'is the gateway',

@@ -20,7 +20,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { hostPrefix } from '../../support/addresses.ts';
 
 /** The category under which totals count each cause. Only `static` addresses can still be allocated, on request. */
-const categories = {
+const categoryByCause = {
   subnet: 'never',
   'pool-excluded': 'never',
   'outside-range': 'never',
@@ -36,15 +36,15 @@ const categories = {
   static: 'static',
 } as const;
 
-export type Cause = keyof typeof categories;
-export type Category = (typeof categories)[Cause];
+export type UnavailableCause = keyof typeof categoryByCause;
+export type UnavailableCategory = (typeof categoryByCause)[UnavailableCause];
 
 type DetailedCause =
   | { readonly cause: 'subnet'; readonly role: ReservedReason }
   | { readonly cause: 'held'; readonly where: string }
   | { readonly cause: 'foreign'; readonly mac: string; readonly device: string };
 
-type PlainCause = Exclude<Cause, DetailedCause['cause']>;
+type PlainCause = Exclude<UnavailableCause, DetailedCause['cause']>;
 
 /** A prefix from which this node allocates nothing automatically, and why. */
 export type UnavailablePrefix = { readonly prefix: Prefix } & (
@@ -138,14 +138,14 @@ export function causesAt(
 }
 
 /** Returns the category under which a pool's address totals count an unavailable prefix. */
-export function categoryOf({ cause }: UnavailablePrefix): Category {
-  return categories[cause];
+export function categoryOf({ cause }: UnavailablePrefix): UnavailableCategory {
+  return categoryByCause[cause];
 }
 
 /** The prefixes that have one of these causes. */
 export function prefixesWithCause(
   unavailable: readonly UnavailablePrefix[],
-  ...causes: readonly Cause[]
+  ...causes: readonly UnavailableCause[]
 ): readonly Prefix[] {
   return unavailable.filter(({ cause }) => causes.includes(cause)).map(({ prefix }) => prefix);
 }

@@ -7,26 +7,26 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
 import type { TunnelStatus } from '../../contract/status.ts';
 import {
-  createNextHops,
+  createNextHopTracker,
   type HostNetwork,
   type KernelInputs,
   realKernel,
   routeModeOf,
 } from '../../host/network/index.ts';
 import type { KernelAccess } from '../../host/network/kernel/access.ts';
-import type { NextHops } from '../../host/network/routes/nextHop.ts';
+import type { NextHopTracker } from '../../host/network/routes/nextHop.ts';
 import { endpointsInKernel } from '../../host/network/tunnel/device.ts';
 import {
-  agreedFamily,
   configuredEndpoints,
-  configuredSource,
+  configuredSourceAddress,
+  outerFamilySharedWithPeer,
   preferAdvertised,
 } from '../../host/network/tunnel/endpoint.ts';
 import {
   type HostInterfaces,
   hostInterfaces,
   type InterfaceAddress,
-  isInside,
+  isInInterfaceNetwork,
   preferVpn,
   vpnDestinations,
   vpnInUse,
@@ -62,7 +62,7 @@ export class Underlay {
   readonly #kernel: KernelAccess;
   readonly #hasTunnel: boolean;
   readonly #source: string | undefined;
-  readonly #hops: NextHops;
+  readonly #hops: NextHopTracker;
   readonly #directPaths: DirectPaths;
   readonly #endpoints = new Map<MemberId, string>();
   #interfaces: HostInterfaces = { vpn: [], plain: [] };
@@ -75,7 +75,7 @@ export class Underlay {
     this.#kernel = kernel;
     this.#deps = deps;
     this.#hasTunnel = routeModeOf(deps.options).hasTunnel;
-    this.#source = configuredSource(deps.options);
+    this.#source = configuredSourceAddress(deps.options);
     const found = deps.state.store.note(pathsNote);
     const text = found.ok ? found.value : undefined;
     const { hops, direct, family, vpn } = noteShape.parse(JSON.parse(text ?? '{}'));
@@ -83,7 +83,7 @@ export class Underlay {
     this.#directPaths = new DirectPaths(direct);
     this.#family = family;
     this.#mustAdopt = this.#hasTunnel && text === undefined;
-    this.#hops = createNextHops(this.#hasTunnel ? 'routed' : 'on-link');
+    this.#hops = createNextHopTracker(this.#hasTunnel ? 'routed' : 'on-link');
     for (const { member, address } of hops) this.#hops.remember(member, address);
     this.#vpn = this.#hasTunnel ? vpn : [];
   }
@@ -148,7 +148,9 @@ export class Underlay {
       endpoints: [...this.#endpoints].map(([member, address]) => ({
         member,
         address,
-        inVpn: this.#vpn.some((each) => each.address === this.#source || isInside(each, address)),
+        inVpn: this.#vpn.some(
+          (each) => each.address === this.#source || isInInterfaceNetwork(each, address),
+        ),
         connectedAt: [...new Set(connected.get(member))],
       })),
       vpn: this.#vpn.map(({ device, address }) => ({
@@ -172,7 +174,7 @@ export class Underlay {
       (address) =>
         address === this.#hops.last(member, familyOf(address)) &&
         this.#directPaths.directHop(member, address) === undefined &&
-        this.#vpn.some((each) => isInside(each, address)),
+        this.#vpn.some((each) => isInInterfaceNetwork(each, address)),
     );
     return inUse.length > 0 ? inUse : advertised;
   }
@@ -204,7 +206,7 @@ export class Underlay {
     const peers = [...env.replica.members]
       .filter(([member]) => member !== state.key.member && !env.replica.registers.isGone(member))
       .map(([, { nodeAddresses }]) => nodeAddresses);
-    return agreedFamily(hostAddresses, peers);
+    return outerFamilySharedWithPeer(hostAddresses, peers);
   }
 
   /** Reads the members' endpoints from the existing tunnel device, because releases up to 0.2.1 did not store them. */

@@ -54,10 +54,13 @@ it.each([
   [170, []],
   [190, ['B']],
   [-3_600, ['B']],
-])("if a WireGuard peer's last handshake was %i s ago, the agent recreates the peers %j", async (seconds, expired) => {
-  setHandshake(Date.now() - seconds * 1_000);
-  expect(await sessions.inputs()).toMatchObject({ expired });
-});
+])(
+  "if a WireGuard peer's last handshake was %i s ago, the agent recreates the peers %j",
+  async (seconds, expired) => {
+    setHandshake(Date.now() - seconds * 1_000);
+    expect(await sessions.inputs()).toMatchObject({ expired });
+  },
+);
 
 it('a suspected clone keeps the WireGuard peers that it had at its start, until it is proven to be a clone', async () => {
   expect(await sessions.inputs('possible')).toMatchObject({ isSilenced: false });

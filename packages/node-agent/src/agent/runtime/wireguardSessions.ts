@@ -2,8 +2,16 @@
 import { createSocket } from 'node:dgram';
 import type { NodeState } from '@hedgerow/core/cluster';
 import { isClone, isUnconfirmedCopy } from '@hedgerow/core/internal/copies';
-import { type KernelAccess, type KernelInputs, tunnelDevice } from '../../host/network/index.ts';
-import { innerPort, linkLocalOf, wireguardDeviceName } from '../../host/network/tunnel/carrier.ts';
+import {
+  type KernelAccess,
+  type KernelInputs,
+  tunnelDeviceName,
+} from '../../host/network/index.ts';
+import {
+  innerVxlanPort,
+  linkLocalOf,
+  wireguardDeviceName,
+} from '../../host/network/tunnel/carrier.ts';
 import { macOf } from '../../host/network/tunnel/device.ts';
 import {
   type ListedPeer,
@@ -16,10 +24,10 @@ const maxSessionMs = 180_000;
 /** A running host without a session starts a handshake within this time, because its keepalive is due every 25 s. */
 const handshakeTimeoutMs = 30_000;
 /** After a host has let the wait for a handshake pass, further batches of a probe do not wait for this long. */
-const silentHostSkipMs = 300_000;
+const skipSilentHostForMs = 300_000;
 const pollMs = 1_000;
 
-interface Settings {
+interface SessionSettings {
   readonly network: string;
   readonly self: string;
   readonly port: number;
@@ -40,7 +48,7 @@ export function cloneEvidenceOf(state: NodeState): CloneEvidence | undefined {
 export class WireguardSessions {
   /** This member's public key. */
   readonly key: string;
-  readonly #settings: Settings;
+  readonly #settings: SessionSettings;
   readonly #kernel: KernelAccess;
   readonly #device: string;
   readonly #startedMs = performance.now();
@@ -52,11 +60,11 @@ export class WireguardSessions {
   /** True if the device had peers when the agent started. */
   #wasInUse: boolean | undefined;
 
-  constructor(settings: Settings, kernel: KernelAccess) {
+  constructor(settings: SessionSettings, kernel: KernelAccess) {
     this.key = settings.key;
     this.#settings = settings;
     this.#kernel = kernel;
-    this.#device = wireguardDeviceName(tunnelDevice(settings.network));
+    this.#device = wireguardDeviceName(tunnelDeviceName(settings.network));
   }
 
   /**
@@ -97,7 +105,7 @@ export class WireguardSessions {
     // An error means that the device or the peer does not exist yet. Adding the peer starts a handshake too.
     socket.on('error', () => socket.close());
     socket.bind(0, addressOf(self), () =>
-      socket.send('', innerPort(port), addressOf(member), () => socket.close()),
+      socket.send('', innerVxlanPort(port), addressOf(member), () => socket.close()),
     );
   }
 
@@ -108,7 +116,7 @@ export class WireguardSessions {
   async awaitHandshakes(keys: readonly string[], signal: AbortSignal): Promise<void> {
     const beganMs = performance.now();
     const isKnownSilent = (key: string): boolean =>
-      beganMs - (this.#silentAtMs.get(key) ?? -Infinity) < silentHostSkipMs;
+      beganMs - (this.#silentAtMs.get(key) ?? -Infinity) < skipSilentHostForMs;
     for (;;) {
       const peers = await this.#read();
       if (!keys.every((key) => peers.some((peer) => peer.key === key)))

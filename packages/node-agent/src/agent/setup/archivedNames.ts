@@ -10,7 +10,7 @@ import * as z from 'zod';
 import { openState } from '../../store/index.ts';
 import { removeDurably, writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { loadNames } from '../runtime/sharedNames.ts';
+import { loadNameLogRows } from '../runtime/sharedNames.ts';
 
 /** The names of one former member, and the point that its history had reached. */
 export interface Archive {
@@ -28,7 +28,7 @@ export async function archiveNames(stateDir: string): Promise<Result<void>> {
   const state = openState(stateDir);
   if (!state.ok) return state;
   const { key, store } = state.value;
-  const loaded = await loadNames(store).finally(() => store.close());
+  const loaded = await loadNameLogRows(store).finally(() => store.close());
   if (!loaded.ok) return loaded;
   const { head, generations } = loaded.value;
   const table = generations.get(head.generation);

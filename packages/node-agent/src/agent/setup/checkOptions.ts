@@ -8,7 +8,7 @@ import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 
 const optionKinds: OptionKinds<AgentOptions> = {
   stateDir: 'a text',
@@ -54,8 +54,8 @@ export const tuningNames: readonly string[] = [
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const checked = checkOptions(options, optionKinds);
   if (!checked.ok) return checked;
-  warnOfUnknown('createAgent', options, Object.keys(optionKinds));
-  warnOfUnknown('`tuning`', options.tuning, tuningNames);
+  warnOfUnknownOptions('createAgent', options, Object.keys(optionKinds));
+  warnOfUnknownOptions('`tuning`', options.tuning, tuningNames);
   const http = checkHttp(options);
   if (!http.ok) return http;
   const forgetAfter = checkForgetAfter(options);

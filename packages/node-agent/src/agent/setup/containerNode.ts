@@ -15,7 +15,7 @@ type NodePaths = Pick<AgentOptions, 'stateDir' | 'runDir' | 'bootId'>;
  * Lets the next start take any machine id, and accepts the loss of the run directory. The loss stands, with its alarm, while a
  * container has one of its addresses or cannot be inspected. Codes: those of `openLossHandler`.
  */
-export async function acceptRestart(paths: NodePaths, log: Log): Promise<Result<void>> {
+export async function acceptContainerRestart(paths: NodePaths, log: Log): Promise<Result<void>> {
   const state = openState(paths.stateDir);
   if (!state.ok) return state;
   const dropped = dropMachineId(state.value.store);

@@ -14,10 +14,10 @@ import type { Versioned } from '@hedgerow/core/register';
 import { createLedger, createYjsReplica } from '@hedgerow/core/replica';
 import { type AgentKey, signerOf, verify } from '../../identity/keys/index.ts';
 import {
-  checkUnused,
+  checkStateDirUnused,
   createState,
   deletePreparedKey,
-  type NewStore,
+  type NewStoreContents,
   newStoreId,
   openState,
 } from '../../store/index.ts';
@@ -52,7 +52,7 @@ export function createMember(
     estate,
   };
   const storeId = newStoreId();
-  const contents: NewStore = {
+  const contents: NewStoreContents = {
     member,
     network,
     genesis: encodeGenesis(genesis),
@@ -70,7 +70,7 @@ export function createMember(
 
 /** The member that was made in this state directory, or undefined where none was. Codes: those of `openState`. */
 export function readExistingMember(stateDir: string): Result<Born | undefined> {
-  if (checkUnused(stateDir).ok) return ok(undefined);
+  if (checkStateDirUnused(stateDir).ok) return ok(undefined);
   const state = openState(stateDir);
   if (!state.ok) return state;
   const { key, store } = state.value;

@@ -7,7 +7,7 @@ import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { initialFences } from '@hedgerow/core/internal/fence';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
-import { refuseFence, withLiftableExclusions } from '@hedgerow/core/internal/pool';
+import { refuseDurableOnlyMigration, withOwnedExclusions } from '@hedgerow/core/internal/pool';
 import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
 import { checkPools, ownable, type Pool } from '@hedgerow/core/pool';
 import {
@@ -19,14 +19,14 @@ import {
 } from '../../identity/keys/index.ts';
 import {
   authorityKeyPath,
-  checkUnused,
+  checkStateDirUnused,
   keyForNewMember,
   moveState,
   prepareStateDirectory,
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { removeDurably } from '../../support/disk.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import { type Born, createMember, readExistingMember } from './createMember.ts';
 
 /** Options of `initCluster`. */
@@ -74,7 +74,7 @@ const optionKinds: OptionKinds<InitOptions> = {
  * `pools-overlap`, `genesis`, `state-used`, and other codes for the state directory and keys.
  */
 export function initCluster(options: InitOptions): Result<Founded> {
-  warnOfUnknown('initCluster', options, Object.keys(optionKinds));
+  warnOfUnknownOptions('initCluster', options, Object.keys(optionKinds));
   return initWithKey(options);
 }
 
@@ -88,8 +88,9 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   const parsed = readPools(options.pools);
   if (!parsed.ok) return parsed;
   const pools = parsed.value;
-  if (options.isMigrating && pools.some((pool) => pool.durable)) return refuseFence();
-  const unused = checkUnused(stateDir);
+  if (options.isMigrating && pools.some((pool) => pool.durable))
+    return refuseDurableOnlyMigration();
+  const unused = checkStateDirUnused(stateDir);
   if (!unused.ok) return unused;
   const key = keyForNewMember(stateDir);
   if (!key.ok) return key;
@@ -103,7 +104,7 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
     cluster,
     nonce: randomBytes(16).toString('hex'),
     pools,
-    founders: withFounder(founders, pools.map(withLiftableExclusions), member),
+    founders: withFounder(founders, pools.map(withOwnedExclusions), member),
     authorities: [...new Set([authority.member, ...authorities])].sort(),
   });
   if (!genesis.ok) return genesis;
@@ -164,18 +165,18 @@ function withFounder(
 // subfolder of the state directory until it knows that the other machines receive its token.
 
 /** The subfolder that holds a cluster which is founded but not active yet. */
-export function foundingPath(stateDir: string): string {
+export function stagedClusterPath(stateDir: string): string {
   return join(stateDir, 'founding');
 }
 
-/** Founds an inactive cluster in `foundingPath`, replacing any earlier attempt. Codes: those of `initCluster`. */
+/** Founds an inactive cluster in `stagedClusterPath`, replacing any earlier attempt. Codes: those of `initCluster`. */
 export function initStagedCluster(options: InitOptions): Result<Founded> {
   const { stateDir } = options;
   const prepared = prepareStateDirectory(stateDir);
   if (!prepared.ok) return prepared;
-  const unused = checkUnused(stateDir);
+  const unused = checkStateDirUnused(stateDir);
   if (!unused.ok) return unused;
-  const stagingDir = foundingPath(stateDir);
+  const stagingDir = stagedClusterPath(stateDir);
   removeDurably(stagingDir, { recursive: true });
   return initCluster({ ...options, stateDir: stagingDir });
 }
@@ -188,7 +189,7 @@ export function resolveStagedCluster(
   stateDir: string,
   network: NetworkId,
 ): Result<Born | undefined> {
-  const stagingDir = foundingPath(stateDir);
+  const stagingDir = stagedClusterPath(stateDir);
   if (!existsSync(stagingDir)) return ok(undefined);
   const founded = readExistingMember(stagingDir);
   // Another process may have the inactive state open. Delete nothing, because it may be the chosen cluster.

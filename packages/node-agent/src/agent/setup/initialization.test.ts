@@ -9,11 +9,11 @@ import { openState, prepareKey } from '../../store/index.ts';
 import { storedGenesis } from '../runtime/storedSet.ts';
 import { readExistingMember } from './createMember.ts';
 import {
-  foundingPath,
   type InitOptions,
   initCluster,
   initStagedCluster,
   resolveStagedCluster,
+  stagedClusterPath,
 } from './initCluster.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
@@ -138,20 +138,20 @@ describe('a cluster that is founded provisionally', () => {
     const { member, network } = founded;
     expect(must(resolveStagedCluster(stateDir, network))).toEqual({ member, network });
     expect(must(readExistingMember(stateDir))).toEqual({ member, network });
-    expect(existsSync(foundingPath(stateDir))).toBe(false);
+    expect(existsSync(stagedClusterPath(stateDir))).toBe(false);
     expect(must(resolveStagedCluster(stateDir, network))).toBeUndefined();
   });
 
   it('is deleted when another cluster is chosen, but not while its store is open', () => {
     const stateDir = join(home, 'a');
     const { network } = must(initStagedCluster({ stateDir, cluster: 'demo', pools }));
-    const looking = must(openState(foundingPath(stateDir)));
+    const looking = must(openState(stagedClusterPath(stateDir)));
     expect(resolveStagedCluster(stateDir, 'sha256:other')).toMatchObject({
       error: { code: 'storage-busy' },
     });
     looking.store.close();
-    expect(existsSync(foundingPath(stateDir))).toBe(true);
+    expect(existsSync(stagedClusterPath(stateDir))).toBe(true);
     expect(must(resolveStagedCluster(stateDir, `${network}0`))).toBeUndefined();
-    expect(existsSync(foundingPath(stateDir))).toBe(false);
+    expect(existsSync(stagedClusterPath(stateDir))).toBe(false);
   });
 });

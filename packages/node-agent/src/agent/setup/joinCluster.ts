@@ -11,7 +11,7 @@ import {
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encryptionLevel } from '@hedgerow/core/internal/levels';
 import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
-import { checkInterfaces } from '../../host/machine/host.ts';
+import { checkCanListInterfaces } from '../../host/machine/host.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type DecodedToken,
@@ -22,7 +22,7 @@ import {
   wrongBearerText,
 } from '../../identity/token/index.ts';
 import {
-  checkUnused,
+  checkStateDirUnused,
   deletePreparedKey,
   hasPreparedKey,
   keyForNewMember,
@@ -30,7 +30,7 @@ import {
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
-import { warnOfUnknown } from '../../support/unknownOptions.ts';
+import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
 import { type Born, createMember } from './createMember.ts';
 import { resolveStagedCluster } from './initCluster.ts';
@@ -77,7 +77,7 @@ export async function joinWithKeyRequest(
   const { stateDir, nowMs = Date.now(), signal } = options;
   // Import the transport on demand, so that a program that never connects to members does not load it.
   const { requestJoin } = await import('../../transport/index.ts');
-  const unused = checkUnused(stateDir);
+  const unused = checkStateDirUnused(stateDir);
   if (!unused.ok) return unused;
   const token = decodeToken(options.token);
   if (!token.ok) return token;
@@ -132,9 +132,9 @@ export async function joinWithKeyRequest(
 function checkJoin(options: JoinOptions): Result<unknown> {
   const checked = checkOptions(options, optionKinds);
   if (!checked.ok) return checked;
-  warnOfUnknown('joinCluster', options, Object.keys(optionKinds));
+  warnOfUnknownOptions('joinCluster', options, Object.keys(optionKinds));
   const pathCheck = checkAbsolute('stateDir', options.stateDir);
-  return pathCheck.ok ? checkInterfaces() : pathCheck;
+  return pathCheck.ok ? checkCanListInterfaces() : pathCheck;
 }
 
 function buildJoinQuestion(

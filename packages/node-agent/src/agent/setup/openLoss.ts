@@ -11,7 +11,7 @@ import {
   readBlockJournal,
   readBootId,
 } from '../../rundir/index.ts';
-import { openState, type State } from '../../store/index.ts';
+import { type OpenedState, openState } from '../../store/index.ts';
 
 /** A state directory that is open for inspecting a wipe. No agent can start on it until `close` is called. */
 export interface OpenedLossHandler {
@@ -28,16 +28,16 @@ export function openLossHandler(
 ): Result<OpenedLossHandler> {
   const state = openState(options.stateDir);
   if (!state.ok) return state;
-  const lossHandler = createLossFromState(options, state.value);
+  const lossHandler = lossHandlerFromState(options, state.value);
   const close = (): void => state.value.store.close();
   if (lossHandler.ok) return ok({ loss: lossHandler.value, close });
   close();
   return lossHandler;
 }
 
-function createLossFromState(
+function lossHandlerFromState(
   { runDir = defaultRunDir, bootId = readBootId() }: Pick<AgentOptions, 'runDir' | 'bootId'>,
-  { store }: State,
+  { store }: OpenedState,
 ): Result<LossHandler> {
   const place = runPlace(runDir, bootId);
   if (place === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);

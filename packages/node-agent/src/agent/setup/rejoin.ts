@@ -17,19 +17,19 @@ import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';
 import {
   archiveDamagedState,
-  checkUnused,
+  checkStateDirUnused,
   damagedState,
   moveState,
   openState,
 } from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { formatList } from '../../support/text.ts';
-import { type MemberEnd, readMemberEnd } from '../runtime/memberEnd.ts';
+import { type MembershipEnd, readMembershipEnd } from '../runtime/memberEnd.ts';
 import { type Born, readExistingMember } from './createMember.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
 /** How a member ended. A `damaged` member has an unusable database, although the cluster may still count it. */
-type EndReason = MemberEnd | 'damaged';
+type EndReason = MembershipEnd | 'damaged';
 
 /** What `findStoredMember` needs. */
 interface MemberLookupOptions extends RunDirOptions {
@@ -41,7 +41,7 @@ interface MemberLookupOptions extends RunDirOptions {
 
 /** The member of a state directory. `end` is set if its membership has ended. */
 interface StoredMember extends Born {
-  readonly end?: MemberEnd;
+  readonly end?: MembershipEnd;
 }
 
 /** A refusal names at most this many containers. */
@@ -54,9 +54,9 @@ const maxNamedContainers = 8;
  */
 export function findStoredMember(options: MemberLookupOptions): Result<StoredMember | undefined> {
   const { stateDir, replaceableEnds } = options;
-  const finished = finishReplacing(stateDir);
+  const finished = finishStateReplacement(stateDir);
   if (!finished.ok) return finished;
-  if (checkUnused(stateDir).ok) return ok(undefined);
+  if (checkStateDirUnused(stateDir).ok) return ok(undefined);
   const state = openState(stateDir);
   if (!state.ok) {
     const isDamaged = replaceableEnds.includes('damaged') && damagedState(stateDir) !== undefined;
@@ -65,7 +65,7 @@ export function findStoredMember(options: MemberLookupOptions): Result<StoredMem
   const { key, store } = state.value;
   const { member } = key;
   const { network } = store.identity;
-  const end = readMemberEnd(state.value);
+  const end = readMembershipEnd(state.value);
   store.close();
   if (!end.ok) return end;
   if (end.value === undefined) return ok({ member, network });
@@ -87,7 +87,7 @@ function checkNotInUse(options: MemberLookupOptions, end: EndReason): Result<und
  */
 export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born>> {
   const { stateDir, token } = options;
-  if (checkUnused(stateDir).ok) return joinCluster(options);
+  if (checkStateDirUnused(stateDir).ok) return joinCluster(options);
   const stagingDir = stagingPath(stateDir);
   const stagedMember = existsSync(stagingDir) ? readExistingMember(stagingDir) : ok(undefined);
   if (!stagedMember.ok) return stagedMember;
@@ -101,7 +101,7 @@ export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born
     : await joinCluster({ ...options, stateDir: stagingDir });
   if (!newMember.ok) return newMember;
   const archived = archiveMember(stateDir);
-  const moved = archived.ok ? finishReplacing(stateDir) : archived;
+  const moved = archived.ok ? finishStateReplacement(stateDir) : archived;
   return moved.ok ? newMember : moved;
 }
 
@@ -124,9 +124,9 @@ function stagingPath(stateDir: string): string {
 }
 
 /** Completes a replacement that was interrupted after the old state was archived, by moving the new one into place. */
-export function finishReplacing(stateDir: string): Result<void> {
+export function finishStateReplacement(stateDir: string): Result<void> {
   const stagingDir = stagingPath(stateDir);
-  if (!existsSync(stagingDir) || !checkUnused(stateDir).ok) return ok(undefined);
+  if (!existsSync(stagingDir) || !checkStateDirUnused(stateDir).ok) return ok(undefined);
   const newMember = readExistingMember(stagingDir);
   const moved =
     newMember.ok && newMember.value !== undefined ? moveState(stagingDir, stateDir) : newMember;

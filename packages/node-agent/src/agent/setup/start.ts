@@ -38,7 +38,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
       {},
       `the previous start had \`${name}\` too, so it overrides no check for a copied state directory or a disowned clone. Remove it. To use it again, start once without it first`,
     );
-  const earlierStarts = loadStarts(state.store);
+  const earlierStarts = loadBootNonces(state.store);
   if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
   const registeredNonce = register.estate.bootNonce;
@@ -64,7 +64,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
     ...offline,
     ...(offlineBlocks.value === undefined ? {} : { offlineMarks: offlineBlocks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
-    names: loadNames(state.store),
+    names: loadStickyNames(state.store),
     ...(alone && !(isUnconfirmed && repeated.value.includes('alone')) ? { isAlone: true } : {}),
   });
 }
@@ -85,11 +85,11 @@ function offlineInput({
 }
 
 /** The note that holds the table of sticky names. */
-export const namesNote = 'names';
+export const stickyNamesNote = 'names';
 
 /** Loads the table of sticky names. Returns an empty table if its note cannot be read. */
-function loadNames(notes: Notes): readonly NameBinding[] {
-  const note = notes.note(namesNote);
+function loadStickyNames(notes: Notes): readonly NameBinding[] {
+  const note = notes.note(stickyNamesNote);
   try {
     return bindingsShape.parse(JSON.parse((note.ok && note.value) || '[]'));
   } catch {
@@ -118,7 +118,7 @@ const machineNotes = { machine: 'machine id', generation: 'vm generation id' } a
 const maxNonces = 1000;
 
 /** Loads the boot nonces of this store's starts, oldest first. */
-export function loadStarts(notes: Notes): Result<readonly string[]> {
+export function loadBootNonces(notes: Notes): Result<readonly string[]> {
   const note = notes.note(noncesNote);
   return note.ok ? ok((note.value ?? '').split(' ').filter((each) => each !== '')) : note;
 }
@@ -138,7 +138,7 @@ export function recordStart(
   },
 ): Result<LastStart> {
   const { registeredNonce, next, machine, adopt } = start;
-  const storedNonces = loadStarts(notes);
+  const storedNonces = loadBootNonces(notes);
   if (!storedNonces.ok) return storedNonces;
   const earlierNonces = storedNonces.value;
   const changes: Record<string, string> = {

@@ -5,7 +5,7 @@
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { announcedInPool } from '../../host/machine/poolAddresses.ts';
+import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { ForeignMachines } from '../runtime/findings.ts';
 import { hostsInPools } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -70,7 +70,7 @@ function hostsInOwnBlocks({ pools, env, state, shell }: Dependencies): readonly 
     const keys = [...shell.state.blocks.keys()].filter((key) => key.startsWith(keyPrefix));
     const blocks = keys.map((key) => prefixOf(key.slice(keyPrefix.length)));
     return others.flatMap(([member, body]) =>
-      announcedInPool(pool, body)
+      announcedAddressesInPool(pool, body)
         .filter((prefix) => blocks.some((block) => overlaps(block, prefix)))
         .map((prefix) => ({ member, pool: pool.name, prefix })),
     );

@@ -10,14 +10,14 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import {
   clipToPool,
   type Fence,
-  hasConfirmed,
-  isInForce,
+  hasConfirmedFence,
+  isFenceInForce,
   migrationState,
   stageOf,
 } from '@hedgerow/core/internal/fence';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
 import { addressesOfHost } from '../../host/leaks/index.ts';
-import { announcedInPool } from '../../host/machine/poolAddresses.ts';
+import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from './peers.ts';
 
@@ -35,7 +35,7 @@ export function migrationsInForce(parts: Dependencies): {
   migrations?: readonly MigrationReport[];
 } {
   const migrations = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
-    isInForce(fence) ? (migrationReport(parts, pool) ?? []) : [],
+    isFenceInForce(fence) ? (migrationReport(parts, pool) ?? []) : [],
   );
   return migrations.length === 0 ? {} : { migrations };
 }
@@ -64,12 +64,12 @@ export function migrationReport(
       ...namedMember(env, member),
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
-      ...(prefix && heldByHost({ env, shell }, prefix, fence, member)),
+      ...(prefix && heldByHostField({ env, shell }, prefix, fence, member)),
     })),
   };
 }
 
-function heldByHost(
+function heldByHostField(
   { env, shell }: Dependencies,
   pool: Prefix,
   fence: Fence,
@@ -77,7 +77,8 @@ function heldByHost(
 ): Pick<MigratingMember, 'heldByHost'> {
   const [held = [], body] = [fence.held.get(member), env.replica.members.get(member)];
   if (held.length === 0) return {};
-  const announced = body === undefined ? [] : announcedInPool({ prefix: formatPrefix(pool) }, body);
+  const announced =
+    body === undefined ? [] : announcedAddressesInPool({ prefix: formatPrefix(pool) }, body);
   const local = new Set(member === shell.state.member ? addressesOfHost() : []);
   const found = held.filter(
     (each) =>
@@ -94,7 +95,7 @@ function progressOf(
   const isCurrent = fence.state === 'open' && statement?.generation === fence.generation;
   return {
     stage: stageOf(fence, member),
-    isConfirmed: !isInForce(fence) || hasConfirmed(fence, member),
+    isConfirmed: !isFenceInForce(fence) || hasConfirmedFence(fence, member),
     own: isCurrent ? statement.own.map(formatPrefix) : [],
     held: (fence.held.get(member) ?? []).map(formatAddress),
   };

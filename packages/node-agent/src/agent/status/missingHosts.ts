@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
-import { hostText, isCausedByOutage, isUnanswered, lacksDonors } from '../../support/outage.ts';
+import { hostText, isCausedByOutage, isUnansweredDial, lacksDonors } from '../../support/outage.ts';
 import { formatList, printable } from '../../support/text.ts';
 import { commandLineName } from './recovery.ts';
 
@@ -25,7 +25,7 @@ export function missingHostsText(
 ): string | undefined {
   if (alarms.length > 0 || !waiting.some((each) => waitsForHosts(state, each))) return undefined;
   const failed = waiting.filter(({ code }) => code === 'connection');
-  if (!failed.every(isUnanswered)) return undefined;
+  if (!failed.every(isUnansweredDial)) return undefined;
   const targets = new Set(failed.map(({ args }) => String(args?.['target'])));
   const missing = [...targets].filter((target) => members.has(target));
   const [first] = missing;

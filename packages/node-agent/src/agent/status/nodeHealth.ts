@@ -9,12 +9,12 @@ import { outagesOf } from '../../wording/nodeOutages.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { filterOwnedAddresses, sampledContainers } from './nodeRoutes.ts';
 import { decodeAnswer } from './nodeSummary.ts';
-import { servesUnconfirmed } from './readiness.ts';
+import { allocatesWithoutQuorum } from './readiness.ts';
 import { recoveryStatus } from './recovery.ts';
 import { statusOf } from './reports.ts';
 
 const [maxItems, maxMessageLength] = [16, 700];
-const addresses = z.array(z.string()).max(maxItems);
+const addressListSchema = z.array(z.string()).max(maxItems);
 const outageSchema = z.object({
   code: z.string().max(32),
   message: z.string().max(maxMessageLength),
@@ -22,24 +22,26 @@ const outageSchema = z.object({
 const healthSchema = z.object({
   outages: z.array(outageSchema).max(maxItems),
   isLeaving: z.literal(true).exactOptional(),
-  tunnel: addresses,
-  containers: addresses,
+  tunnel: addressListSchema,
+  containers: addressListSchema,
 });
 
 /** Encodes this node's reply to `queryHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
 export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
-  const sampled = routeModeOf(parts.options).writesRoutes ? sampledContainers(parts) : [];
-  const answers = await Promise.all(sampled.slice(0, maxItems).map((each) => answersTcp(each)));
+  const sampledAddresses = routeModeOf(parts.options).writesRoutes ? sampledContainers(parts) : [];
+  const answers = await Promise.all(
+    sampledAddresses.slice(0, maxItems).map((each) => answersTcp(each)),
+  );
   const status = { ...statusOf(parts, new Set()), ...recoveryStatus(parts) };
-  const circumstances = {
-    servesUnconfirmed: servesUnconfirmed(parts),
-    hasContainers: sampled.length > 0,
+  const healthContext = {
+    servesUnconfirmed: allocatesWithoutQuorum(parts),
+    hasContainers: sampledAddresses.length > 0,
   };
   const health: NodeHealth = {
-    outages: outagesOf(status, circumstances, maxMessageLength),
+    outages: outagesOf(status, healthContext, maxMessageLength),
     ...(parts.shell.state.isLeaving && { isLeaving: true }),
     tunnel: status.tunnel?.addresses ?? [],
-    containers: sampled.filter((_, at) => answers[at]),
+    containers: sampledAddresses.filter((_, at) => answers[at]),
   };
   return encode(health);
 }

@@ -6,7 +6,7 @@
  */
 import { parseCidr, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
-import { automaticSpans, countSpans } from '@hedgerow/core/internal/pool';
+import { autoAllocatableSpans, countSpans } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
@@ -19,19 +19,26 @@ import { statusOf } from './reports.ts';
 const maxBlocks = 1024;
 const blockUses = ['reserve', 'committed', 'resting', 'closed'] as const;
 
-const count = z.int().min(0);
+const countSchema = z.int().min(0);
 const summarySchema = z.tuple([
   z.string().max(32),
-  count,
-  count,
+  countSchema,
+  countSchema,
   z
     .array(
       z.tuple([
         z.string().max(63),
-        count,
-        count,
+        countSchema,
+        countSchema,
         z
-          .array(z.tuple([z.string().max(49), count.max(blockUses.length - 1), count, count]))
+          .array(
+            z.tuple([
+              z.string().max(49),
+              countSchema.max(blockUses.length - 1),
+              countSchema,
+              countSchema,
+            ]),
+          )
           .max(maxBlocks),
       ]),
     )
@@ -94,7 +101,7 @@ export function ownSummary(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
  */
 function countUsable(pool: Pool | undefined, prefix: string, size: number): number {
   if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined) return size;
-  return Math.min(size, Number(countSpans(automaticSpans(bookPool(pool), prefixOf(prefix)))));
+  return Math.min(size, Number(countSpans(autoAllocatableSpans(bookPool(pool), prefixOf(prefix)))));
 }
 
 /** Decodes a member's report. Undefined if it is malformed. */

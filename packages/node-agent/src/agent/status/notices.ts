@@ -11,7 +11,7 @@ import { isDiskFull } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { slowWarnings } from './slowness.ts';
 import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
-import { unservedWarnings } from './zones.ts';
+import { noPoolForZoneWarnings } from './zones.ts';
 
 type Dependencies = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 'shell'>;
 
@@ -29,7 +29,7 @@ export function noticeFields(
     ...(parts.reports.dnsWarnings ?? []),
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
     ...parts.findings.foreign.warnings,
-    ...unservedWarnings(parts),
+    ...noPoolForZoneWarnings(parts),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
     ...(isFullStatus

@@ -5,12 +5,12 @@ import { isDraining } from '@hedgerow/core/internal/drains';
 import {
   departedPins,
   isServingOffline,
-  isStatic,
+  isStaticBlock,
   membersBlockingPins,
   offlineBlocksOf,
-  offlineCount,
   offlineValidity,
   pinnedBlocksOf,
+  wantedOfflineBlockCount,
 } from '@hedgerow/core/internal/offline';
 import type { OfflineStatus, Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -28,7 +28,10 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
     const poolBlocks = blocks.filter(({ pool }) => pool === name);
     // A draining node takes no new offline blocks.
     if (isDraining(state)) return poolBlocks.length;
-    return offlineCount(state, name) + poolBlocks.filter((each) => isStatic(state, each)).length;
+    return (
+      wantedOfflineBlockCount(state, name) +
+      poolBlocks.filter((each) => isStaticBlock(state, each)).length
+    );
   };
   const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedBlockCount));
   if (wanted === 0) return {};
@@ -44,12 +47,12 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
       state: validity.state === 'valid' || pinned.length > 0 ? usableState : validity.state,
       ...(expires && { until: isoTime(validity.untilMs) }),
       ...(state.offline?.isFitted && { isAuto: true }),
-      ...(state.offline?.pins && { pinned, ...pinAwaitsField(sources) }),
+      ...(state.offline?.pins && { pinned, ...pinBlockersField(sources) }),
     },
   };
 }
 
-function pinAwaitsField({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {
+function pinBlockersField({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {
   const members = membersBlockingPins({ state, env });
   const awaitedNames = members.map((member) => commandLineName(env.replica.members, member));
   return awaitedNames.length === 0 ? {} : { pinAwaits: awaitedNames };
@@ -61,13 +64,13 @@ export function pinStatus(sources: Sources): Pick<Status, 'pins'> {
   const pins = departedPins(env).map(({ member, blocks }) => ({
     ...namedMember(env, member),
     blocks,
-    command: reuseCommand(sources, member),
+    command: releasePinsCommand(sources, member),
   }));
   return pins.length === 0 ? {} : { pins };
 }
 
 /** Returns the command that frees a forgotten member's addresses, in the form that works on this node. */
-export function reuseCommand(
+export function releasePinsCommand(
   { shell, env }: Pick<Sources, 'shell' | 'env'>,
   forgotten: string,
 ): string {
@@ -77,7 +80,7 @@ export function reuseCommand(
 }
 
 /** True for the id of a forgotten member that has pinned blocks. */
-export function isPinning({ replica }: Sources['env'], text: string): boolean {
+export function isDepartedWithPins({ replica }: Sources['env'], text: string): boolean {
   return Boolean(replica.pins?.of(text)?.blocks.length) && replica.registers.isGone(text);
 }
 

@@ -1,9 +1,9 @@
 /** One pool in a node's status. */
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
-import { durableCount } from '@hedgerow/core/internal/durable';
+import { durableAddressCount } from '@hedgerow/core/internal/durable';
 import {
-  holdDownFormerOwners,
+  formerOwnersOfHoldDowns,
   holdDownLeftMs,
   isHoldDownExtended,
 } from '@hedgerow/core/internal/recovery';
@@ -11,7 +11,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import { reportedSize } from './mapReport.ts';
-import { reuseCommand } from './offline.ts';
+import { releasePinsCommand } from './offline.ts';
 
 /** This node's part of a pool. */
 export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
@@ -49,11 +49,11 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
     .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
   const holdDownMs = holdDownLeftMs(shell.state, name, env.nowMs);
-  const holdDownCommands = holdDownFormerOwners(shell.state, env, name).map((member) =>
-    reuseCommand(sources, member),
+  const holdDownCommands = formerOwnersOfHoldDowns(shell.state, env, name).map((member) =>
+    releasePinsCommand(sources, member),
   );
   const { estate } = shell.state.register.value;
-  const durable = durableCount({
+  const durable = durableAddressCount({
     ...estate,
     holdings: estate.holdings.filter((each) => each.pool === name),
   });

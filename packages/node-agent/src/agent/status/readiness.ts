@@ -2,11 +2,11 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { areBlocksConfirmed, type NodeState } from '@hedgerow/core/cluster';
 import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
-import { isCutOff, pinnedBlocksOf } from '@hedgerow/core/internal/offline';
+import { lacksPeersToConfirm, pinnedBlocksOf } from '@hedgerow/core/internal/offline';
 import { isIsolated } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
-import { isCausedByOutage, isUnanswered } from '../../support/outage.ts';
+import { isCausedByOutage, isUnansweredDial } from '../../support/outage.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { missingHostsText, waitsForHosts } from './missingHosts.ts';
 import { removalAdvice } from './recovery.ts';
@@ -26,12 +26,12 @@ const connectGraceMs = 5_000;
  * True if this start reaches no quorum, but allocates from the blocks that an earlier start left open. Its state
  * is `joining` meanwhile.
  */
-export function servesUnconfirmed({
+export function allocatesWithoutQuorum({
   shell: { state },
   runDirectory,
   startedMs,
 }: Pick<Parts, 'shell' | 'runDirectory' | 'startedMs'>): boolean {
-  if (performance.now() - startedMs < connectGraceMs || !isCutOff(state)) return false;
+  if (performance.now() - startedMs < connectGraceMs || !lacksPeersToConfirm(state)) return false;
   if (state.quarantined || state.isLeaving || isIsolated(state)) return false;
   if (runDirectory.hasExpired()) return false;
   return [...state.blocks.values()].some(
@@ -43,30 +43,33 @@ export function servesUnconfirmed({
  * Builds a pool's entry in agent.json. It says whether the node is ready without an open block, and why the latest
  * search for space found none.
  */
-function poolSupplyEntry(state: NodeState, pool: string): Readiness['pools'][string] {
+function poolReadinessEntry(state: NodeState, pool: string): Readiness['pools'][string] {
   const { quarantined, isLeaving, small, onDemand, searches } = state;
   if (quarantined || isLeaving) return {};
   const isOnDemand = small?.has(pool) === true || onDemand?.has(pool) === true;
-  const note = isOnDemand ? { isOnDemand } : {};
+  const onDemandField = isOnDemand ? { isOnDemand } : {};
   const { shortage, excluded = [] } =
     [...(searches?.values() ?? [])]
       .filter((search) => search.pool === pool)
       .sort((a, b) => a.wishedAtMs - b.wishedAtMs)
       .at(-1) ?? {};
-  if (shortage === undefined) return note;
+  if (shortage === undefined) return onDemandField;
   const requestId = exclusionsHash(excluded.map(prefixOf));
   return {
-    ...note,
+    ...onDemandField,
     shortage: { kind: shortage.kind, checkedMs: shortage.checkedWallMs, wish: requestId },
   };
 }
 
 /** What the node waits for, apart from space. `outage` replaces the entries that it explains. */
-function reasonsOf({ state, waiting }: Status, outage: string | undefined): readonly string[] {
+function waitingReasonsOf(
+  { state, waiting }: Status,
+  outage: string | undefined,
+): readonly string[] {
   const entries = waiting.filter(({ code }) => code !== 'space');
   const phase = isAllocatingState(state) ? [] : [state];
   if (outage === undefined) return [...phase, ...entries.map(({ message }) => message)];
-  const others = entries.filter((each) => !isUnanswered(each) && !isCausedByOutage(each));
+  const others = entries.filter((each) => !isUnansweredDial(each) && !isCausedByOutage(each));
   return [...(state === 'joining' ? [] : phase), outage, ...others.map(({ message }) => message)];
 }
 
@@ -90,7 +93,7 @@ export function readinessOf(
     const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
     const reasonFields =
       reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
-    pools[name] = { ...reasonFields, ...poolSupplyEntry(shell.state, name) };
+    pools[name] = { ...reasonFields, ...poolReadinessEntry(shell.state, name) };
   }
   for (const { name } of status.sharedNames?.pools ?? [])
     pools[name] = { isDurableOnly: true, reason: noContainersReason };
@@ -106,7 +109,7 @@ export function readinessOf(
     ...(reports.allocationLeftMs && { leftMs: reports.allocationLeftMs }),
     ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
-    reasons: [...alarms, ...reasonsOf(status, outage)],
+    reasons: [...alarms, ...waitingReasonsOf(status, outage)],
     pools,
   };
 }

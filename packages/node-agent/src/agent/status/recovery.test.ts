@@ -1,6 +1,6 @@
 import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
 import { expect, test } from 'vitest';
-import { commandLineName, spareAnsweringMembers } from './recovery.ts';
+import { commandLineName, exemptAnsweringMembers } from './recovery.ts';
 
 test.each([
   ['a unique name', 'birch.example-1', 'birch.example-1'],
@@ -10,13 +10,16 @@ test.each([
   ['a name that a shell would run', 'x; reboot', 'Kb'],
   ['a name that looks like a flag', '--now', 'Kb'],
   ['no name', '', 'Kb'],
-])("a recovery command uses a member's name only if it is unique and safe, and otherwise its id: %s", (_, name, expected) => {
-  const members = new Map([
-    ['Ka', { name: 'alder' }],
-    ['Kb', { name }],
-  ]);
-  expect(commandLineName(members, 'Kb')).toBe(expected);
-});
+])(
+  "a recovery command uses a member's name only if it is unique and safe, and otherwise its id: %s",
+  (_, name, expected) => {
+    const members = new Map([
+      ['Ka', { name: 'alder' }],
+      ['Kb', { name }],
+    ]);
+    expect(commandLineName(members, 'Kb')).toBe(expected);
+  },
+);
 
 test('a recovery plan forgets no member that still answers', () => {
   const blocked = [
@@ -25,14 +28,14 @@ test('a recovery plan forgets no member that still answers', () => {
     { action: 'forget', members: ['Kb'] },
     { action: 'force-forget', members: ['Kb', 'Kc'] },
   ] as const;
-  expect(spareAnsweringMembers(blocked, new Set(['Kd']))).toEqual(blocked);
-  expect(spareAnsweringMembers(blocked, new Set(['Kb']))).toEqual([
+  expect(exemptAnsweringMembers(blocked, new Set(['Kd']))).toEqual(blocked);
+  expect(exemptAnsweringMembers(blocked, new Set(['Kb']))).toEqual([
     { action: 'repair-connection', members: ['Kb'] },
     { action: 'check-others', members: ['Kc'] },
     { action: 'reconnect', members: ['Kc'] },
   ]);
   expect(
-    spareAnsweringMembers([{ action: 'forget', members: ['Kb', 'Kc'] }], new Set(['Kb'])),
+    exemptAnsweringMembers([{ action: 'forget', members: ['Kb', 'Kc'] }], new Set(['Kb'])),
   ).toEqual([
     { action: 'repair-connection', members: ['Kb'] },
     { action: 'forget', members: ['Kc'] },

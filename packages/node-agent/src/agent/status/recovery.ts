@@ -2,7 +2,12 @@
 import { existsSync } from 'node:fs';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Remedy, recoveryStep, shellSafeName } from '@hedgerow/core/internal/diagnostics';
-import { isServing, planRemoval, remediesOf, seemsAlive } from '@hedgerow/core/internal/recovery';
+import {
+  isServingAddresses,
+  planRemoval,
+  remediesOf,
+  seemsAlive,
+} from '@hedgerow/core/internal/recovery';
 import type { RemovalReport, RemovalRequest } from '../../contract/departures.ts';
 import type { Status } from '../../contract/status.ts';
 import { authorityKeyPath } from '../../store/index.ts';
@@ -54,7 +59,7 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
   const { state } = parts.shell;
   const { members, admissions } = env.replica;
   const answering = answeringMembers(parts);
-  const plan = spareAnsweringMembers(
+  const plan = exemptAnsweringMembers(
     remediesOf(state, env, parts.reports.unknownMembers?.()),
     answering,
   );
@@ -72,7 +77,10 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
     ),
   };
   const recovery = plan.map((remedy) => recoveryStep(remedy, context));
-  return { hasOpenBlock: isServing(state), ...(recovery.length === 0 ? {} : { recovery }) };
+  return {
+    hasOpenBlock: isServingAddresses(state),
+    ...(recovery.length === 0 ? {} : { recovery }),
+  };
 }
 
 /**
@@ -80,7 +88,7 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
  * then says to repair their connections. It omits the power-off and the force-forget, because a force-forget must name
  * every unreachable member.
  */
-export function spareAnsweringMembers(
+export function exemptAnsweringMembers(
   plan: readonly Remedy[],
   answering: Pick<ReadonlySet<MemberId>, 'has'>,
 ): readonly Remedy[] {

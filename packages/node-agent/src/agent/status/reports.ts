@@ -38,13 +38,13 @@ import { drainStatus } from './drains.ts';
 import { duplicateAlarms } from './duplicates.ts';
 import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
-import { isPinning, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
+import { isDepartedWithPins, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
 import { isUnconnectedByDesign, msSinceContact, namedMember } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
 import { commandLineName, removalAdvice } from './recovery.ts';
 import { alarmsForNames, stateWithNameLog, waitingForNames } from './sharedNames.ts';
 import { emptyIfClone, markAsConnecting, summarizeSimilar, waitingForDials } from './waiting.ts';
-import { outsideZoneOf } from './zones.ts';
+import { outsideZoneField } from './zones.ts';
 
 /** The parts that the status is read from. */
 export type StatusSources = Pick<
@@ -89,7 +89,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
   const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
   const foreign = parts.findings.foreign.reports;
-  const pending = [
+  const waitingEntries = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) =>
       markAsConnecting(dials, withAllocationState(parts, each)),
@@ -98,10 +98,10 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...waitingForHoldDowns(node),
     ...waitingForDials(dials, isLastMember(parts)),
     ...parts.runDirectory.problems(),
-    ...routeProblems().map(routeWaiting),
-    ...forwardingWaits(parts),
-    ...waitingForHeld(parts),
-    ...waitingForUnclaimed(parts),
+    ...routeProblems().map(waitingForRoute),
+    ...waitingForForwarding(parts),
+    ...waitingForMigrationScan(parts),
+    ...waitingForHeldAddresses(parts),
     ...parts.failedChecks.values(),
   ];
   return {
@@ -116,14 +116,14 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     routes: routeModeOf(parts.options).name,
     ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
     ...stateWithNameLog(parts, phaseOf(node, others + 1)),
-    pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
+    pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneField(parts, pool) })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, onlyPeers),
-    waiting: summarizeSimilar(emptyIfClone(node, pending)).map((each) =>
+    waiting: summarizeSimilar(emptyIfClone(node, waitingEntries)).map((each) =>
       withAdvice(parts, 'waiting', withRemovalAdvice(parts, each)),
     ),
     alarms: collectAlarms(parts, dials),
-    ...noticeFields(parts, onlyPeers === undefined, pending),
+    ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...pinStatus(parts),
@@ -182,7 +182,12 @@ function withAdvice<Entry extends Waiting>(
   };
 }
 
-function routeWaiting({ prefix, reason: detail, isRefused, isOtherMode }: RouteProblem): Waiting {
+function waitingForRoute({
+  prefix,
+  reason: detail,
+  isRefused,
+  isOtherMode,
+}: RouteProblem): Waiting {
   if (isOtherMode) return waiting('route', 'encryption', { detail });
   if (prefix === '') return waiting('route-refused', 'all', { detail });
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
@@ -231,12 +236,12 @@ function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): reado
   });
 }
 
-function waitingForHeld({ reports }: StatusSources): Status['waiting'] {
+function waitingForMigrationScan({ reports }: StatusSources): Status['waiting'] {
   const detail = reports.migrationProblem;
   return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForUnclaimed({ env, findings, pools }: StatusSources): Status['waiting'] {
+function waitingForHeldAddresses({ env, findings, pools }: StatusSources): Status['waiting'] {
   const all = effectiveHeldAddresses(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
@@ -246,7 +251,11 @@ function waitingForUnclaimed({ env, findings, pools }: StatusSources): Status['w
   });
 }
 
-function forwardingWaits({ options, pools, routes: kernel }: StatusSources): Status['waiting'] {
+function waitingForForwarding({
+  options,
+  pools,
+  routes: kernel,
+}: StatusSources): Status['waiting'] {
   if (!routeModeOf(options).writesRoutes || kernel?.turnsOnForwarding()) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
@@ -269,7 +278,8 @@ export function withMemberNames(
     const name = env.replica.members.get(word)?.name;
     // Keep the whole id in a command if the member's name is also its successor's, or no longer known.
     const isInCommand = rewordedMessage.includes(`hedgerow forget ${word}`);
-    if (isInCommand || isPinning(env, word)) return commandLineName(env.replica.members, word);
+    if (isInCommand || isDepartedWithPins(env, word))
+      return commandLineName(env.replica.members, word);
     if (name) return shellSafeName(name, word);
     return memberIdPattern.test(word) ? shortId(word) : word;
   });

@@ -1,7 +1,7 @@
 /** The warning about a slow disk or event loop. A single stall, such as a paused VM, never raises it. */
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { loopDelays } from '../../support/loopDelay.ts';
-import { syncTimes, type Timings } from '../../support/timings.ts';
+import { diskSyncTimes, type Timings } from '../../support/timings.ts';
 
 /** A sync or a delay of the event loop counts as slow from this duration on. */
 const slowThresholdMs = 1000;
@@ -13,7 +13,7 @@ const loopThreshold = { count: 5, totalMs: 20_000, windowMs: 60_000 };
 /** Returns at most one warning. The disk comes first, because its syncs also stall the event loop. */
 export function slowWarnings(
   stateDir: string,
-  syncs: Timings = syncTimes,
+  syncs: Timings = diskSyncTimes,
   delays: Timings = loopDelays,
 ): readonly Condition[] {
   const slowSyncs = syncs.within(diskThreshold.windowMs).filter((ms) => ms >= slowThresholdMs);

@@ -1,14 +1,14 @@
 import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
-import type { NamedClaim } from '../../host/leaks/claimList.ts';
+import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
 import { vmWarnings } from './warnings.ts';
 
 const single: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subnet: 'pool' };
 const sticky = { ...single, stickyMs: 60_000 };
 const launcher = 'lab/virt-launcher-db-x7k2p';
 
-function claim(pod: string, ifname = 'pod16477688c0e', network = 'lan'): NamedClaim {
+function claim(pod: string, ifname = 'pod16477688c0e', network = 'lan'): ClaimWithNetns {
   const attachment = { network, containerId: 'c1', ifname };
   return { attachment, claim: '', netns: '', pool: 'lan', createdAtMs: 0, pod };
 }
@@ -18,15 +18,18 @@ it.each([
   [{ ...sticky, blockLength: 28 }, launcher, 'block=32,sticky=1d'],
   [{ ...single, prefix: 'fd00::/64', blockLength: 120 }, launcher, 'block=128,sticky=1d'],
   [sticky, `lab/virt-launcher-${'a'.repeat(44)}x7k2p`, 'shorter name'],
-])('the warning about a VM that cannot migrate safely names the remedy (%#)', (pool, pod, remedy) => {
-  const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]).map(
-    warningText,
-  );
-  expect(warning).toContain(`${pod} has an address of pool lan`);
-  expect(warning).toContain('live migration');
-  expect(warning).toContain(remedy);
-  expect(others).toEqual([]);
-});
+])(
+  'the warning about a VM that cannot migrate safely names the remedy (%#)',
+  (pool, pod, remedy) => {
+    const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]).map(
+      warningText,
+    );
+    expect(warning).toContain(`${pod} has an address of pool lan`);
+    expect(warning).toContain('live migration');
+    expect(warning).toContain(remedy);
+    expect(others).toEqual([]);
+  },
+);
 
 it('there is no VM warning for a pool that supports handover, for the pod network, or for other pods', () => {
   expect(vmWarnings([sticky], [claim(launcher)])).toEqual([]);

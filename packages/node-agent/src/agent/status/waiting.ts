@@ -10,7 +10,7 @@ import type { Parts } from '../runtime/parts.ts';
 type Dials = ReturnType<Parts['transport']['dials']>;
 
 /** Dial failures that suggest that no host is at the address. A host whose agent is down refuses the connection. */
-const noHostFaults: ReadonlySet<string> = new Set(['unreachable', 'no-answer']);
+const absentHostDialFaults: ReadonlySet<string> = new Set(['unreachable', 'no-answer']);
 
 /**
  * Returns a waiting entry for each member that cannot be dialed, and another if all members may have changed their
@@ -27,7 +27,9 @@ export function waitingForDials(dials: Dials, isLastMember: boolean = false): St
   });
   const haveMoved =
     dials.length > 0 &&
-    dials.every(({ connected, refusal }) => !connected && noHostFaults.has(refusal?.code ?? ''));
+    dials.every(
+      ({ connected, refusal }) => !connected && absentHostDialFaults.has(refusal?.code ?? ''),
+    );
   const distinct = new Map(failed.map((each) => [diagnosticKey(each), each]));
   return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
 }

@@ -21,22 +21,25 @@ test.each([1, 2, 3, 4, 5])(
 test.each([
   { known: ['birch'], codes: [] },
   { known: ['alder', 'birch'], codes: ['no-operator'] },
-])('status warns that the cluster has no operator only once the node knows the founder: knows $known', ({ known, codes }) => {
-  const no = (): boolean => false;
-  const admissions = {
-    authorities: { current: ['Kx', 'Ky', 'Kz'] },
-    roots: { founders: [{ member: 'alder' }] },
-    isAdmitted: () => true,
-    mayAdmit: no,
-    mayOrder: no,
-  };
-  const members = new Map(known.map((name) => [name, { name }]));
-  const warnings = membershipWarnings({
-    env: { replica: { admissions, members, present: members, registers: { isGone: no } } },
-    shell: { state: { member: 'birch' } },
-  } as unknown as Parts);
-  expect(warnings.map(({ code }) => code)).toEqual(codes);
-});
+])(
+  'status warns that the cluster has no operator only once the node knows the founder: knows $known',
+  ({ known, codes }) => {
+    const no = (): boolean => false;
+    const admissions = {
+      authorities: { current: ['Kx', 'Ky', 'Kz'] },
+      roots: { founders: [{ member: 'alder' }] },
+      isAdmitted: () => true,
+      mayAdmit: no,
+      mayOrder: no,
+    };
+    const members = new Map(known.map((name) => [name, { name }]));
+    const warnings = membershipWarnings({
+      env: { replica: { admissions, members, present: members, registers: { isGone: no } } },
+      shell: { state: { member: 'birch' } },
+    } as unknown as Parts);
+    expect(warnings.map(({ code }) => code)).toEqual(codes);
+  },
+);
 
 test('status names a member that waits for confirm-disk in a warning, unless the quorum message already does', () => {
   const present = new Map([2, 3].map((at) => [`K${at}`, { name: `h${at}` }]));

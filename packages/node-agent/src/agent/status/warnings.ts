@@ -10,7 +10,7 @@ import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import { hasSynchronized } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { ForeignStatus } from '../../contract/status.ts';
-import type { NamedClaim } from '../../host/leaks/claimList.ts';
+import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
 import { shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -81,14 +81,14 @@ export function foreignWarnings(
  * True for the pod network of Hedgerow's Kubernetes manifests, on which a VM that can migrate does not use its pod's
  * address. The network's name must match too, because a default Multus network also uses the interface `eth0`.
  */
-function isPodNetwork({ network, ifname }: NamedClaim['attachment']): boolean {
+function isPodNetwork({ network, ifname }: ClaimWithNetns['attachment']): boolean {
   return network === 'pods' && ifname === 'eth0';
 }
 
 /** Returns one warning for each pool with VMs whose addresses a live migration would duplicate. */
 export function vmWarnings(
   pools: readonly Pool[],
-  claims: readonly NamedClaim[],
+  claims: readonly ClaimWithNetns[],
 ): readonly Condition[] {
   const vmLauncherClaims = claims.filter(
     ({ pod = '', attachment }) => !isPodNetwork(attachment) && isVmLauncher(pod),

@@ -7,10 +7,10 @@ import { formatList, nameOrId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** A warning names at most this many members. */
-const maxNamedMembers = 8;
+const maxMembersInMessage = 8;
 
 /** Returns the field `outsideZone` of a pool's report, if the pool does not serve this node's zone. */
-export function outsideZoneOf(
+export function outsideZoneField(
   { options }: Pick<Parts, 'options'>,
   pool: Pool,
 ): Pick<PoolReport, 'outsideZone'> {
@@ -19,7 +19,7 @@ export function outsideZoneOf(
 }
 
 /** Returns the field `emptyZones` of a pool's report, if some of the pool's zones have no member. */
-export function emptyZonesOf(
+export function emptyZonesField(
   { env }: Pick<Parts, 'env'>,
   { zone = [] }: Pool,
 ): Pick<PoolReport, 'emptyZones'> {
@@ -28,8 +28,10 @@ export function emptyZonesOf(
 }
 
 /** Warns if no pool serves this node, which usually means that its zone is missing or misspelled. */
-export function unservedWarnings(parts: Pick<Parts, 'pools' | 'options'>): readonly Condition[] {
-  const pools = parts.pools.map((pool) => ({ name: pool.name, ...outsideZoneOf(parts, pool) }));
+export function noPoolForZoneWarnings(
+  parts: Pick<Parts, 'pools' | 'options'>,
+): readonly Condition[] {
+  const pools = parts.pools.map((pool) => ({ name: pool.name, ...outsideZoneField(parts, pool) }));
   if (pools.length === 0 || pools.some(({ outsideZone }) => outsideZone === undefined)) return [];
   const zone = parts.options.zone ?? '';
   return [warning('no-pool', 'zone', { zone, detail: outsideZoneText(pools) })];
@@ -47,6 +49,6 @@ export function zoneChangeWarnings(
     .map(nameOrId);
   if (names.length === 0) return [];
   return [
-    `warning: the pool no longer serves ${formatList(names.sort(), maxNamedMembers)}. Running containers there keep their addresses.`,
+    `warning: the pool no longer serves ${formatList(names.sort(), maxMembersInMessage)}. Running containers there keep their addresses.`,
   ];
 }

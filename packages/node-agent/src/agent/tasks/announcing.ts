@@ -15,7 +15,7 @@ import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { containerPools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { prepareLevelOffer } from './encryptionLevel.ts';
+import { prepareLevelAnnouncement } from './encryptionLevel.ts';
 import { intervalTask } from './schedule.ts';
 
 type Dependencies = Pick<
@@ -54,21 +54,21 @@ export function announceAddresses(
   let hosts: readonly string[] = [];
   let lastBodyJson = '';
   let lastOfferJson = '';
-  let lastSetVersion = '';
+  let lastReplicaFingerprint = '';
   let levelTimer: NodeJS.Timeout | undefined;
-  let lastInPools: readonly Cidr[] = [];
+  let lastPoolAddresses: readonly Cidr[] = [];
   const mayAnnounce = createRateLimit();
   /**
    * True if the announcement has a new host address inside a pool. Such an announcement skips the rate limit, because
    * other members could allocate that address until they learn of it.
    */
   const isUrgent = ({ inPools = [] }: AnnouncementBody): boolean =>
-    inPools.some((prefix) => !lastInPools.includes(prefix));
+    inPools.some((prefix) => !lastPoolAddresses.includes(prefix));
   const announce = (): void => {
     hosts = readHostAddresses();
-    const body = buildAnnouncement(parts, withVpn(parts, hosts), readPoolAddresses());
+    const body = buildAnnouncement(parts, withVpnAddresses(parts, hosts), readPoolAddresses());
     const text = JSON.stringify(body);
-    const offer = prepareLevelOffer(parts);
+    const offer = prepareLevelAnnouncement(parts);
     const hasNewAddresses = text !== lastBodyJson && (isUrgent(body) || mayAnnounce());
     if (!hasNewAddresses && JSON.stringify(offer) === lastOfferJson) return;
     if (lastBodyJson !== '' && text !== lastBodyJson) {
@@ -77,7 +77,7 @@ export function announceAddresses(
     }
     lastBodyJson = text;
     lastOfferJson = JSON.stringify(offer);
-    lastInPools = body.inPools ?? [];
+    lastPoolAddresses = body.inPools ?? [];
     const { level, ...key } = offer;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...key }, level });
     parts.routes?.update();
@@ -89,12 +89,12 @@ export function announceAddresses(
       if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
     },
     announceLevels() {
-      const setVersion = `${parts.env.replica.size} ${parts.shell.state.booted}`;
-      if (!isRunning || setVersion === lastSetVersion) return;
-      lastSetVersion = setVersion;
+      const replicaFingerprint = `${parts.env.replica.size} ${parts.shell.state.booted}`;
+      if (!isRunning || replicaFingerprint === lastReplicaFingerprint) return;
+      lastReplicaFingerprint = replicaFingerprint;
       levelTimer ??= setTimeout(() => {
         levelTimer = undefined;
-        if (JSON.stringify(prepareLevelOffer(parts)) !== lastOfferJson) announce();
+        if (JSON.stringify(prepareLevelAnnouncement(parts)) !== lastOfferJson) announce();
       }, levelDebounceMs).unref();
     },
     start() {
@@ -146,7 +146,7 @@ function createRateLimit(): () => boolean {
 }
 
 /** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
-function withVpn({ tunnel }: Dependencies, hosts: readonly string[]): readonly string[] {
+function withVpnAddresses({ tunnel }: Dependencies, hosts: readonly string[]): readonly string[] {
   if (hosts.length === 0) return hosts;
   const inVpn = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
   return [...new Set([...hosts, ...inVpn])].slice(0, maxAnnouncedAddresses);

@@ -22,7 +22,7 @@ export function compareArchives(parts: Parts): Task {
     const before = reports.archived?.names.length;
     // A replica that has just joined may still lack names that the cluster has.
     if (before === undefined && !(await sharedNames.call({ type: 'read' })).ok) return;
-    const missing = archives.map((each) => withoutKnown(parts, each));
+    const missing = archives.map((each) => withoutKnownNames(parts, each));
     const count = missing.flatMap(({ names }) => names).length;
     if (count === before) return;
     // After a failed write, the next start compares the same names again.
@@ -60,7 +60,7 @@ export function compareArchives(parts: Parts): Task {
 }
 
 /** Drops the names that the cluster has. If its history continues the archive's, it has released the others on purpose. */
-function withoutKnown({ sharedNames }: Parts, archive: Archive): Archive {
+function withoutKnownNames({ sharedNames }: Parts, archive: Archive): Archive {
   if (sharedNames.includesPosition(archive.at)) return { ...archive, names: [] };
   const names = archive.names.filter(
     ({ pool, address, name }) => sharedNames.table.byAddress(pool, address)?.name !== name,

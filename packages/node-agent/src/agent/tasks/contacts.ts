@@ -24,27 +24,32 @@ export function maintainContacts({
   state,
   transport,
 }: Dependencies): Tasks['contacts'] {
-  let token = loadContacts(state.store);
+  let tokenContacts = loadContacts(state.store);
   let roster: readonly RosterMember[] = [];
   let rosterUntilMs = 0;
   const currentRoster = (): readonly RosterMember[] => (env.nowMs < rosterUntilMs ? roster : []);
   const unknownInRoster = (): readonly RosterMember[] =>
-    currentRoster().filter(({ member }) => !isKnown(env, member));
+    currentRoster().filter(({ member }) => !isKnownKey(env, member));
   function unknownMembers(): readonly MemberId[] {
-    const named = token !== undefined && Date.now() < token.expiresAtMs ? token.named : [];
-    const unknownInToken = named.filter((member) => !isKnown(env, member));
+    const named =
+      tokenContacts !== undefined && Date.now() < tokenContacts.expiresAtMs
+        ? tokenContacts.named
+        : [];
+    const unknownInToken = named.filter((member) => !isKnownKey(env, member));
     return [
       ...new Set([...unknownInToken, ...unknownInRoster().map(({ member }) => member)]),
     ].sort();
   }
   function update(): void {
-    const tokenAddresses = (token?.dial ?? []).filter(
-      (at) => !hasEnded(env, memberInMultiaddr(at) ?? ''),
+    const tokenAddresses = (tokenContacts?.dial ?? []).filter(
+      (at) => !hasMembershipEnded(env, memberInMultiaddr(at) ?? ''),
     );
     const rosterAddresses = currentRoster()
-      .filter(({ member }) => !hasEnded(env, member))
+      .filter(({ member }) => !hasMembershipEnded(env, member))
       .flatMap(({ member, address }) => (address ? withMemberId(address, member) : []));
-    const missing = currentRoster().flatMap((each) => (hasMoved(env, each) ? each.member : []));
+    const missing = currentRoster().flatMap((each) =>
+      hasUnannouncedAddress(env, each) ? each.member : [],
+    );
     transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)], missing);
   }
   return {
@@ -55,7 +60,7 @@ export function maintainContacts({
     },
     stop: () => void events.off('members', update),
     setToken(contacts) {
-      token = contacts;
+      tokenContacts = contacts;
       update();
     },
     setRoster(members) {
@@ -68,17 +73,24 @@ export function maintainContacts({
 }
 
 /** True if the member has not announced the roster's address as that of its node. */
-function hasMoved({ replica }: Parts['env'], { member, address }: RosterMember): boolean {
+function hasUnannouncedAddress(
+  { replica }: Parts['env'],
+  { member, address }: RosterMember,
+): boolean {
   const host = address?.split('/')[2] ?? '';
   return !replica.members.get(member)?.nodeAddresses.includes(host);
 }
 
-function hasEnded({ replica }: Parts['env'], member: MemberId): boolean {
+function hasMembershipEnded({ replica }: Parts['env'], member: MemberId): boolean {
   return replica.registers.isGone(member) || replica.admissions.isRevoked(member);
 }
 
 /** True for a present or former member, and for an authority, which can sign tokens too. */
-function isKnown(env: Parts['env'], key: MemberId): boolean {
+function isKnownKey(env: Parts['env'], key: MemberId): boolean {
   const { admissions } = env.replica;
-  return admissions.wasAdmitted(key) || hasEnded(env, key) || admissions.authorities.ever.has(key);
+  return (
+    admissions.wasAdmitted(key) ||
+    hasMembershipEnded(env, key) ||
+    admissions.authorities.ever.has(key)
+  );
 }

@@ -7,10 +7,10 @@
 import type { Result } from '@hedgerow/core';
 import type { CloneRecord } from '@hedgerow/core/cluster';
 import {
-  awaitedByCopy,
   currentMembers,
   isClone,
   isUnconfirmedCopy,
+  membersAwaitedToConfirmCopy,
 } from '@hedgerow/core/internal/copies';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { renewMarker, storeClones, storeOverrides } from '../../store/index.ts';
@@ -24,11 +24,11 @@ import { intervalTask } from './schedule.ts';
 const retryMs = 250;
 
 /** Creates the task. Start it after the reducer. */
-export function watchCopies(parts: Parts): Tasks['copies'] {
-  return new CopyWatcher(parts);
+export function watchClonesAndCopies(parts: Parts): Tasks['copies'] {
+  return new CloneAndCopyWatcher(parts);
 }
 
-class CopyWatcher {
+class CloneAndCopyWatcher {
   readonly #parts: Parts;
   readonly #timer = intervalTask(retryMs, () => this.#advance());
   #isRunning = false;
@@ -95,7 +95,7 @@ class CopyWatcher {
     const { shell, env, reports, sharedNames } = this.#parts;
     const { state } = shell;
     const awaited = new Set([
-      ...awaitedByCopy({ state, env }),
+      ...membersAwaitedToConfirmCopy({ state, env }),
       ...(sharedNames.status()?.unconfirmedBy ?? []),
     ]);
     // The name log lists this node itself until it has stored the confirmation.

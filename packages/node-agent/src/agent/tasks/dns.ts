@@ -29,7 +29,7 @@ import {
   readPodmanClients,
 } from '../../host/dns/podmanClients.ts';
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
-import type { SentCopy } from '../../host/dns/sentCopies.ts';
+import type { SentServiceCopy } from '../../host/dns/sentCopies.ts';
 import { detach, reportBug } from '../../support/bugs.ts';
 import { nameOrId } from '../../support/text.ts';
 import { TokenBucket } from '../../support/tokenBucket.ts';
@@ -49,7 +49,7 @@ const batchDelayMs = 100;
 /** The delay after an allocation for Docker. It has no name until the driver lists its container, which causes an update too. */
 const dockerNameDelayMs = 2000;
 /** During a long burst, the agent reads the claims and writes the files at these intervals, which bounds the cost. */
-const pauseMs = { read: 350, write: 1000 };
+const burstIntervalsMs = { read: 350, write: 1000 };
 /**
  * How often the agent rereads its claims and asks one member for its DNS names. Events normally trigger the updates, so
  * this only makes up for a missed event.
@@ -69,13 +69,13 @@ const connectGraceMs = 5000;
  * Creates the task that serves the DNS names of containers. While the option `dns` is off, it answers other members
  * with an empty list.
  */
-export function serveNames(parts: Parts): Tasks['dns'] {
-  return new NameService(parts);
+export function serveDnsNames(parts: Parts): Tasks['dns'] {
+  return new DnsNameService(parts);
 }
 
-type Job = 'read' | 'write';
+type DnsJob = 'read' | 'write';
 
-class NameService {
+class DnsNameService {
   readonly #parts: Parts;
   readonly #exchange: NameExchange;
   readonly #watches: readonly TreeWatch[];
@@ -89,7 +89,7 @@ class NameService {
     this.#write();
   });
   readonly #podmanPoll = intervalTask(podmanPollMs, () => this.#readPodman());
-  readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
+  readonly #warnings: Record<DnsJob, readonly Condition[]> = { read: [], write: [] };
   #table: NameTable | undefined;
   #containers: readonly DockerContainer[] | undefined;
   #attached: readonly AttachedContainer[] = [];
@@ -179,10 +179,10 @@ class NameService {
    * returns the warnings that apply until its next run.
    */
   #createScheduler(
-    job: Job,
+    job: DnsJob,
     work: () => Promise<readonly Condition[]> | readonly Condition[],
   ): (delayMs: number) => void {
-    const rateLimit = new TokenBucket(pauseMs[job]);
+    const rateLimit = new TokenBucket(burstIntervalsMs[job]);
     let timer: NodeJS.Timeout | undefined;
     let dueMs = Infinity;
     const run = serializeRuns(async () => {
@@ -289,7 +289,7 @@ class NameService {
     return this.#table?.copies ?? readCopies(this.#parts.options.stateDir);
   }
 
-  #sentCopies(): readonly SentCopy[] {
+  #sentCopies(): readonly SentServiceCopy[] {
     return copiesToSend(this.#copies(), this.#parts.state.key.member);
   }
 
@@ -312,11 +312,11 @@ class NameService {
     }
   }
 
-  #fail(job: Job, { message }: Error): void {
+  #fail(job: DnsJob, { message }: Error): void {
     this.#report(job, [warning('dns-incomplete', 'files', { detail: message })]);
   }
 
-  #report(job: Job, warnings: readonly Condition[]): void {
+  #report(job: DnsJob, warnings: readonly Condition[]): void {
     this.#warnings[job] = warnings;
     this.#parts.reports.dnsWarnings = [
       ...Object.values(this.#warnings).flat(),

@@ -4,8 +4,8 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { NameClaim, ResolvedClaims } from '../../host/dns/claims.ts';
 import type { ServiceCopies } from '../../host/dns/copies.ts';
 import { type NameRecord, noProject } from '../../host/dns/names.ts';
-import type { Ambiguity } from '../../host/dns/plainNames.ts';
-import type { Fallback } from '../../host/dns/podmanClients.ts';
+import type { NameAmbiguity } from '../../host/dns/plainNames.ts';
+import type { RiskyNameFallback } from '../../host/dns/podmanClients.ts';
 
 /** The most warnings of one kind. `hedgerow names` shows all withheld names. */
 const maxWarnings = 8;
@@ -41,12 +41,12 @@ export function conflictWarnings(
       });
     });
   };
-  const inUse = [...withheld].filter(([, claims]) => mayClientsNeed(claims));
+  const inUse = [...withheld].filter(([, claims]) => mayClientsNeedName(claims));
   return [...describe(new Map(inUse), 'shared'), ...describe(reassigned, 'passed')];
 }
 
 /** True if clients may miss a withheld name. Projects with networks of their own find their services there. */
-function mayClientsNeed(claims: readonly NameClaim[]): boolean {
+function mayClientsNeedName(claims: readonly NameClaim[]): boolean {
   return claims.some(({ goneAt }) => !goneAt) && claims.some((claim) => !claim.hasOwnNetwork);
 }
 
@@ -64,14 +64,16 @@ function describeClaimant(
 
 /** Warns of the plain names that mean two projects to a client, unless `conflictWarnings` already names both. */
 export function ambiguityWarnings(
-  ambiguities: readonly Ambiguity[],
+  ambiguities: readonly NameAmbiguity[],
   withheld: ClaimsByName,
 ): readonly Condition[] {
   const unreported = ambiguities.filter(({ name, intended, other }) => {
     const claims = withheld.get(name) ?? [];
     const isClaimant = ({ project }: { project: string }): boolean =>
       claims.some((claim) => claim.project === project);
-    return other === 'domain' || !mayClientsNeed(claims) || ![intended, other].every(isClaimant);
+    return (
+      other === 'domain' || !mayClientsNeedName(claims) || ![intended, other].every(isClaimant)
+    );
   });
   // A client's own services come first, because it surely calls those by plain names. Of other names, one client suffices.
   const others = new Map(
@@ -90,17 +92,17 @@ export function ambiguityWarnings(
   });
 }
 
-function isOwnService({ client, intended }: Pick<Ambiguity, 'client' | 'intended'>): boolean {
+function isOwnService({ client, intended }: Pick<NameAmbiguity, 'client' | 'intended'>): boolean {
   return client.project !== noProject && client.project === intended.project;
 }
 
 /** Warns of the plain names that lead a Podman container to another project while its own service is stopped. */
-export function fallbackWarnings(fallbacks: readonly Fallback[]): readonly Condition[] {
+export function fallbackWarnings(fallbacks: readonly RiskyNameFallback[]): readonly Condition[] {
   return fallbacks.slice(0, maxWarnings).map((each) => warning('dns-conflict', 'hidden', each));
 }
 
 /** Returns one warning for each stateful service that has a running copy other than the one that this host serves. */
-export function copyWarnings(
+export function duplicateServiceWarnings(
   all: readonly ServiceCopies[],
   hostOf: (member: string) => string,
 ): readonly Condition[] {

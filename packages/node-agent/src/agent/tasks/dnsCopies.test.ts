@@ -194,13 +194,16 @@ it.each(releases)(
 it.each([
   ['this release', { isOld: false }, []],
   ['0.5.0', { isOld: true }, ['alder']],
-])('DNS waits without a limit for Docker to start a database copy, unless its host is too old to report copies: %s', (_, age, served) => {
-  const { birch, cedar, change, settle } = withLeftover(age);
-  change(birch, { link: 'down' });
-  change(birch, { link: 'up', database: 'booting' });
-  settle(bootGraceMs);
-  expect(cedar.served).toEqual(served);
-});
+])(
+  'DNS waits without a limit for Docker to start a database copy, unless its host is too old to report copies: %s',
+  (_, age, served) => {
+    const { birch, cedar, change, settle } = withLeftover(age);
+    change(birch, { link: 'down' });
+    change(birch, { link: 'up', database: 'booting' });
+    settle(bootGraceMs);
+    expect(cedar.served).toEqual(served);
+  },
+);
 
 it('a host that joins while the served copy of a database is stopped does not serve the other copy', () => {
   const { hosts, birch, change, settle } = withLeftover();

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { NameClaim } from '../../host/dns/claims.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import {
-  fromDisplayName,
+  displayNameToDnsName,
   groupByName,
   servedRecords,
   truncateToLimits,
@@ -167,7 +167,7 @@ it('a name list is limited in addresses per name, in names and in bytes', () => 
 });
 
 it('a Nomad group gets the DNS name group.job.namespace', () => {
-  expect(fromDisplayName('default/store/api@global')).toBe('api.store.default');
+  expect(displayNameToDnsName('default/store/api@global')).toBe('api.store.default');
 });
 
 it('the agent reads its hosts files back, and removes those of former members', () => {

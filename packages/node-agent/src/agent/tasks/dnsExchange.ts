@@ -7,17 +7,17 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
 import type { MemberNames, NameClaim } from '../../host/dns/claims.ts';
 import {
+  type AddressesByName,
   dnsLimits,
   groupByName,
   isDnsName,
-  type NameList,
   type NameRecord,
   type Project,
   recordsOf,
   truncateToBytes,
 } from '../../host/dns/names.ts';
 import { claimsToSend, maxSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
-import { maxSentCopies, type SentCopy } from '../../host/dns/sentCopies.ts';
+import { maxSentCopies, type SentServiceCopy } from '../../host/dns/sentCopies.ts';
 import { detach } from '../../support/bugs.ts';
 import { TokenBucket } from '../../support/tokenBucket.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -25,25 +25,25 @@ import { boundedList, decode } from '../operations/addressQueries.ts';
 import { serializeRuns } from './schedule.ts';
 
 /** The facts and services that `NameExchange` needs from its node. */
-interface Cluster extends Pick<Transport, 'query'> {
+interface ExchangeDependencies extends Pick<Transport, 'query'> {
   readonly self: MemberId;
   /** Returns the member that owns an address. Undefined if it has no owner, or is not in canonical notation. */
   ownerOf(address: string): MemberId | undefined;
   /** Returns the claims that this node remembers, which it sends with its list. */
   claims(): readonly NameClaim[];
   /** Returns the copies of stateful services that this node reports with its list. */
-  copies(): readonly SentCopy[];
+  copies(): readonly SentServiceCopy[];
   /** The exchange calls this whenever the records to serve may have changed. */
   onChange(): void;
 }
 
-interface MemberEntry {
-  list: NameList;
+interface MemberDnsState {
+  list: AddressesByName;
   /** Undefined until the member has reported its projects. */
   projects?: readonly Project[] | undefined;
   /** The claims of the member's latest reply, until `takeClaims` has returned them. */
   claims?: readonly NameClaim[] | undefined;
-  copies?: readonly SentCopy[] | undefined;
+  copies?: readonly SentServiceCopy[] | undefined;
   /** This counts the member's valid replies. */
   replies: number;
   /** A cache of the DNS records in `list` whose addresses the member owns. */
@@ -68,18 +68,18 @@ const questionSchema = z.object({
   type: z.enum(['names', 'changed']),
   withProjects: z.boolean().optional(),
 });
-const entries = boundedList(
+const nameEntriesSchema = boundedList(
   z.tuple([z.string(), boundedList(z.string(), 2 * dnsLimits.addresses)]),
   dnsLimits.names,
 );
-const project = z.object({
+const projectSchema = z.object({
   name: z.string().max(253),
   addresses: boundedList(z.string(), 2 * dnsLimits.addresses * dnsLimits.names),
   stopped: boundedList(z.string(), dnsLimits.names),
   stateful: boundedList(z.string(), 2 * dnsLimits.addresses * dnsLimits.names).optional(),
   hasOwnNetwork: z.boolean().optional(),
 });
-const claim = z.object({
+const claimSchema = z.object({
   name: z.string(),
   project: z.string().max(253),
   members: boundedList(z.string().max(64), dnsLimits.members),
@@ -87,7 +87,7 @@ const claim = z.object({
   hasOwnNetwork: z.boolean().optional(),
   goneMs: z.number().nonnegative().optional(),
 });
-const copy = z.object({
+const serviceCopySchema = z.object({
   name: z.string().max(253),
   project: z.string().max(253),
   member: z.string().max(64),
@@ -96,16 +96,21 @@ const copy = z.object({
 });
 const replySchema = z.union([
   z.object({
-    names: entries,
-    projects: boundedList(project, 2 * dnsLimits.names).optional(),
-    claims: boundedList(claim, maxSentClaims).default([]),
-    copies: boundedList(copy, maxSentCopies).optional(),
+    names: nameEntriesSchema,
+    projects: boundedList(projectSchema, 2 * dnsLimits.names).optional(),
+    claims: boundedList(claimSchema, maxSentClaims).default([]),
+    copies: boundedList(serviceCopySchema, maxSentCopies).optional(),
   }),
-  entries.transform((names) => ({ names, projects: undefined, claims: [], copies: undefined })),
+  nameEntriesSchema.transform((names) => ({
+    names,
+    projects: undefined,
+    claims: [],
+    copies: undefined,
+  })),
 ]);
 
 /** Warnings print the name of a copy's container within a command. */
-function isPrintable({ name, container }: SentCopy): boolean {
+function isPrintable({ name, container }: SentServiceCopy): boolean {
   return isDnsName(name) && /^\w[\w.-]{0,252}$/.test(container);
 }
 
@@ -115,12 +120,12 @@ function encode(value: unknown): Uint8Array {
 
 /** Exchanges lists of DNS names with other members, and keeps the latest list of each, including this node's own. */
 export class NameExchange {
-  readonly #cluster: Cluster;
-  readonly #sources = new Map<MemberId, MemberEntry>();
+  readonly #cluster: ExchangeDependencies;
+  readonly #sources = new Map<MemberId, MemberDnsState>();
   #nextMemberIndex = 0;
   #isStopped = false;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: ExchangeDependencies) {
     this.#cluster = cluster;
   }
 
@@ -128,7 +133,7 @@ export class NameExchange {
    * Drops the DNS names of members that are not in `members`, and asks each new member for its list. Until a new member
    * answers, this node serves the list that `stored` returns for it.
    */
-  setMembers(members: readonly MemberId[], stored: (member: MemberId) => NameList): void {
+  setMembers(members: readonly MemberId[], stored: (member: MemberId) => AddressesByName): void {
     for (const member of this.#sources.keys())
       if (!members.includes(member)) this.#sources.delete(member);
     for (const member of members) {
@@ -145,7 +150,7 @@ export class NameExchange {
   }
 
   /** Sets this node's list of DNS names, and tells the other members if it has changed. */
-  publish(list: NameList, projects: readonly Project[] | undefined): void {
+  publish(list: AddressesByName, projects: readonly Project[] | undefined): void {
     if (this.#store(this.#cluster.self, list, projects)) this.announce();
   }
 
@@ -272,7 +277,11 @@ export class NameExchange {
   }
 
   /** Replaces a member's list of DNS names, and returns true if the list has changed. */
-  #store(member: MemberId, list: NameList, projects: readonly Project[] | undefined): boolean {
+  #store(
+    member: MemberId,
+    list: AddressesByName,
+    projects: readonly Project[] | undefined,
+  ): boolean {
     const source = this.#sources.get(member);
     if (source === undefined) return false;
     if (isDeepStrictEqual([source.list, source.projects], [list, projects])) return false;

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
+import { dockerNamesFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { localNames, servedMembers } from './dnsLocal.ts';
 
 const place = { root: '/nonexistent', boot: '/nonexistent/boot' };
@@ -59,7 +59,7 @@ it('DNS counts a Docker container as stopped once its pool address is released',
   const shop = { name: 'shop', endpoints: Object.keys(names), stopped: ['job'] };
   const details = { projects: [shop] };
   mkdirSync(`${root}/dns`);
-  writeFileSync(dockerNamesPath(root), dockerFileText({ names, details }));
+  writeFileSync(dockerNamesPath(root), dockerNamesFileText({ names, details }));
   const isInPool = (address: string) => address.startsWith('10.');
   const { projects } = localNames({ ...place, root }, [{ ...row, container: 'm' }], isInPool);
   expect(projects).toEqual([{ name: 'shop', addresses: ['10.0.0.2'], stopped: ['job', 'db'] }]);

@@ -5,21 +5,21 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { type ContainerTraits, withProject } from '../../host/dns/compose.ts';
+import { type ContainerTraits, projectAndNamesOf } from '../../host/dns/compose.ts';
 import {
   type DockerContainer,
-  type DockerFile,
+  type DockerNamesFile,
   endpointAddress,
   endpointKey,
   isDockerEndpoint,
-  readDockerFile,
+  readDockerNamesFile,
 } from '../../host/dns/dockerFile.ts';
 import {
+  type AddressesByName,
+  displayNameToDnsName,
   dnsLimits,
-  fromDisplayName,
   groupByName,
   isDnsName,
-  type NameList,
   type NameRecord,
   noProject,
   type Project,
@@ -43,7 +43,7 @@ export function servedMembers(all: readonly MemberId[]): {
 
 /** The DNS names of this node's containers. */
 export interface LocalNames {
-  readonly list: NameList;
+  readonly list: AddressesByName;
   /** Undefined while the Docker driver is that of 0.3.0. */
   readonly projects: readonly Project[] | undefined;
   /** Undefined until Docker has listed its containers since the boot. */
@@ -73,7 +73,7 @@ export function localNames(
   rows: readonly AddressReport[],
   isInPool: (address: string) => boolean,
 ): LocalNames {
-  const docker = readDockerFile(place.root);
+  const docker = readDockerNamesFile(place.root);
   const named = namedAddresses(place, docker, rows);
   const records = named.flatMap(({ address, names }) =>
     names.map((name): NameRecord => [name.toLowerCase(), address]),
@@ -101,7 +101,7 @@ export function localNames(
 
 function namedAddresses(
   place: RunPlace,
-  docker: DockerFile,
+  docker: DockerNamesFile,
   rows: readonly AddressReport[],
 ): readonly NamedAddress[] {
   const projectOf = new Map(
@@ -120,11 +120,11 @@ function namedAddresses(
       const labels = readPodmanLabels(place.root, container);
       if (labels === 'pending')
         return [{ address, names: [], project: noProject, isPending: true }];
-      const own = pod === undefined ? [] : [fromDisplayName(pod)];
+      const own = pod === undefined ? [] : [displayNameToDnsName(pod)];
       const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
       const traits = aliases.length > 0 ? readPodmanTraits(place.root, container) : undefined;
       const identity = pod === undefined ? undefined : { id: container, name: pod };
-      return [{ address, identity, ...traits, ...withProject(labels, [...own, ...aliases]) }];
+      return [{ address, identity, ...traits, ...projectAndNamesOf(labels, [...own, ...aliases]) }];
     },
   );
 }
@@ -134,7 +134,7 @@ function namedAddresses(
  * because a Docker daemon that is shutting down releases addresses but no longer lists containers.
  */
 function stoppedNames(
-  { names, details }: DockerFile,
+  { names, details }: DockerNamesFile,
   rows: readonly AddressReport[],
   isInPool: (address: string) => boolean,
 ): readonly Pick<Project, 'name' | 'stopped'>[] {

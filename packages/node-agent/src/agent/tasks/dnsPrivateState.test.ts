@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   type DockerContainer,
-  dockerFileText,
+  dockerNamesFileText,
   dockerNamesPath,
   endpointKey,
 } from '../../host/dns/dockerFile.ts';
@@ -30,7 +30,7 @@ function statefulAddresses(containers: readonly DockerContainer[]) {
   mkdirSync(`${root}/dns`);
   const key = endpointKey(mac, address);
   const details = { projects: [{ name: 'wiki', endpoints: [key], stopped: [] }], containers };
-  writeFileSync(dockerNamesPath(root), dockerFileText({ names: { [key]: ['app'] }, details }));
+  writeFileSync(dockerNamesPath(root), dockerNamesFileText({ names: { [key]: ['app'] }, details }));
   const row = {
     address,
     pool: 'default',

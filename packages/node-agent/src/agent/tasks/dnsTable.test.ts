@@ -280,14 +280,19 @@ const blogApp = container('blog-app', { blog: '172.19.0.3', hedgerow: '10.0.0.4'
 it.each([
   ['runs', wikiDb],
   ['is stopped', container('wiki-db', { wiki: '' })],
-])('a host warns that plain "db" may lead to another project while the client\'s own private db %s', (_, db) => {
-  expect(createHost([shopDb, db, wikiApp])(shop, none)).toMatchObject({
-    said: expect.stringMatching(/^in wiki-app, "db" may lead to wiki-db or to shop-db[^\n]*$/),
-    remedies: expect.stringContaining('"links: [db]" to the service app'),
-  });
-  const searching = { ...wikiApp, searchesDomain: true };
-  expect(createHost([db, searching])(shop, none).said).toMatch(/wiki-app, "db" .* not to wiki-db/);
-});
+])(
+  'a host warns that plain "db" may lead to another project while the client\'s own private db %s',
+  (_, db) => {
+    expect(createHost([shopDb, db, wikiApp])(shop, none)).toMatchObject({
+      said: expect.stringMatching(/^in wiki-app, "db" may lead to wiki-db or to shop-db[^\n]*$/),
+      remedies: expect.stringContaining('"links: [db]" to the service app'),
+    });
+    const searching = { ...wikiApp, searchesDomain: true };
+    expect(createHost([db, searching])(shop, none).said).toMatch(
+      /wiki-app, "db" .* not to wiki-db/,
+    );
+  },
+);
 
 it('a host warns once if clients without a private network can reach two other projects under one plain name', () => {
   const proxy = container('edge-proxy', { hedgerow: '10.0.0.9' });
@@ -322,14 +327,17 @@ it.each([
   ['alder', '10.0.0.1'],
   ['birch', '10.0.1.1'],
   ['cedar', '10.0.0.1'],
-])('if two hosts run a stateful service, the host %s serves only one copy, and warns once', (self, address) => {
-  // A host of 0.4.0 reports no volumes.
-  for (const birch of [copy, runs('shop', '10.0.1.1')])
-    expect(createHost([], 1, self)(original, birch)).toMatchObject({
-      db: [address],
-      said: expect.stringMatching(/^db\.shop\.hedgerow\.internal .* on alder, birch[^\n]*$/),
-    });
-});
+])(
+  'if two hosts run a stateful service, the host %s serves only one copy, and warns once',
+  (self, address) => {
+    // A host of 0.4.0 reports no volumes.
+    for (const birch of [copy, runs('shop', '10.0.1.1')])
+      expect(createHost([], 1, self)(original, birch)).toMatchObject({
+        db: [address],
+        said: expect.stringMatching(/^db\.shop\.hedgerow\.internal .* on alder, birch[^\n]*$/),
+      });
+  },
+);
 
 it('a host with a stopped copy of a stateful service serves no other copy until its own is removed', () => {
   const look = createHost([], 1, 'alder');
@@ -367,11 +375,14 @@ it.each([
   ['bind', '/etc/nginx/nginx.conf', true, false],
   ['bind', '/tmp/docker.sock', true, false],
   ['tmpfs', '/data', true, false],
-])('a %s mount at %s with RW=%s makes a container stateful: %s', (Type, Destination, RW, expected) => {
-  const mounts = [{ Type, Destination, RW }];
-  expect(isStateful({}, mounts)).toBe(expected);
-  expect(isStateful({ 'hedgerow.replicas': 'true' }, mounts)).toBe(false);
-});
+])(
+  'a %s mount at %s with RW=%s makes a container stateful: %s',
+  (Type, Destination, RW, expected) => {
+    const mounts = [{ Type, Destination, RW }];
+    expect(isStateful({}, mounts)).toBe(expected);
+    expect(isStateful({ 'hedgerow.replicas': 'true' }, mounts)).toBe(false);
+  },
+);
 
 it('serves at most 16,000 records, and warns of the rest', () => {
   const many = (prefix: string): MemberNames => ({

@@ -6,7 +6,7 @@ import type { DnsName } from '../../contract/status.ts';
 import { type MemberNames, type NameClaim, resolveClaims } from '../../host/dns/claims.ts';
 import {
   type CopyFacts,
-  chooseCopies,
+  chooseServiceCopies,
   type MemberRecords,
   type ServiceCopies,
 } from '../../host/dns/copies.ts';
@@ -18,16 +18,16 @@ import {
   projectsByAddress,
   servedRecords,
 } from '../../host/dns/names.ts';
-import { findAmbiguities, type PublishedTarget } from '../../host/dns/plainNames.ts';
+import { type ClusterNameTarget, findAmbiguities } from '../../host/dns/plainNames.ts';
 import { findFallbackNames, type PodmanClient } from '../../host/dns/podmanClients.ts';
 import {
   ambiguityWarnings,
   conflictWarnings,
-  copyWarnings,
+  duplicateServiceWarnings,
   fallbackWarnings,
 } from './dnsConflicts.ts';
 
-interface Inputs extends CopyFacts {
+interface NameTableInputs extends CopyFacts {
   /** The claims of the previous table. */
   readonly claims: readonly NameClaim[];
   /** The claims that other members have sent since then. */
@@ -52,8 +52,8 @@ export interface NameTable {
 /** Returns a function that looks up served names. It indexes them at its first call, which few hosts ever make. */
 function createNameLookup(
   served: MemberRecords,
-  byMember: Inputs['byMember'],
-): (name: string) => readonly PublishedTarget[] {
+  byMember: NameTableInputs['byMember'],
+): (name: string) => readonly ClusterNameTarget[] {
   const withProjects = ([member, records]: [MemberId, readonly NameRecord[]]) => {
     const projectOf = projectsByAddress(byMember.get(member)?.projects ?? []);
     return records.map(([name, address]) => ({
@@ -62,7 +62,7 @@ function createNameLookup(
       project: projectOf.get(address) ?? noProject,
     }));
   };
-  let index: ReadonlyMap<string, readonly PublishedTarget[]> | undefined;
+  let index: ReadonlyMap<string, readonly ClusterNameTarget[]> | undefined;
   return (name) => {
     index ??= Map.groupBy([...served].flatMap(withProjects), (each) => each.name);
     return index.get(name) ?? [];
@@ -70,7 +70,7 @@ function createNameLookup(
 }
 
 /** Computes the table of DNS names. It is pure. */
-export function nameTable(inputs: Inputs): NameTable {
+export function nameTable(inputs: NameTableInputs): NameTable {
   const { byMember, hostOf } = inputs;
   const { claims, withheld, reassigned } = resolveClaims(inputs.claims, inputs, inputs.received);
   const undisputed = new Map(
@@ -79,7 +79,7 @@ export function nameTable(inputs: Inputs): NameTable {
       records.filter(([name]) => !withheld.has(name)),
     ]),
   );
-  const copies = chooseCopies(inputs);
+  const copies = chooseServiceCopies(inputs);
   const unchosenCopies = new Set(
     copies.flatMap(({ name, chosen, copies: all }) =>
       all.flatMap(({ member }) => (member === chosen ? [] : `${member} ${name}`)),
@@ -101,7 +101,7 @@ export function nameTable(inputs: Inputs): NameTable {
     ...conflictWarnings({ withheld, reassigned }, records, hostOf),
     ...ambiguityWarnings(ambiguities, withheld),
     ...fallbackWarnings(findFallbackNames(inputs.podmanClients ?? [], published)),
-    ...copyWarnings(
+    ...duplicateServiceWarnings(
       copies.filter(({ name }) => !withheld.has(name)),
       hostOf,
     ),

@@ -11,7 +11,7 @@ import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { rewordAlarm } from '../runtime/audience.ts';
-import { onLeft, recordMemberEnd } from '../runtime/memberEnd.ts';
+import { onLeft, recordMembershipEnd } from '../runtime/memberEnd.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { createRouteRefresher } from '../runtime/routing.ts';
@@ -163,7 +163,7 @@ function createShellPorts(
     idle: (isRoutine) => {
       // Prune only now that no input is queued. Before that, an update may be stored but not yet in the replicated set,
       // and compaction would lose it.
-      if (isPruningDue) prune(parts);
+      if (isPruningDue) pruneAfterCheckpoint(parts);
       isPruningDue = false;
       if (isRoutine) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
@@ -184,7 +184,7 @@ function createShellPorts(
 }
 
 /** Returns a predicate that rejects records voided by a dispute resolution, because those transferred nothing. */
-function isInForce({ env }: Dependencies): (record: SignedRecord) => boolean {
+function unvoidedRecordFilter({ env }: Dependencies): (record: SignedRecord) => boolean {
   return ({ body }) => env.replica.view.status(recordId(body)) !== 'fallen';
 }
 
@@ -192,7 +192,7 @@ function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEve
   const { events, journal, routes } = parts;
   switch (event.type) {
     case 'ownership':
-      journal.queueRecords(event.records.filter(isInForce(parts)), (member) =>
+      journal.queueRecords(event.records.filter(unvoidedRecordFilter(parts)), (member) =>
         withMemberNames(parts, member),
       );
       events.emit('ownership', event.records);
@@ -219,7 +219,7 @@ function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEve
       // Inspect the host again, because migrations decide which overlaps with its networks are expected.
       return tasks.host.check();
     case 'alarm':
-      recordMemberEnd(parts, event.alarm);
+      recordMembershipEnd(parts, event.alarm);
       events.emit('alarm', rewordAlarm(parts.options, event.alarm));
       return;
     case 'clones':
@@ -258,7 +258,7 @@ function runBlockEffect(
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */
-function prune(parts: Dependencies): void {
+function pruneAfterCheckpoint(parts: Dependencies): void {
   const { env, state, log, departures } = parts;
   parts.deferredStore.flush();
   parts.compact();

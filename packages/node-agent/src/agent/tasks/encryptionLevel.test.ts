@@ -1,9 +1,9 @@
-// A simulated cluster whose upgraded nodes announce what the agent's `prepareLevelOffer` returns.
+// A simulated cluster whose upgraded nodes announce what the agent's `prepareLevelAnnouncement` returns.
 import { ok } from '@hedgerow/core';
 import { allCheckers, Cluster, type SimNode } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { prepareLevelOffer } from './encryptionLevel.ts';
+import { prepareLevelAnnouncement } from './encryptionLevel.ts';
 
 const key = `${'a'.repeat(42)}A=`;
 
@@ -15,7 +15,7 @@ it('announces a key only when all can read it, and keeps it through checkpoints 
   const encrypting = new Set<SimNode>();
   const marked = new Set<string>();
   const announce = (node: SimNode): void => {
-    const { level, ...offered } = prepareLevelOffer({
+    const { level, ...offered } = prepareLevelAnnouncement({
       env: { replica: node.replica },
       shell: { state: node.state },
       state: { store: { markEncryption: () => ok(marked.add(node.name)) } },

@@ -12,13 +12,13 @@ import type { Parts } from '../runtime/parts.ts';
 type Dependencies = Pick<Parts, 'env' | 'log' | 'shell' | 'state' | 'tunnel'>;
 
 /** What a node may announce. */
-interface LevelOffer {
+interface LevelAnnouncement {
   readonly level: number;
   readonly tunnelKey?: string;
 }
 
 /** Returns the level and key to announce now. Before it returns level 6, it closes the database to older releases. */
-export function prepareLevelOffer(parts: Dependencies): LevelOffer {
+export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement {
   const tunnelKey = parts.tunnel?.key;
   if (tunnelKey === undefined && !isEncryptionRequested(parts)) return { level: featureLevel };
   const marked = parts.state.store.markEncryption();

@@ -50,7 +50,7 @@ export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
   if (forgetAfterMs === undefined) return {};
   const watch = { gone: {}, forgotten: loadRecentForgets(parts) };
   const storedKeys = Object.keys(watch.forgotten).join();
-  const run: ForgetTaskState = {
+  const taskState: ForgetTaskState = {
     parts,
     forgetAfterMs,
     ordered: new Set(),
@@ -59,8 +59,8 @@ export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
     storedKeys,
   };
   const onEnd = ({ member, outcome, message }: ForgottenEvent): void => {
-    if (!run.ordered.delete(member) || outcome !== 'refused') return;
-    run.refused.push(member);
+    if (!taskState.ordered.delete(member) || outcome !== 'refused') return;
+    taskState.refused.push(member);
     parts.log.warn({ member }, withMemberNames(parts, `${member} was not forgotten: ${message}`));
   };
   const intervalMs = observationIntervalMs(forgetAfterMs);
@@ -69,7 +69,10 @@ export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
   const check = (): void => {
     const nowMs = performance.now();
     lastMs ??= nowMs;
-    const paused = observe(run, Math.min(nowMs - lastMs, maxCountedIntervals * intervalMs));
+    const paused = observeAndForget(
+      taskState,
+      Math.min(nowMs - lastMs, maxCountedIntervals * intervalMs),
+    );
     if (paused !== undefined && paused.cause !== parts.reports.forgetPaused?.cause)
       parts.log.warn({ code: paused.code }, warningText(paused));
     parts.reports.forgetPaused = paused;
@@ -78,11 +81,11 @@ export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
   const timer = intervalTask(intervalMs, check);
   parts.reports.forgetInMs = (peer) =>
     lastMs === undefined ||
-    isIdle(parts) ||
+    isNodeInactive(parts) ||
     !isOperator(parts) ||
     parts.reports.forgetPaused !== undefined
       ? undefined
-      : forgetInMs(run.watch, peer, { forgetAfterMs, elapsedMs: performance.now() - lastMs });
+      : forgetInMs(taskState.watch, peer, { forgetAfterMs, elapsedMs: performance.now() - lastMs });
   return {
     start() {
       if (!isOperator(parts)) parts.log.info({}, withMemberNames(parts, notOperatorMessage));
@@ -101,16 +104,16 @@ function isOperator({ env, shell }: DepartureDeps): boolean {
   return env.replica.admissions.mayOrder(shell.state.member);
 }
 
-function isIdle({ shell: { state } }: DepartureDeps): boolean {
+function isNodeInactive({ shell: { state } }: DepartureDeps): boolean {
   return !state.booted || state.quarantined || state.isLeaving;
 }
 
 /** Makes one observation and acts on it. Returns a warning if automatic forgetting is paused. */
-function observe(run: ForgetTaskState, elapsedMs: number): Condition | undefined {
+function observeAndForget(run: ForgetTaskState, elapsedMs: number): Condition | undefined {
   const { parts, forgetAfterMs } = run;
   const { env, transport } = parts;
   const isOutdated = (parts.reports.unknownMembers?.() ?? []).length > 0;
-  if (!isOperator(parts) || isIdle(parts) || isOutdated) {
+  if (!isOperator(parts) || isNodeInactive(parts) || isOutdated) {
     run.watch = { gone: {}, forgotten: run.watch.forgotten };
     return undefined;
   }
@@ -190,7 +193,7 @@ export function watchIsolation(
       shell.dispatch({ type: 'isolated', afterMs: forgetAfterMs });
   };
   const timer = intervalTask(Math.min(1_000, forgetAfterMs / 8), check);
-  const leftMs = (): number | undefined => {
+  const msUntilIsolated = (): number | undefined => {
     if (storesRegisterAlone(shell.state)) return undefined;
     return hasConfirmedQuorum(shell.state)
       ? forgetAfterMs
@@ -204,7 +207,7 @@ export function watchIsolation(
       writtenMs = storedQuorumMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastQuorumMs;
       // Set `allocationLeftMs` only once the task starts. That change makes the agent write to agent.json how long
       // plugins may still allocate.
-      parts.reports.allocationLeftMs = leftMs;
+      parts.reports.allocationLeftMs = msUntilIsolated;
       check();
       timer.start();
     },

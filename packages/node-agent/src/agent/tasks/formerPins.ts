@@ -13,7 +13,7 @@ import { intervalTask } from './schedule.ts';
 const intervalMs = 2_000;
 
 /** Creates the task. Start it after the reducer. */
-export function endFormerPins({ env, shell, options }: Parts): Task {
+export function releaseFormerMemberPins({ env, shell, options }: Parts): Task {
   const formerKey = loadKey(keyPath(formerStatePath(options.stateDir)));
   if (!formerKey.ok) return {};
   const signer = signerOf(formerKey.value);

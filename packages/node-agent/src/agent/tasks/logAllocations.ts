@@ -1,5 +1,5 @@
 /** Logs each allocation and release on this node within about two seconds. */
-import { AllocationLog, auditSteps, noBootId } from '../../rundir/index.ts';
+import { AllocationLog, auditAllocationLog, noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
 import { runLocation } from '../runtime/assemble.ts';
@@ -28,7 +28,7 @@ export function logAllocations(parts: Parts): Task {
     if (phase === 1) {
       const sinceMs = lastAuditMs;
       lastAuditMs = Date.now();
-      report = yield* auditSteps(place, log, sinceMs);
+      report = yield* auditAllocationLog(place, log, sinceMs);
     }
     if (phase === 4 && report) yield* report;
   }

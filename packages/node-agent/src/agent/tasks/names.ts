@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   listObservedNames,
   readVmQueries,
-  writeNames,
+  writeStickyNames,
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
 import {
@@ -21,13 +21,13 @@ import { oncePerTurn } from '../../support/turns.ts';
 import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { namesNote } from '../setup/start.ts';
+import { stickyNamesNote } from '../setup/start.ts';
 
 /** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */
 const storeDelayMs = 500;
 
 /** Creates the task that synchronizes sticky names. It does nothing until one of its methods is called. */
-export function watchNames(parts: Parts): Tasks['names'] {
+export function watchStickyNames(parts: Parts): Tasks['names'] {
   const { shell, env } = parts;
   const place = runLocation(parts);
   let lastObservation: unknown;
@@ -37,13 +37,13 @@ export function watchNames(parts: Parts): Tasks['names'] {
   const watch = watchReleases(place, oncePerTurn(check));
   function publishNames(): void {
     const lists = nameListsOf(shell.state, env);
-    let isListed = true;
+    let areListsWritten = true;
     for (const { name } of parts.pools) {
-      const error = writeNames(nodeFiles, place, name, lists.get(name));
-      if (error !== undefined && lists.has(name)) isListed = false;
+      const error = writeStickyNames(nodeFiles, place, name, lists.get(name));
+      if (error !== undefined && lists.has(name)) areListsWritten = false;
     }
     // Write no VM reports after a failure: a plugin that finds a report assumes that the name lists are current.
-    if (!isListed) return;
+    if (!areListsWritten) return;
     for (const [id, report] of vmReportsOf(shell.state))
       writeVmReport(nodeFiles, place, id, report);
   }
@@ -64,7 +64,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
     clearTimeout(storeTimer);
     storeTimer = undefined;
     const stored = parts.state.store.putNotes({
-      [namesNote]: JSON.stringify(bindingsOf(shell.state)),
+      [stickyNamesNote]: JSON.stringify(bindingsOf(shell.state)),
     });
     if (!stored.ok) parts.log.warn({}, `cannot store the sticky names: ${stored.error.message}`);
   }

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { watchObstacles } from './ownerHints.ts';
+import { watchGrantObstacles } from './ownerHints.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -13,7 +13,7 @@ test('the reason why an address request waits is written for plugins only when i
     shell: { state: { requests } },
   } as unknown as Parts;
   const changed = vi.fn();
-  const obstacles = watchObstacles(parts, changed);
+  const obstacles = watchGrantObstacles(parts, changed);
   const writesAfterStep = (): number => {
     obstacles.check();
     vi.advanceTimersByTime(100);
@@ -38,7 +38,7 @@ test.each(['own', 'hold-down'])(
       const replica = { members: new Map(), pins, registers: { isGone: () => isGone } };
       const state = { requests: new Map([['key', request]]) };
       const parts = { shell: { state }, env: { replica } } as unknown as Parts;
-      return watchObstacles(parts, () => undefined).hints('lan');
+      return watchGrantObstacles(parts, () => undefined).hints('lan');
     };
     expect(hints(request.block, true)).toMatchObject([
       { obstacle: 'hold-down', detail: expect.stringContaining('no time limit') },

@@ -30,8 +30,8 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
   // Write the hints at once when the reason why a requested block has not arrived changes, because a plugin is waiting.
-  const obstacles = watchObstacles(parts, write);
-  function changed(): void {
+  const obstacles = watchGrantObstacles(parts, write);
+  function scheduleWrite(): void {
     timer ??= setTimeout(write, pauseMs);
   }
   function write(): void {
@@ -47,10 +47,10 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
     pauseMs = Math.max(minPauseMs, costMs / maxTimeShare, present.size * pauseMsPerMember);
   }
   return {
-    changed,
+    changed: scheduleWrite,
     check: obstacles.check,
     start() {
-      for (const event of ['ownership', 'members'] as const) parts.events.on(event, changed);
+      for (const event of ['ownership', 'members'] as const) parts.events.on(event, scheduleWrite);
     },
     stop() {
       obstacles.stop();
@@ -105,7 +105,7 @@ interface ObstacleWatcher {
  * Watches the reasons why requested blocks have not arrived. It calls `changed` when they change, at most ten times a
  * second.
  */
-export function watchObstacles({ shell, env }: Parts, changed: () => void): ObstacleWatcher {
+export function watchGrantObstacles({ shell, env }: Parts, changed: () => void): ObstacleWatcher {
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
@@ -126,7 +126,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
     hints: (name) =>
       requests().flatMap(({ pool, block, owner, obstacle }) => {
         if (pool !== name || owner === undefined || obstacle === undefined) return [];
-        const { kind, ...detail } = pinObstacle(env, pool, block) ?? obstacle;
+        const { kind, ...detail } = pinnedBlockObstacle(env, pool, block) ?? obstacle;
         const node = shellSafeName(env.replica.members.get(owner)?.name, owner);
         return [{ prefix: prefixOf(block), name: node, obstacle: kind, ...detail }];
       }),
@@ -138,7 +138,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
 }
 
 /** The obstacle for a block that a forgotten member pins. It outlasts any other, so even the heir advises no retry. */
-function pinObstacle(
+function pinnedBlockObstacle(
   env: Parts['env'],
   pool: string,
   block: string,

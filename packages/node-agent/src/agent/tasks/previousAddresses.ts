@@ -1,14 +1,14 @@
 /** Stores which containers have which addresses within about a second, and restores that record after a reboot. */
 import { formatAddress } from '@hedgerow/core/address';
-import { previousPath } from '@hedgerow/core/internal/previous';
+import { previousAddressPath } from '@hedgerow/core/internal/previous';
 import { announceMac } from '../../host/network/routes/announceMac.ts';
 import {
-  claimedNames,
+  blocksByClaimedAddress,
   claimsFingerprint,
   nodeFiles as files,
   noBootId,
   PreviousAddresses,
-  type PreviousContext,
+  type PreviousAddressesContext,
 } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
@@ -39,14 +39,14 @@ export function keepPreviousAddresses(parts: Parts): Task {
   function* update(): Steps<void> {
     const { pools } = parts;
     const poolStamps = pools.map(({ name }) => [
-      files.lstat(previousPath(place, name)),
+      files.lstat(previousAddressPath(place, name)),
       hasReserve(name),
     ]);
     const fingerprint = JSON.stringify(poolStamps) + (yield* claimsFingerprint(files, place));
     if (fingerprint === lastFingerprint && performance.now() - updatedMs < refreshIntervalMs)
       return;
     [lastFingerprint, updatedMs] = [fingerprint, performance.now()];
-    const claimed = yield* claimedNames(files, place);
+    const claimed = yield* blocksByClaimedAddress(files, place);
     for (const pool of pools) {
       const record = recordOf(pool.name);
       yield* record.update(pool, claimed);
@@ -77,7 +77,7 @@ export function keepPreviousAddresses(parts: Parts): Task {
   };
 }
 
-function contextOf(parts: Parts, stopSignal: AbortSignal): PreviousContext {
+function contextOf(parts: Parts, stopSignal: AbortSignal): PreviousAddressesContext {
   return {
     files,
     place: runLocation(parts),

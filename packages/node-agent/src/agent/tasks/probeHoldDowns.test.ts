@@ -9,7 +9,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { probeHoldDowns } from './probeHoldDowns.ts';
 
 vi.mock('../../host/lan/probe.ts', () => ({
-  routedAsExpected: async (all: ProbeTarget[]) =>
+  filterCorrectlyRouted: async (all: ProbeTarget[]) =>
     all.filter(({ text }) => !['10.2.0.5', '10.3.255.255'].includes(text)),
   probe: async (all: ProbeTarget[]) =>
     all
@@ -20,18 +20,18 @@ vi.mock('../../host/lan/probe.ts', () => ({
 }));
 vi.mock('../../host/network/routes/networks.ts', async (original) => ({
   ...(await original<object>()),
-  hostPlaces: async () => [
+  hostNetworks: async () => [
     { device: 'lo', prefix: prefixOf('10.0.0.0/14'), address: prefixOf('10.0.0.2/32') },
   ],
   hostRouters: async () => [],
 }));
 vi.mock('../runtime/localPools.ts', () => ({
-  withoutHostsHere: (_: Parts, pools: unknown) => pools,
+  withHostsExcluded: (_: Parts, pools: unknown) => pools,
 }));
 vi.mock('@hedgerow/core/internal/recovery', () => ({
-  dueForProbe: ({ register }: Parts['shell']['state']) =>
+  holdingsToProbe: ({ register }: Parts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
-  wantedForProbe: () => wanted.map(prefixOf),
+  prefixesToProbeFirst: () => wanted.map(prefixOf),
 }));
 const wanted = vi.hoisted((): string[] => []);
 const noAuthorities = { current: [], ever: new Set<string>() };

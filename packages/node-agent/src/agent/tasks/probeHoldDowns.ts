@@ -69,9 +69,9 @@ type Dependencies = Pick<
 >;
 
 /** The last result of each batch, by its prefix: what was logged, and when it was reported. */
-type Results = Map<string, { readonly text: string; readonly atMs: number }>;
+type ResultsByBatch = Map<string, { readonly text: string; readonly atMs: number }>;
 
-const neverMs = Number.MIN_SAFE_INTEGER;
+const neverProbedMs = Number.MIN_SAFE_INTEGER;
 
 /** One batch of a holding in hold-down, with the addresses that containers may have, and what the hold-down probe found. */
 interface ProbeBatch {
@@ -97,7 +97,7 @@ interface ProbeRound {
   readonly pool: Pool;
   readonly batches: readonly ProbeBatch[];
   readonly hosts: FormerHosts;
-  readonly results: Results;
+  readonly results: ResultsByBatch;
   readonly signal: AbortSignal;
 }
 
@@ -108,7 +108,7 @@ export function probeHoldDowns(parts: Dependencies): Task {
   const { writesRoutes } = routeModeOf(options);
   const stop = new AbortController();
   const formerHosts = trackFormerHosts(parts);
-  const results: Results = new Map();
+  const results: ResultsByBatch = new Map();
   const lastRoundMs = new Map<string, number>();
   let running: Promise<void> | undefined;
   const check = (): void => {
@@ -118,7 +118,8 @@ export function probeHoldDowns(parts: Dependencies): Task {
     const due = running === undefined ? holdingsToProbe(shell.state, env.nowMs) : [];
     // Pools take turns, so that one whose addresses keep answering delays no other.
     const byPool = [...Map.groupBy(due, ({ pool }) => pool)].sort(
-      ([one], [other]) => (lastRoundMs.get(one) ?? neverMs) - (lastRoundMs.get(other) ?? neverMs),
+      ([one], [other]) =>
+        (lastRoundMs.get(one) ?? neverProbedMs) - (lastRoundMs.get(other) ?? neverProbedMs),
     );
     for (const [name, holdings] of byPool) {
       const pool = parts.pools.find((each) => each.name === name);
@@ -169,7 +170,7 @@ function chooseBatches(
   parts: Dependencies,
   pool: Pool,
   due: readonly Holding[],
-  results: Results,
+  results: ResultsByBatch,
 ): readonly ProbeBatch[] {
   const chosen: ProbeBatch[] = [];
   const { shell, env } = parts;
@@ -177,17 +178,17 @@ function chooseBatches(
   const [poolWithoutHosts] = withHostsExcluded(parts, [{ ...pool, exclude: [] }]);
   const hosts = (poolWithoutHosts?.exclude ?? []).map(prefixOf);
   const exclusions = (pool.exclude ?? []).map(prefixOf);
-  const wanted = prefixesToProbeFirst(shell.state, pool);
+  const priorityPrefixes = prefixesToProbeFirst(shell.state, pool);
   const candidates = due.flatMap((holding) => {
     const whole = prefixOf(holding.prefix);
     // The hold-down of a block with durable addresses ends only as a whole.
     const all =
       holding.durableKeys === undefined ? batchesOf(pool, versions, hosts, whole) : [whole];
     return all.flatMap((prefix) => {
-      const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? neverMs;
+      const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? neverProbedMs;
       if (env.nowMs - probedAtMs < shell.state.tuning.heartbeatMs) return [];
-      const rank = wanted.findIndex((each) => overlaps(each, prefix));
-      return { holding, prefix, probedAtMs, rank: rank < 0 ? wanted.length : rank };
+      const rank = priorityPrefixes.findIndex((each) => overlaps(each, prefix));
+      return { holding, prefix, probedAtMs, rank: rank < 0 ? priorityPrefixes.length : rank };
     });
   });
   candidates.sort((one, other) => one.probedAtMs - other.probedAtMs || one.rank - other.rank);
@@ -262,7 +263,9 @@ async function probeAll(round: ProbeRound): Promise<void> {
   const localNetwork = await readLocalNetwork().catch((error: Error) => {
     // Ignore a failure of `ip` if the pool is neither routed nor on a local link, because it then needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
-    const isOnLink = cidrs.some(({ cidr }) => cidr !== null && sharesNetwork(cidr, batches));
+    const isOnLink = cidrs.some(
+      ({ cidr }) => cidr !== null && sharesNetworkWithTargets(cidr, batches),
+    );
     if (isRouted || isOnLink) throw error;
   });
   if (localNetwork === undefined) return;
@@ -271,7 +274,7 @@ async function probeAll(round: ProbeRound): Promise<void> {
 }
 
 /** True if this address of an interface, with its prefix length, is on one network with any target. */
-function sharesNetwork(cidr: string, batches: readonly ProbeBatch[]): boolean {
+function sharesNetworkWithTargets(cidr: string, batches: readonly ProbeBatch[]): boolean {
   const [text = '', length] = cidr.split('/');
   const address = parseAddress(text);
   if (!address.ok) return false;
@@ -430,7 +433,7 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () 
     const inputs = `${env.replica.size} ${JSON.stringify(held)}`;
     if (inputs === lastInputs) return known;
     lastInputs = inputs;
-    let transfers: Transfers | undefined;
+    let transfers: TransferRecords | undefined;
     for (const { prefix, record, use, promisedTo } of held) {
       // Also remember the host of a handover's target. If the target is forgotten, the VM's address enters hold-down,
       // and no record names the target as a former owner.
@@ -450,10 +453,10 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () 
   };
 }
 
-type Transfers = ReadonlyMap<RecordId, SignedRecord>;
+type TransferRecords = ReadonlyMap<RecordId, SignedRecord>;
 
 /** The records that took space from a member without a grant. Their certificates name that member. */
-function transfersIn(replica: Replica): Transfers {
+function transfersIn(replica: Replica): TransferRecords {
   const transfers = new Map<RecordId, SignedRecord>();
   for (const id of replica.ids()) {
     const entry = replica.get(id);
@@ -481,7 +484,7 @@ function memberHostEntry(
 
 function formerOwnerHosts(
   replica: Replica,
-  transfers: Transfers | undefined,
+  transfers: TransferRecords | undefined,
   record: RecordId,
   tunnel: Dependencies['tunnel'],
 ): FormerHosts[RecordId] {

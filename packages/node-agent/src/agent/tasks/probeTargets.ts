@@ -29,13 +29,13 @@ export function addressesToProbe(
 ): ProbeAddresses {
   const spans = spansToProbe(versions, hosts, prefix);
   const selectionPool = bookPool({ ...pool, exclude: [] });
-  const hasNoRole = (address: Address): boolean => {
+  const isUnreserved = (address: Address): boolean => {
     const reason = reservedReason(selectionPool, blockOf(selectionPool, address), address);
     return reason === undefined || reason === 'outside-range';
   };
   const isSample = countSpans(spans) > maxFullProbeSize;
   const addresses = isSample ? sampleOf(spans) : spans.flatMap(addressesIn);
-  return { addresses: addresses.filter(hasNoRole), isSample };
+  return { addresses: addresses.filter(isUnreserved), isSample };
 }
 
 /**

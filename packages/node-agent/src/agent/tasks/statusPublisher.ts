@@ -23,18 +23,18 @@ const maxTimeShare = 0.05;
  */
 export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
   let timer: NodeJS.Timeout | undefined;
-  let lateTimer: NodeJS.Timeout | undefined;
+  let routineTimer: NodeJS.Timeout | undefined;
   let isStopped = false;
   let delayMs = publishDelayMs;
   const emit = createStatusEvents(parts.events);
-  const watched = watchedMembers(parts);
+  const takeChangedMembers = trackChangedMembers(parts);
   function publish(): void {
     clearTimeout(timer);
-    clearTimeout(lateTimer);
+    clearTimeout(routineTimer);
     timer = undefined;
-    lateTimer = undefined;
+    routineTimer = undefined;
     const startMs = performance.now();
-    const changedMembers = watched();
+    const changedMembers = takeChangedMembers();
     const status = statusOf(parts, changedMembers);
     parts.runDirectory.setReadiness(readinessOf(parts, status));
     emit(status);
@@ -48,19 +48,19 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
       if (!isStopped) timer ??= setTimeout(publish, delayMs);
     },
     publishLater: () => {
-      if (!isStopped) lateTimer ??= setTimeout(publish, Math.max(routineDelayMs, delayMs));
+      if (!isStopped) routineTimer ??= setTimeout(publish, Math.max(routineDelayMs, delayMs));
     },
     stop: () => {
       // The shell still gets inputs after this task stops. They must not overwrite the final report.
       isStopped = true;
       clearTimeout(timer);
-      clearTimeout(lateTimer);
+      clearTimeout(routineTimer);
     },
   };
 }
 
 /**
- * Returns a function that compares each status with the previous one, and emits the events `state`, `ready` and `fullPools`.
+ * Returns a function that compares each status with the previous one, and emits the events `state`, `ready` and `full`.
  */
 export function createStatusEvents(
   events: Pick<EventEmitter<AgentEvents>, 'emit'>,
@@ -90,12 +90,16 @@ export function createStatusEvents(
  * Returns a function to call before each status is computed. That function returns the members that may have changed
  * since its last call, or undefined if any member may have.
  */
-function watchedMembers({ shell, env, events }: Parts): () => ReadonlySet<MemberId> | undefined {
-  let due = new Set<MemberId>();
+function trackChangedMembers({
+  shell,
+  env,
+  events,
+}: Parts): () => ReadonlySet<MemberId> | undefined {
+  let pendingMembers = new Set<MemberId>();
   /** The authorities at the last call, if the cluster was large. A change of authorities can affect any member. */
   let before: readonly MemberId[] | undefined;
   events.on('members', (members) => {
-    for (const { member } of members) due.add(member);
+    for (const { member } of members) pendingMembers.add(member);
   });
   return () => {
     const { peers, called, knocks, stayConnectedTo } = shell.state;
@@ -105,8 +109,8 @@ function watchedMembers({ shell, env, events }: Parts): () => ReadonlySet<Member
     const contacts = [peers, called, knocks, stayConnectedTo].flatMap((each) => [
       ...(each?.keys() ?? []),
     ]);
-    const watched = new Set([...due, ...contacts]);
-    due = new Set(contacts);
+    const watched = new Set([...pendingMembers, ...contacts]);
+    pendingMembers = new Set(contacts);
     return isSame ? watched : undefined;
   };
 }

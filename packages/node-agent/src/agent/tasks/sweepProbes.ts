@@ -11,7 +11,7 @@ const intervalMs = 5_000;
 /**
  * Creates the task that releases the addresses of killed packet probes. Each round reads one directory, usually empty.
  */
-export function sweepProbes({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): Task {
+export function sweepKilledProbes({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): Task {
   const place = runPlace(options.runDir ?? defaultRunDir, bootId);
   if (place === undefined || bootId === noBootId) return {};
   return intervalTask(

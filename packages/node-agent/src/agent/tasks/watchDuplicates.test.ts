@@ -50,15 +50,18 @@ afterEach(() => vi.useRealTimers());
 it.each([
   ['two containers', {}],
   ['two durable names', { durable: true }],
-])("the duplicate check reports %s with one address, and advises keeping the one on the address's owner", async (_, more) => {
-  const { task } = nodeBeside({ c: [held('web', more)], b: [held('db', more)] });
-  const [keep, stop] = [
-    { node: 'b', name: 'db' },
-    { node: 'c', name: 'web' },
-  ];
-  const duplicates = [{ address, pool: 'default', keep, stop }];
-  expect(await task.compareAll()).toEqual({ duplicates, compared: 3, missing: [] });
-});
+])(
+  "the duplicate check reports %s with one address, and advises keeping the one on the address's owner",
+  async (_, more) => {
+    const { task } = nodeBeside({ c: [held('web', more)], b: [held('db', more)] });
+    const [keep, stop] = [
+      { node: 'b', name: 'db' },
+      { node: 'c', name: 'web' },
+    ];
+    const duplicates = [{ address, pool: 'default', keep, stop }];
+    expect(await task.compareAll()).toEqual({ duplicates, compared: 3, missing: [] });
+  },
+);
 
 it.each<[string, Answers, Answers]>([
   ['a migrating VM', [held('vms/virt-launcher-db-bcdfg')], [held('vms/virt-launcher-db-hjklm')]],

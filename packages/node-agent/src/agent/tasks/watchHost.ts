@@ -9,14 +9,14 @@ import {
   warning,
   warningText,
 } from '@hedgerow/core/internal/diagnostics';
-import { isInForce } from '@hedgerow/core/internal/fence';
+import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { isVmLauncher } from '@hedgerow/core/internal/podNames';
-import type { NamedClaim } from '../../host/leaks/claimList.ts';
-import { announcedInPool } from '../../host/machine/poolAddresses.ts';
+import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
+import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import {
   createPresenceSockets,
   hostRoutes,
-  isBlockBridge,
+  isBridgeOfOpenBlock,
   isPodBridge,
   matchesOwnership,
   orphanedRouteWarnings,
@@ -75,10 +75,10 @@ interface Hooks {
 export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
   const { reports } = parts;
   let isRunning = false;
-  const presence = createPresenceSockets();
+  const presenceSockets = createPresenceSockets();
   let isScanning = false;
   let hostWarnings: readonly Condition[] = [];
-  let claims: readonly NamedClaim[] = [];
+  let claims: readonly ClaimWithNetns[] = [];
   let debounceTimer: NodeJS.Timeout | undefined;
   const updateReports = (): void => {
     debounceTimer = undefined;
@@ -90,7 +90,7 @@ export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
     setWarnings(parts, [...lostStateWarnings(parts), ...hostWarnings, ...vmNotices]);
   };
   const scanNow = async (): Promise<void> => {
-    presence.advertise(parts.pools);
+    presenceSockets.advertise(parts.pools);
     if (isScanning) return;
     isScanning = true;
     hostWarnings = (await scanNetworks(parts)) ?? hostWarnings;
@@ -122,7 +122,7 @@ export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
       clearTimeout(debounceTimer);
       isRunning = false;
       timer.stop();
-      presence.stop();
+      presenceSockets.stop();
     },
   };
 }
@@ -137,7 +137,9 @@ function mayChangeWithheld(
   members: readonly MemberBody[],
 ): boolean {
   if (!isLargeCluster(shell.state)) return true;
-  return members.some((body) => pools.some((pool) => announcedInPool(pool, body).length > 0));
+  return members.some((body) =>
+    pools.some((pool) => announcedAddressesInPool(pool, body).length > 0),
+  );
 }
 
 /** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */
@@ -170,10 +172,12 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     const isOpen = openBlockCheck(parts.options.runDir, parts.bootId);
     const networks = withDriverBridges(localNetwork.networks, parts.options.stateDir).filter(
       (network) =>
-        !pools.some((pool) => isPodBridge(network, pool) || isBlockBridge(network, pool, isOpen)),
+        !pools.some(
+          (pool) => isPodBridge(network, pool) || isBridgeOfOpenBlock(network, pool, isOpen),
+        ),
     );
     const fences = [...(parts.shell.state.fences ?? [])];
-    const migrating = fences.flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : []));
+    const migrating = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
     const migrated = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
       ...overlapWarnings(pools, { ...localNetwork, networks }, routes, migrating, migrated),

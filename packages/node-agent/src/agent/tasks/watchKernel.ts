@@ -20,7 +20,7 @@ import {
   effectiveHeldAddresses,
   type HeldAddress,
   recordCheckFailure,
-  storeHeld,
+  storeHeldAddresses,
 } from '../runtime/findings.ts';
 import { type PoolSources, withHostsExcluded } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -33,14 +33,14 @@ const scanIntervalMs = 3_000;
  * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
  * ADD may read the pool's file this long before it allocates. Milliseconds.
  */
-const settleMs = 100;
+const pluginSettleMs = 100;
 /**
  * Scans that follow each other closely reuse one reading of the network namespaces, for up to `maxReuseMs`. The
  * reading also expires if it goes unused for `pauseFactor` times as long as it took.
  */
 const [pauseFactor, maxReuseMs] = [4, 1_000];
 /** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
-const maxHeld = 1_024;
+const maxHeldAddresses = 1_024;
 
 type Dependencies = PoolSources &
   Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log'>;
@@ -66,7 +66,8 @@ export function watchKernel(parts: Dependencies): Tasks['kernel'] {
   };
   const scan = serializeRuns(async (isFresh) => {
     try {
-      if (watch.isRunning && parts.pools.length > 0) await check(parts, watch, read, isFresh);
+      if (watch.isRunning && parts.pools.length > 0)
+        await updateHeldAddresses(parts, watch, read, isFresh);
     } catch (error) {
       recordCheckFailure(parts, 'containers', String(error));
     }
@@ -77,7 +78,7 @@ export function watchKernel(parts: Dependencies): Tasks['kernel'] {
     release(text) {
       ignored = [...ignored, text];
       const stillHeld = parts.findings.held.filter((each) => each.text !== text);
-      publish(parts, stillHeld);
+      publishHeldAddresses(parts, stillHeld);
     },
     start() {
       watch.isRunning = true;
@@ -108,23 +109,23 @@ function withShortCache(read: () => Promise<AddressScan>): ReadAddresses {
   };
 }
 
-async function check(
+async function updateHeldAddresses(
   parts: Dependencies,
   watch: KernelWatchState,
   read: ReadAddresses,
   isFresh: boolean,
 ): Promise<void> {
   let observed = await read(isFresh);
-  const first = await findUnclaimed(parts, observed);
+  const first = await findUnclaimedAddresses(parts, observed);
   let held: readonly HeldAddress[] | undefined;
   if (
     first.size !== parts.findings.held.length ||
     parts.findings.held.some(({ text }) => !first.has(text))
   ) {
     // Read the namespaces again after a pause. The task holds or releases an address only if both readings agree.
-    await sleep(settleMs);
+    await sleep(pluginSettleMs);
     observed = await read(true);
-    const second = await findUnclaimed(parts, observed);
+    const second = await findUnclaimedAddresses(parts, observed);
     const stillHeld = parts.findings.held.filter(({ text }) => first.has(text) || second.has(text));
     const known = new Set(stillHeld.map(({ text }) => text));
     held = [
@@ -138,19 +139,21 @@ async function check(
   recordCheckFailure(
     parts,
     'too-many',
-    held.length > maxHeld ? `${held.length}, of which it holds ${maxHeld}` : undefined,
+    held.length > maxHeldAddresses
+      ? `${held.length}, of which it holds ${maxHeldAddresses}`
+      : undefined,
   );
-  const hasGrown = publish(parts, held.slice(0, maxHeld));
+  const hasGrown = publishHeldAddresses(parts, held.slice(0, maxHeldAddresses));
   while (parts.findings.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
     await sleep(scanIntervalMs);
-  if (hasGrown) await sleep(settleMs);
+  if (hasGrown) await sleep(pluginSettleMs);
 }
 
 /**
  * Replaces the held addresses, and tells plugins and the reducer before it stores them. Both also learn of any new
  * address of the host itself. Returns true if an address is newly held.
  */
-function publish(parts: Dependencies, held: readonly HeldAddress[]): boolean {
+function publishHeldAddresses(parts: Dependencies, held: readonly HeldAddress[]): boolean {
   const { log } = parts;
   const before = parts.findings.held;
   const [oldAddresses, newAddresses] = [before, held].map(
@@ -160,7 +163,7 @@ function publish(parts: Dependencies, held: readonly HeldAddress[]): boolean {
   const released = before.filter(({ text }) => !newAddresses?.has(text));
   parts.findings.setHeld(held);
   parts.poolFiles.write();
-  if (added.length + released.length > 0) storeHeld(parts.state, log, parts.bootId, held);
+  if (added.length + released.length > 0) storeHeldAddresses(parts.state, log, parts.bootId, held);
   for (const { pool, text, where } of effectiveHeldAddresses(parts.env, added))
     log.warn(
       { pool, address: text },
@@ -175,7 +178,7 @@ function publish(parts: Dependencies, held: readonly HeldAddress[]): boolean {
  * Returns the live addresses in this node's space that have no claim, keyed by address. If some network namespace could
  * not be inspected, the addresses that are already held count as live.
  */
-async function findUnclaimed(
+async function findUnclaimedAddresses(
   parts: Dependencies,
   { addresses, unseen }: AddressScan,
 ): Promise<ReadonlyMap<string, HeldAddress>> {

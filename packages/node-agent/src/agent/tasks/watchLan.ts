@@ -11,10 +11,10 @@ import {
   type AddressUsage,
   containerMacs,
   createSurvey,
-  type Findings,
-  hostKernel,
-  type Link,
+  hostNeighbourTable,
+  type LanFindings,
   type Machine,
+  type PoolLink,
   type Survey,
   sharedLinks,
 } from '../../host/lan/index.ts';
@@ -26,7 +26,7 @@ import {
   type ForeignMachines,
   isMigrating,
   recordCheckFailure,
-  storeForeign,
+  storeForeignMachines,
 } from '../runtime/findings.ts';
 import { type PoolSources, withHostsExcluded } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -39,7 +39,7 @@ const scanIntervalMs = 1_000;
  * The longest that the LAN survey may delay the opening of a block. It must be less than the 2 s within which the
  * reducer expects a block to open.
  */
-const maxDelayMs = 1_000;
+const maxBlockOpenDelayMs = 1_000;
 
 type Dependencies = PoolSources &
   Pick<
@@ -67,12 +67,12 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
   const { findings } = parts;
   let links = sharedLinks(parts.pools, findings.localNetwork);
   let isStopped = false;
-  const onFindings = ({ machines, proxies }: Findings): void => {
+  const onFindings = ({ machines, proxies }: LanFindings): void => {
     if (isStopped) return;
     const before = findings.foreign;
     const reports = machines.map((machine) => foreignStatus(parts, machine));
     findings.setForeign({ machines, reports, warnings: foreignWarnings(reports, proxies) });
-    publish(parts, before, findings.foreign, proxies);
+    publishForeignMachines(parts, before, findings.foreign, proxies);
     if (!isDeepStrictEqual(findings.foreign, before)) telling.publishSoon();
   };
   const survey = createLanSurvey(parts, findings.foreign.machines, () => links, onFindings);
@@ -85,12 +85,12 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
       );
   });
   const timer = intervalTask(scanIntervalMs, () => scan(false));
-  const isNeeded = (): boolean =>
+  const isSurveyNeeded = (): boolean =>
     !isStopped &&
     links.length + findings.foreign.machines.length + findings.foreign.warnings.length > 0;
   const refresh = (): void => {
     links = sharedLinks(parts.pools, parts.findings.localNetwork);
-    if (isNeeded()) return timer.start();
+    if (isSurveyNeeded()) return timer.start();
     timer.stop();
     parts.failedChecks.delete('neighbours');
   };
@@ -112,7 +112,7 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
     start() {
       parts.events.on('pools', refresh);
       refresh();
-      if (isNeeded()) detach(scan(true));
+      if (isSurveyNeeded()) detach(scan(true));
     },
     stop() {
       isStopped = true;
@@ -122,29 +122,29 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
   };
 }
 
-/** Waits for `scan`, but at most `maxDelayMs`. After a timeout, the status reports that the check was skipped. */
+/** Waits for `scan`, but at most `maxBlockOpenDelayMs`. After a timeout, the status reports that the check was skipped. */
 async function awaitWithTimeout(parts: Dependencies, scan: Promise<void>): Promise<void> {
-  const isTimedOut = await Promise.race([scan, sleep(maxDelayMs, true, { ref: false })]);
+  const isTimedOut = await Promise.race([scan, sleep(maxBlockOpenDelayMs, true, { ref: false })]);
   if (isTimedOut)
     recordCheckFailure(
       parts,
       'neighbours',
-      `a block opened after ${maxDelayMs} ms without the result`,
+      `a block opened after ${maxBlockOpenDelayMs} ms without the result`,
     );
 }
 
 function createLanSurvey(
   parts: Dependencies,
   remembered: readonly Machine[],
-  links: () => readonly Link[],
-  onFindings: (findings: Findings) => void,
+  links: () => readonly PoolLink[],
+  onFindings: (findings: LanFindings) => void,
 ): Survey {
   const macsOf = containerMacs();
   const { bootNonce, holdings } = parts.register.estate;
   const isUnused = bootNonce === '' && holdings.every(({ use }) => use === 'reserve');
   return createSurvey(
     {
-      kernel: hostKernel,
+      kernel: hostNeighbourTable,
       links,
       usageLookup: () => createAddressClassifier(parts),
       async macsOf(pool, address) {
@@ -189,17 +189,17 @@ function holderOf(parts: Dependencies, name: string, address: Address): AddressH
 }
 
 /** Reports a change of the foreign machines: first to plugins, then to the database and the log. */
-function publish(
+function publishForeignMachines(
   parts: Dependencies,
   before: ForeignMachines,
   current: ForeignMachines,
-  proxies: Findings['proxies'],
+  proxies: LanFindings['proxies'],
 ): void {
   const { log } = parts;
   const { machines, reports } = current;
   if (!isDeepStrictEqual(machines, before.machines)) {
     parts.poolFiles.write();
-    storeForeign(parts.state, log, machines);
+    storeForeignMachines(parts.state, log, machines);
   }
   const known = new Set(before.reports.map(({ address }) => address));
   const added = reports.filter(({ address }) => !known.has(address));

@@ -1,7 +1,11 @@
 /** Watches the containers of this host during and after a migration. */
 
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { addressesInSandboxes, addressesOfHost, liveAddressPaths } from '../../host/leaks/index.ts';
+import {
+  addressesInSandboxes,
+  addressesOfHost,
+  netnsPathByLiveAddress,
+} from '../../host/leaks/index.ts';
 import {
   holdOrphans,
   holdRemainingOrphans,
@@ -34,7 +38,7 @@ export function watchHeldAddresses(parts: Dependencies): Tasks['migrationHolds']
   let absentSinceMs = new Map<string, number>();
   async function check(): Promise<void> {
     const poolsWithHolds = parts.pools.filter(({ name }) => heldPrefixes(parts, name).length > 0);
-    const observed = poolsWithHolds.length === 0 ? undefined : await liveAddressPaths();
+    const observed = poolsWithHolds.length === 0 ? undefined : await netnsPathByLiveAddress();
     parts.reports.migrationProblem = observed?.ok === false ? observed.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkAccess, headers } from './guard.ts';
+import { checkAccess, securityHeaders } from './guard.ts';
 
 const token = 'a-token-that-is-long-enough-12345';
 const ask = (url: string, host = '127.0.0.1:4711', method = 'GET') =>
@@ -58,8 +58,8 @@ describe("the map's protection against DNS rebinding", () => {
 });
 
 test("the map's headers forbid foreign scripts, framing and referrers", () => {
-  const policy = headers['content-security-policy'] ?? '';
+  const policy = securityHeaders['content-security-policy'] ?? '';
   expect(policy).toMatch(/default-src 'none'.*frame-ancestors 'none'/);
   expect(policy).not.toMatch(/unsafe|\*|http/);
-  expect(headers['referrer-policy']).toBe('no-referrer');
+  expect(securityHeaders['referrer-policy']).toBe('no-referrer');
 });

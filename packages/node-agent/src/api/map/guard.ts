@@ -24,7 +24,7 @@ export type AccessDecision =
 /**
  * Security headers for every response: the page loads only its own scripts and styles, and connects only to its agent.
  */
-export const headers: Readonly<Record<string, string>> = {
+export const securityHeaders: Readonly<Record<string, string>> = {
   'cache-control': 'no-store',
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; " +
@@ -51,7 +51,7 @@ export function checkAccess(
     return { status: 421, message };
   }
   const [, givenToken = '', innerUrl] = /^\/([^/?]*)(\/.*)?/.exec(request.url ?? '') ?? [];
-  if (!isEqual(givenToken, token)) {
+  if (!isSameToken(givenToken, token)) {
     const message =
       'Open the full URL of the live map, including its token. The agent logs it at startup.';
     return { status: 403, message };
@@ -62,7 +62,7 @@ export function checkAccess(
 }
 
 /** Compares in constant time. Hashing first also hides the token's length. */
-function isEqual(givenToken: string, token: string): boolean {
+function isSameToken(givenToken: string, token: string): boolean {
   const [one, other] = [givenToken, token].map((text) =>
     createHash('sha256').update(text).digest(),
   );
@@ -81,7 +81,7 @@ function hostOf(header: string): string {
 const tokenBytes = 24;
 const tokenShape = /^[\w-]{32}$/;
 /** What a power cut leaves of a token that a release up to 0.3.0 wrote. */
-const zeroFilled = /^\0*$/;
+const zeroFilledPattern = /^\0*$/;
 
 /**
  * Reads the secret in the live map's URL from the state directory, or creates it. It survives restarts, so bookmarks
@@ -92,7 +92,7 @@ export function readToken(stateDir: string): Result<string> {
   try {
     const token = readFileSync(path, 'utf8').trim();
     if (tokenShape.test(token)) return ok(token);
-    if (!zeroFilled.test(token))
+    if (!zeroFilledPattern.test(token))
       return refuse(
         'ui',
         `${path} does not contain a valid live map token. Delete it, and the agent creates a new one.`,

@@ -2,7 +2,7 @@ import { must, ok } from '@hedgerow/core';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { AddressPage, ClusterAddress } from '../../contract/clusterView.ts';
 import type { MemberReport } from '../../contract/members.ts';
-import { LastKnown } from './lastKnown.ts';
+import { LastKnownAllocations } from './lastKnown.ts';
 
 const birch = { member: 'K0', name: 'birch' };
 const web = { address: '10.0.0.2', pod: 'web', node: birch } as ClusterAddress;
@@ -17,7 +17,7 @@ async function knownAfter(hosts: number, replies: readonly AddressPage[], name =
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   let page = unreachable;
-  const known = new LastKnown({
+  const known = new LastKnownAllocations({
     listClusterAddresses: async () => ok(page),
     members: () => Array.from({ length: hosts }, (_, at) => ({ member: `K${at}` }) as MemberReport),
   });

@@ -14,23 +14,23 @@ const maxHostsToRefresh = 16;
 /** Limits the memory that one host's replies can take. */
 const maxRowsPerHost = 1000;
 
-type Source = Pick<AgentHandle, 'listClusterAddresses' | 'members'>;
+type AllocationSource = Pick<AgentHandle, 'listClusterAddresses' | 'members'>;
 
 /** Lists the cluster's allocations, and adds the last known ones of each host that does not reply. */
-export class LastKnown {
-  readonly #agent: Source;
+export class LastKnownAllocations {
+  readonly #agent: AllocationSource;
   /** Each host's rows by address, because the listings of several browsers can overlap. */
   readonly #rows = new Map<MemberId, Map<string, ClusterAddress>>();
   readonly #timer = setInterval(() => void this.#refresh(), refreshMs).unref();
   #cursor: string | undefined;
 
-  constructor(agent: Source) {
+  constructor(agent: AllocationSource) {
     this.#agent = agent;
   }
 
   /** Like `listClusterAddresses`. A search by name returns only current allocations. */
   async list(
-    query: Parameters<Source['listClusterAddresses']>[0],
+    query: Parameters<AllocationSource['listClusterAddresses']>[0],
   ): Promise<Result<MapAddressPage>> {
     const page = await this.#agent.listClusterAddresses(query);
     if (!page.ok || query?.name) return page;

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AgentEvents } from '../../agent/index.ts';
 import { testAgent } from '../testAgent.ts';
-import { type RecordedAgent, Recorder } from './recorder.ts';
+import { HistoryRecorder, type RecordedAgent } from './recorder.ts';
 import type { Change } from './snapshot.ts';
 
 beforeEach(() => vi.useFakeTimers());
@@ -41,7 +41,7 @@ const key = 'default 10.0.0.0/16';
 
 test('a viewer of the map gets the history, and then only changes', () => {
   const { agent, asked, give } = startAgent();
-  const recorder = new Recorder(agent);
+  const recorder = new HistoryRecorder(agent);
   const told: Change[] = [];
   const { past, end } = recorder.subscribe((change) => told.push(change));
   expect(past.start.pieces[key]).toMatchObject({ owner: 'alder' });
@@ -64,7 +64,7 @@ test('a viewer of the map gets the history, and then only changes', () => {
 
 test("the map's recorder reads the status rarely without viewers, and never after it has stopped", () => {
   const { agent, asked, events } = startAgent();
-  const recorder = new Recorder(agent);
+  const recorder = new HistoryRecorder(agent);
   asked.status = 0;
   vi.advanceTimersByTime(60_000);
   expect(asked.status).toBeLessThanOrEqual(4);
@@ -91,7 +91,7 @@ test("the map's recorder spaces out costly status reads to use 1% of a CPU", () 
     spentMs += 100;
     return agent.status();
   };
-  const recorder = new Recorder({ ...agent, status });
+  const recorder = new HistoryRecorder({ ...agent, status });
   recorder.subscribe(() => {});
   asked.status = 0;
   vi.advanceTimersByTime(100_000);

@@ -5,7 +5,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RecoveryStatus, Status } from '../../contract/status.ts';
-import { adaptStepsToEnv, outageRoster, outageSteps } from '../../wording/outageSteps.ts';
+import { adaptStepsToEnv, outageMembersOf, outageSteps } from '../../wording/outageSteps.ts';
 import { advisedSteps } from '../../wording/removals.ts';
 import type { AgentHandle } from '../handle.ts';
 import { diffSnapshots, History } from './history.ts';
@@ -33,7 +33,7 @@ const activeRate: SamplingRate = { intervalMs: 1000, afterChangeMs: 100, cpuShar
 const idleRate: SamplingRate = { intervalMs: 15_000, afterChangeMs: 5000, cpuShare: 0.001 };
 
 /** Records the agent's history by periodic samples, and passes each change to its readers. */
-export class Recorder {
+export class HistoryRecorder {
   readonly #agent: RecordedAgent;
   readonly #isKeyStored: () => boolean;
   readonly #history: History;
@@ -137,7 +137,7 @@ export class Recorder {
 
   /** The steps that `hedgerow status` would print. */
   #recoverySteps(status: Status, members: readonly MemberReport[]): readonly RecoveryStatus[] {
-    const roster = outageRoster(status, members);
+    const roster = outageMembersOf(status, members);
     if (roster === undefined) return status.recovery ?? [];
     const plan = this.#agent.planRemoval({ lost: roster.unreachable.map(({ member }) => member) });
     const removals = plan.ok ? advisedSteps(plan.value) : [];

@@ -9,9 +9,9 @@ import { listenOn, parseEndpoint } from '../listen.ts';
 import { operations } from '../operations.ts';
 import { addStream, Router, send as sendBody } from '../router.ts';
 import { type ApiServer, addOperations } from '../server.ts';
-import { checkAccess, headers } from './guard.ts';
-import { LastKnown } from './lastKnown.ts';
-import { Recorder } from './recorder.ts';
+import { checkAccess, securityHeaders } from './guard.ts';
+import { LastKnownAllocations } from './lastKnown.ts';
+import { HistoryRecorder } from './recorder.ts';
 import { mapUrl } from './url.ts';
 import { UsagePoller } from './usagePoller.ts';
 
@@ -54,13 +54,13 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const hostNames = [listenAt.host.toLowerCase(), hostname().toLowerCase()];
   const app = new Router();
   for (const file of page) addFile(app, file);
-  const lastKnown = new LastKnown(agent);
+  const lastKnown = new LastKnownAllocations(agent);
   addOperations(
     app,
     { ...agent, listClusterAddresses: (query) => lastKnown.list(query) },
     operations.filter(({ id }) => exposedOperations.has(id)),
   );
-  const recorder = new Recorder(agent, options.isKeyStored);
+  const recorder = new HistoryRecorder(agent, options.isKeyStored);
   const poller = new UsagePoller(agent, () => recorder.reachableMembers);
   addHistory(app, agent, recorder, poller);
   const server = createGuardedServer(app.listener, token, hostNames);
@@ -88,7 +88,7 @@ function createGuardedServer(
 ): Server {
   return createServer((request, response) => {
     const { method, url, headers: requestHeaders } = request;
-    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+    for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value);
     const access = checkAccess({ method, url, host: requestHeaders.host }, token, hostNames);
     if ('url' in access) {
       request.url = access.url;
@@ -118,7 +118,7 @@ function addFile(app: Router, { path, type, body }: PageFile): void {
 function addHistory(
   app: Router,
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
-  recorder: Recorder,
+  recorder: HistoryRecorder,
   poller: UsagePoller,
 ): void {
   addStream(app, '/v1/history/stream', (_query, send) => {

@@ -12,27 +12,27 @@ import type {
   LeakReport,
   ReleaseReport,
 } from '../../contract/addresses.ts';
-import { missingMemberText, staleText } from '../../contract/clusterTexts.ts';
+import { missingMemberText, staleDurableNamesText } from '../../contract/clusterTexts.ts';
 import type {
   AddressPage,
   ClusterAddress,
   ClusterAddressDetail,
 } from '../../contract/clusterView.ts';
 import type { DurableList } from '../../contract/durable.ts';
-import { sharedRow } from '../../contract/sharedRows.ts';
+import { durableOnlyAddressRow } from '../../contract/sharedRows.ts';
 import { matchesName, withPrefixLength } from '../../support/addresses.ts';
-import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
+import { nameOrId, plural, printable, roundedDurationText, shortId } from '../../support/text.ts';
 import { printAnswer } from '../agentCalls.ts';
-import { dockerHint, isMac, isUnnamed, withDockerNames } from '../dockerNames.ts';
-import { alreadyPrinted, printResult } from '../output.ts';
+import { isMac, isUnnamed, unnamedContainerHint, withDockerNames } from '../dockerNames.ts';
+import { alreadyPrintedCode, printResult } from '../output.ts';
 import { table, tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
-const group = 'addr';
+const commandGroup = 'addr';
 
 /** `hedgerow addr ls` */
 const addrLs: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'ls',
   help: 'list the addresses allocated on this host, or on all hosts',
   setUp: (command) => {
@@ -52,22 +52,22 @@ const addrLs: CommandSpec = {
       const { addresses, missing } = listed.value;
       printResult(context, addresses, () => clusterText(printable(listed.value)));
       const mayLackName = addresses.some(isUnnamed) || (name && addresses.length === 0);
-      if (mayLackName && !context.config.json) context.io.err(dockerHint);
+      if (mayLackName && !context.config.json) context.io.err(unnamedContainerHint);
       if (missing.length === 0) return ok(undefined);
       // Fail if the list is incomplete, so that a script cannot mistake it for the whole. With `--json`, also name the
       // missing members on stderr.
       if (context.config.json)
         for (const each of printable(missing))
           context.io.err(`warning: ${missingMemberText(each)}`);
-      return refuse(alreadyPrinted, 'The list is incomplete.');
+      return refuse(alreadyPrintedCode, 'The list is incomplete.');
     }
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
     const named: typeof local.value = await withDockerNames(local.value);
     const shared = await listSharedNames(run);
     if (!shared.ok) return shared;
-    if (shared.value.stale) context.io.err(`warning: ${staleText}`);
-    const rows = [...named, ...shared.value.allocations.map(sharedRow)].filter((row) =>
+    if (shared.value.stale) context.io.err(`warning: ${staleDurableNamesText}`);
+    const rows = [...named, ...shared.value.allocations.map(durableOnlyAddressRow)].filter((row) =>
       matchesName(row, name ?? ''),
     );
     const noMatchText = (): string =>
@@ -113,7 +113,7 @@ function clusterText({ addresses, missing }: AddressPage): string {
 
 /** `hedgerow addr show` */
 const addrShow: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'show <address>',
   help: 'show an address: its container, its allocation time and the host that owns it',
   async run(context) {
@@ -124,7 +124,7 @@ const addrShow: CommandSpec = {
       const pod = (await withDockerNames([{ ...holder, address: detail.value.address }]))[0]?.pod;
       if (pod)
         return printResult(context, { ...detail.value, holder: { ...holder, pod } }, addressText);
-      context.io.err(dockerHint);
+      context.io.err(unnamedContainerHint);
     }
     if (detail.ok) return printResult(context, detail.value, addressText);
     if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
@@ -135,7 +135,7 @@ const addrShow: CommandSpec = {
 
 /** `hedgerow addr release` */
 const addrRelease: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'release <address>',
   help: 'release an address whose container is gone',
   setUp: (command) => {
@@ -157,7 +157,7 @@ const addrRelease: CommandSpec = {
 
 /** `hedgerow addr drop-name` */
 const addrDropName: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'drop-name <address>',
   help: "stop keeping an address for the sticky name that it follows; the name's next container gets another one",
   run: (context) => {
@@ -172,7 +172,7 @@ const addrDropName: CommandSpec = {
 
 /** `hedgerow addr gc` */
 const addrGc: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'gc',
   help: 'find and release the addresses of containers that are gone',
   setUp: (command) => {
@@ -209,7 +209,7 @@ export function addressesText(
     row.interface,
     row.network,
     row.pool,
-    isShared(row) ? '' : row.block,
+    isDurableOnlyRow(row) ? '' : row.block,
   ]);
   return tableWithHeader(titles, rows);
 }
@@ -222,13 +222,13 @@ function idText({ durable, pod, container }: AddressReport): string {
 }
 
 /** True for a name of a `durable=only` pool, which has no node and no block. Every other durable name has an attachment. */
-function isShared({ durable, container }: AddressReport): boolean {
+function isDurableOnlyRow({ durable, container }: AddressReport): boolean {
   return durable === true && container === '';
 }
 
 function nodeText(row: AddressReport & Partial<ClusterAddress>): string {
   if (row.node === undefined) return '';
-  if (isShared(row)) return '(all)';
+  if (isDurableOnlyRow(row)) return '(all)';
   return `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}`;
 }
 
@@ -236,7 +236,7 @@ function nodeText(row: AddressReport & Partial<ClusterAddress>): string {
 export function addressText(detail: ClusterAddressDetail): string {
   const { address, pool, block, blockState } = detail;
   if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
-  if (detail.durableOnly) return `${address}\n${table(sharedRows(detail))}`;
+  if (detail.durableOnly) return `${address}\n${table(durableOnlyRows(detail))}`;
   const absentText = detail.owner?.isSelf === true ? 'not open' : 'not on this host';
   const stateTexts = { open: 'open here', draining: 'leaving this host', absent: absentText };
   const rows: (readonly [string, string])[] = [
@@ -250,7 +250,7 @@ export function addressText(detail: ClusterAddressDetail): string {
   return `${address}\n${table(rows)}`;
 }
 
-function sharedRows(detail: ClusterAddressDetail): readonly (readonly [string, string])[] {
+function durableOnlyRows(detail: ClusterAddressDetail): readonly (readonly [string, string])[] {
   const { pool, holder, missing } = detail;
   return [
     ['pool', `${pool}  durable=only`],
@@ -288,12 +288,12 @@ function allocationText({
 /** Returns table rows with the reasons why a free address cannot be allocated. */
 function obstacleRows(detail: AddressDetail): readonly (readonly [string, string])[] {
   if (detail.holder !== undefined) return [];
-  return [detail.reserved, delayText(detail)].flatMap((text) =>
+  return [detail.reserved, reuseDelayText(detail)].flatMap((text) =>
     text === undefined ? [] : [['unavailable', text] as const],
   );
 }
 
-function delayText({
+function reuseDelayText({
   holdDownPinned,
   holdDownExtended,
   holdDownLeftMs,
@@ -307,9 +307,9 @@ function delayText({
   if (holdDownLeftMs === 0)
     return 'it is in hold-down until its owner has probed it, because its previous owner was forgotten; see `hedgerow status`';
   if (holdDownLeftMs !== undefined)
-    return `it is in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten`;
+    return `it is in hold-down for another ${roundedDurationText(holdDownLeftMs)}, because its previous owner was forgotten`;
   if (keptLeftMs !== undefined)
-    return `it is kept for its sticky name for another ${timeText(keptLeftMs)}`;
+    return `it is kept for its sticky name for another ${roundedDurationText(keptLeftMs)}`;
   if (restLeftMs !== undefined)
     return `it is in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
   return undefined;

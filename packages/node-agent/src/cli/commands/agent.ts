@@ -9,7 +9,7 @@ import { checkOverride } from '../diskOverride.ts';
 import { agentOptions } from '../flagNames.ts';
 import { forgottenRefusal, rejoinIfForgotten, waitUntilRejoinable } from '../joining.ts';
 import { watchTokenFile } from '../reconnect.ts';
-import { serve } from '../serve.ts';
+import { startAgentServers } from '../serve.ts';
 import type { CommandSpec } from './types.ts';
 
 /** How long the API keeps answering after the node has left, so that `hedgerow leave` can read the result. */
@@ -46,11 +46,12 @@ export const agent: CommandSpec = {
     await nextTurn();
     await import('../../store/index.ts');
     await nextTurn();
-    const [{ acceptRestart, createAgent }, { clearSocket }, { createLog }] = await Promise.all([
-      import('../../agent/index.ts'),
-      import('../../api/socket.ts'),
-      import('../createLog.ts'),
-    ]);
+    const [{ acceptContainerRestart, createAgent }, { clearSocket }, { createLog }] =
+      await Promise.all([
+        import('../../agent/index.ts'),
+        import('../../api/socket.ts'),
+        import('../createLog.ts'),
+      ]);
     const { adopt = false, alone = false } = command.opts<DiskOverrides>();
     const socket = apiSocketPath(config.run);
     // Check for a running agent before writing anything: two agents in one run directory would undo each other's work.
@@ -65,7 +66,10 @@ export const agent: CommandSpec = {
     const routesRecorded = saveRecordedRoutes(config.state, io.env);
     if (!routesRecorded.ok) log.warn({}, routesRecorded.error.message);
     if (config.containerNode === 'on') {
-      const accepted = await acceptRestart({ stateDir: config.state, runDir: config.run }, log);
+      const accepted = await acceptContainerRestart(
+        { stateDir: config.state, runDir: config.run },
+        log,
+      );
       if (!accepted.ok) return accepted;
     }
     await nextTurn();
@@ -119,7 +123,7 @@ async function runUntilEnd(
   });
   const readyToRejoin = waitUntilRejoinable(runningAgent, config);
   let restartWith: (override: DiskOverride) => void;
-  const confirmed = new Promise<DiskOverride>((resolve) => {
+  const diskConfirmed = new Promise<DiskOverride>((resolve) => {
     restartWith = resolve;
   });
   const daemon = {
@@ -133,14 +137,14 @@ async function runUntilEnd(
     },
   };
   const stopWatching = config.rejoin ? watchTokenFile(runningAgent, config.rejoin, log) : undefined;
-  const servers = await serve(config, daemon, log);
+  const servers = await startAgentServers(config, daemon, log);
   if (!servers.ok) {
     stopWatching?.();
     await runningAgent.stop();
     return servers;
   }
   log.info({ member: runningAgent.member, listening: runningAgent.listening }, 'running');
-  const reason = await Promise.race([untilStopped(), failed, left, readyToRejoin, confirmed]);
+  const reason = await Promise.race([untilStopped(), failed, left, readyToRejoin, diskConfirmed]);
   log.info({ reason: String(reason) }, 'stopping');
   stopWatching?.();
   await Promise.all(servers.value.map((server) => server.close()));

@@ -19,19 +19,19 @@ import { join, rejoin } from './join.ts';
 import { kubernetesCommands } from './kubernetes.ts';
 import { keyCommands, memberCommands } from './members.ts';
 import { migrationCommands } from './migrations.ts';
-import { names } from './names.ts';
+import { namesCommand } from './names.ts';
 import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
 import { acceptLoss } from './runDir.ts';
-import { events, map, status } from './status.ts';
+import { eventsCommand, map, status } from './status.ts';
 import { tokenCommands } from './tokens.ts';
 import type { CommandSpec } from './types.ts';
-import { down, up } from './up.ts';
+import { downCommand, upCommand } from './up.ts';
 
 /** The commands under each heading of `hedgerow --help`, in order. */
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
-  'Common commands': [up, status, doctor, ...tokenCommands, forget, down],
+  'Common commands': [upCommand, status, doctor, ...tokenCommands, forget, downCommand],
   'Pools and addresses': [
     ...poolCommands,
     poolAdd,
@@ -39,13 +39,13 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     ...durableCommands,
     ...durableFileCommands,
     ...addressCommands,
-    names,
+    namesCommand,
     map,
   ],
   'Hosts and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
   'Migrate from another allocator': [...importCommands, importV010, ...migrationCommands],
   'Investigate and recover': [
-    events,
+    eventsCommand,
     confirmDisk,
     acceptLoss,
     ...checkpointCommands,

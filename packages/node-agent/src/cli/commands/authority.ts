@@ -6,11 +6,11 @@ import type { AuthoritiesPlan, AuthoritiesReport } from '../../contract/members.
 import { printAnswer } from '../agentCalls.ts';
 import {
   addAuthorityOptions,
+  addPassphraseOption,
   getPassphrase,
   loadAuthority,
-  newPassphrase,
-  passphraseOption,
-  publish,
+  publishEntries,
+  readNewPassphrase,
 } from '../authority.ts';
 import { printMembershipNotice } from '../membershipAdvice.ts';
 import { printResult, succeedIfUnchanged } from '../output.ts';
@@ -28,7 +28,7 @@ export function authoritiesText({ authorities }: AuthoritiesReport): string {
 }
 
 /** The message that `authority set` prints after the authority `voter` has voted. */
-export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: string): string {
+export function voteResultText({ vote, voted, needed }: AuthoritiesPlan, voter: string): string {
   const missing = needed - new Set([...voted, voter]).size;
   const { authorities } = vote;
   if (missing <= 0) return `The authorities are now: ${authorities.join(', ')}`;
@@ -38,7 +38,7 @@ export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: strin
   );
 }
 
-const needsFileRefusal = refuse(
+const keyPathRequiredRefusal = refuse(
   'usage',
   'This command writes a key file, so it needs a path instead of -. It needs no agent: run it where the key is kept.',
 );
@@ -65,7 +65,7 @@ const authorityCreate: CommandSpec = {
   usage: 'create <file>',
   help: 'create an authority key and print its public key; `authority set` activates it',
   async run(context) {
-    if (context.command.args[0] === '-') return needsFileRefusal;
+    if (context.command.args[0] === '-') return keyPathRequiredRefusal;
     const { createKey, writeKey } = await import('../../identity/keys/index.ts');
     const key = createKey();
     const written = writeKey(context.command.args[0] ?? '', key);
@@ -79,7 +79,7 @@ const authoritySeal: CommandSpec = {
   usage: 'seal <file>',
   help: 'encrypt an authority key with a passphrase, or change its passphrase',
   setUp: (command) => {
-    passphraseOption(command);
+    addPassphraseOption(command);
     command.option(
       '--new-passphrase-file <file>',
       'read the new passphrase from the first line of this file',
@@ -87,13 +87,13 @@ const authoritySeal: CommandSpec = {
   },
   async run(context) {
     const path = context.command.args[0] ?? '';
-    if (path === '-') return needsFileRefusal;
+    if (path === '-') return keyPathRequiredRefusal;
     const { loadAuthorityKey, encryptKeyFile } = await import('../../identity/keys/index.ts');
     const oldPassphrase = await getPassphrase(context, path);
     if (!oldPassphrase.ok) return oldPassphrase;
     const key = loadAuthorityKey(path, oldPassphrase.value);
     if (!key.ok) return key;
-    const passphrase = await newPassphrase(context);
+    const passphrase = await readNewPassphrase(context);
     if (!passphrase.ok) return passphrase;
     const sealed = encryptKeyFile(path, key.value, passphrase.value);
     if (!sealed.ok) return sealed;
@@ -126,7 +126,7 @@ const authoritySet: CommandSpec = {
     const { signAdmission, signAuthorities, signProperties, signRevocation, signRuling } =
       await import('@hedgerow/core/entries');
     const { vote, admissions, revocations, properties, rulings } = plan.value;
-    const published = await publish(config, [
+    const published = await publishEntries(config, [
       ...admissions.map((body) => signAdmission(signer.value, body)),
       ...revocations.map((body) => signRevocation(signer.value, body)),
       ...properties.map((body) => signProperties(signer.value, body)),
@@ -136,7 +136,7 @@ const authoritySet: CommandSpec = {
     if (!published.ok) return published;
     if (vote.authorities.length === 2)
       context.io.err(`warning: ${warningText(warning('few-keys', 'two', {}))}.`);
-    return printResult(context, plan.value, (result) => votedText(result, voter));
+    return printResult(context, plan.value, (result) => voteResultText(result, voter));
   },
 };
 

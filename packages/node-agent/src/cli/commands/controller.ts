@@ -3,7 +3,7 @@ import { refuse } from '@hedgerow/core';
 import { parseEndpoint } from '../../api/index.ts';
 import { openKubernetes } from '../../integrations/kubernetes/index.ts';
 import { parseDuration } from '../config/index.ts';
-import { orderFromSecret } from './kubernetes/secrets.ts';
+import { orderSignerFromSecret } from './kubernetes/secrets.ts';
 import type { CommandSpec } from './types.ts';
 
 interface Flags {
@@ -76,7 +76,7 @@ export const controller: CommandSpec = {
       health: endpoint,
       hasEvents: events,
       signal: shutdown.signal,
-      order: orderFromSecret(client, authoritySecret, config.run),
+      order: orderSignerFromSecret(client, authoritySecret, config.run),
       log,
     }).finally(() => shutdown.abort());
   },

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { type CallArguments, callAgent, type Encoded } from '../../api/index.ts';
+import { type CallArguments, callAgent, type WithBase64Signature } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
 import { badTimeout, waitFor } from '../agentCalls.ts';
@@ -17,8 +17,8 @@ import { type Config, parseDuration } from '../config/index.ts';
 import { upDoneFile } from '../config/paths.ts';
 import {
   checkAuthority,
+  checkForgetPreview,
   checkOperator,
-  checkPreview,
   checkQuorum,
   checkReusedName,
   findMemberToForget,
@@ -35,12 +35,12 @@ import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import {
   alreadyForgottenPlanText,
-  confirmedText,
   forceForgetPlanText,
   forgetPlanText,
   forgottenText,
+  holdDownEndedText,
   memberLabel,
-  replacementText,
+  replacementHostAdvice,
 } from '../text/forgetText.ts';
 import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
@@ -65,13 +65,13 @@ interface Flags {
 }
 
 /** The flag with which commands that remove a member confirm the release of its durable allocations. */
-export const durableFlag = [
+export const releaseDurableFlag = [
   '--release-durable <count>',
   'release this many durable addresses instead of passing them to another host',
 ] as const;
 
 /** Parses `--release-durable`, the number of durable allocations that the operator agrees to release. Code: `usage`. */
-export function durableOption({
+export function parseReleaseDurable({
   command,
 }: CommandContext): Result<{ readonly releaseDurable?: number }> {
   const { releaseDurable: text } = command.opts<{ releaseDurable?: string }>();
@@ -81,7 +81,7 @@ export function durableOption({
     : refuse('usage', `--release-durable needs the number of addresses, not "${text}".`);
 }
 
-type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
+type ForgetReports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 
 /** `hedgerow forget`: prints the plan, asks for confirmation, and waits for the result. */
 export const forget: CommandSpec = {
@@ -102,7 +102,7 @@ export const forget: CommandSpec = {
         '--wait',
         'first wait until a host that has just lost power can be forgotten; the default when asking on a terminal',
       )
-      .option(...durableFlag)
+      .option(...releaseDurableFlag)
       .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
     addAuthorityOptions(command, 'authority key; on an operator host, only --unsafe needs it');
   },
@@ -111,7 +111,7 @@ export const forget: CommandSpec = {
     const { unsafe = false, timeout } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
-    const durable = durableOption(context);
+    const durable = parseReleaseDurable(context);
     if (!durable.ok) return durable;
     const hasSeveralTargets = command.args.length > 1;
     if (hasSeveralTargets && !unsafe && 'releaseDurable' in durable.value) {
@@ -140,14 +140,14 @@ export const forget: CommandSpec = {
 
 /** One request to the agent. Only a force-forget removes more than one member. */
 interface Removal {
-  readonly targets: Reports;
+  readonly targets: ForgetReports;
   readonly request: CallArguments<'POST /v1/forget'>[0];
 }
 
 /** Checks all members, prints what will happen to them, and asks once for confirmation. It changes nothing. */
 async function confirmRemovals(
   context: CommandContext,
-  plans: Reports,
+  plans: ForgetReports,
   durable: { readonly releaseDurable?: number },
 ): Promise<Result<readonly Removal[]>> {
   const { command, io } = context;
@@ -156,7 +156,7 @@ async function confirmRemovals(
   if (stillRunning !== undefined)
     return refusal('connected', 'forget', { member: nameOrId(stillRunning) });
   const removals: Removal[] = [];
-  for (const targets of unsafe ? [plans] : plans.map((each): Reports => [each])) {
+  for (const targets of unsafe ? [plans] : plans.map((each): ForgetReports => [each])) {
     const orders = await prepareOrders(context, targets, durable);
     if (!orders.ok) return orders;
     removals.push({
@@ -185,7 +185,7 @@ async function removeAll(
   timeoutMs: number,
 ): Promise<Result<readonly ForgetReport[]>> {
   const results: Result<readonly ForgetReport[]>[] = [];
-  for (const removal of removals) results.push(await remove(context, removal, timeoutMs));
+  for (const removal of removals) results.push(await forgetTargets(context, removal, timeoutMs));
   const [failure, ...others] = results.flatMap((each) => (each.ok ? [] : [each]));
   if (failure === undefined) return ok(results.flatMap((each) => (each.ok ? each.value : [])));
   if (others.length === 0) return failure;
@@ -193,7 +193,7 @@ async function removeAll(
   return refuse(failure.error.code, messages.join('\n'));
 }
 
-async function remove(
+async function forgetTargets(
   context: CommandContext,
   { targets, request }: Removal,
   timeoutMs: number,
@@ -206,7 +206,7 @@ async function remove(
     const done = await waitForForget(context, each.member, timeoutMs, request);
     if (!done.ok) return done;
     reports.push(done.value);
-    const text = request.now && each.isGone ? confirmedText : forgottenText;
+    const text = request.now && each.isGone ? holdDownEndedText : forgottenText;
     if (!config.json) printResult(context, done.value, text);
   }
   return ok(reports);
@@ -216,10 +216,10 @@ async function adviseReplacement({ config, io }: CallerContext): Promise<void> {
   const status = await callAgent(config.run, 'GET /v1/status');
   const members = await callAgent(config.run, 'GET /v1/members');
   if (status.ok && members.ok)
-    io.err(replacementText(printable(members.value), status.value.member));
+    io.err(replacementHostAdvice(printable(members.value), status.value.member));
 }
 
-type Orders = Pick<CallArguments<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
+type ForgetOrders = Pick<CallArguments<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
 
 /**
  * Checks a `forget` and signs its orders before the prompt, so that the operator never confirms a command that must
@@ -227,14 +227,14 @@ type Orders = Pick<CallArguments<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
  */
 async function prepareOrders(
   context: CommandContext,
-  targets: Reports,
+  targets: ForgetReports,
   durable: { readonly releaseDurable?: number },
-): Promise<Result<Orders>> {
+): Promise<Result<ForgetOrders>> {
   const { yes = false, unsafe = false, now = false } = context.command.opts<Flags>();
   const [first] = targets;
   const quorum = unsafe ? ok(undefined) : await checkQuorum(context, first);
   if (!quorum.ok) return quorum;
-  const orders: Result<Orders> = unsafe
+  const orders: Result<ForgetOrders> = unsafe
     ? await signForceForgetOrders(context, targets)
     : await signOrderIfKeyGiven(context, first.member, 'forget');
   if (!orders.ok) return orders;
@@ -247,15 +247,17 @@ async function prepareOrders(
   if (yes) return orders;
   const authorityCheck = unsafe ? await checkAuthority(context, signer) : ok(undefined);
   if (!authorityCheck.ok) return authorityCheck;
-  const previewCheck = checkPreview(targets, { unsafe, ...durable });
+  const previewCheck = checkForgetPreview(targets, { unsafe, ...durable });
   return previewCheck.ok ? orders : previewCheck;
 }
 
 /** Signs an authority's orders to force-forget these members, with this node as the heir. */
 async function signForceForgetOrders(
   context: CommandContext,
-  targets: Reports,
-): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
+  targets: ForgetReports,
+): Promise<
+  Result<{ readonly unsafe: { readonly orders: readonly WithBase64Signature<GiveUpOrder>[] } }>
+> {
   const signer = await loadAuthority(context, await forceForgetKeyPath(context));
   if (!signer.ok && signer.error.code === 'key-missing')
     return refuse('key-missing', `Nothing was changed. ${keyNeededAdvice}\n${keyLostAdvice()}`);
@@ -271,7 +273,7 @@ async function signForceForgetOrders(
 async function fetchForgetPlans(
   context: CommandContext,
   members: readonly string[],
-): Promise<Result<Reports>> {
+): Promise<Result<ForgetReports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
     const nameCheck = context.command.opts<Flags>().now
@@ -338,7 +340,7 @@ export const leave: CommandSpec = {
       'how long to wait until this host has left, such as 30s or 5m',
       '10m',
     );
-    command.option(...durableFlag);
+    command.option(...releaseDurableFlag);
     command.option(
       '--force',
       'begin even if the host cannot finish now; it allocates nothing while it waits',
@@ -355,7 +357,7 @@ export const leave: CommandSpec = {
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
     const [other] = command.args;
-    const durable = durableOption(context);
+    const durable = parseReleaseDurable(context);
     if (!durable.ok) return durable;
     if (other !== undefined && 'releaseDurable' in durable.value)
       return refuse(
@@ -423,7 +425,7 @@ async function orderRemoteLeave(context: CommandContext, text: string): Promise<
   const { member } = found.value;
   const order = await signOrderIfKeyGiven(context, member, 'leave');
   if (!order.ok) return order;
-  const leaveCheck = await checkOrder(context, member);
+  const leaveCheck = await checkLeaveCanFinish(context, member);
   if (!leaveCheck.ok) return leaveCheck;
   const rightsWarning = await lastOperatorWarning(context, member);
   const confirmation = await confirmLeave(context, rightsWarning, member);
@@ -441,7 +443,7 @@ async function orderRemoteLeave(context: CommandContext, text: string): Promise<
  * Refuses to order a leave that could not finish. If the local agent fails, the check passes, because sending the order
  * then reports that failure.
  */
-async function checkOrder(
+async function checkLeaveCanFinish(
   { config, command }: CommandContext,
   member: string,
 ): Promise<Result<void>> {

@@ -4,7 +4,7 @@ import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { printAnswer } from '../agentCalls.ts';
-import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
+import { addAuthorityOptions, loadAuthority, publishEntries } from '../authority.ts';
 import { printResult } from '../output.ts';
 import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
@@ -45,11 +45,11 @@ function namesOf(members: readonly NamedMember[]): string {
   return [...names, ...more].join(', ');
 }
 
-const group = 'dispute';
+const commandGroup = 'dispute';
 
 /** `hedgerow dispute ls` */
 const disputeLs: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'ls',
   help: 'list addresses that a host granted more than once, with the donor and the recipients',
   run: (context) =>
@@ -58,7 +58,7 @@ const disputeLs: CommandSpec = {
 
 /** `hedgerow dispute end` */
 const disputeEnd: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'end',
   help: 'resolve all disputes permanently: the hosts that accepted the addresses keep them',
   setUp: (command) => {
@@ -81,7 +81,7 @@ const disputeEnd: CommandSpec = {
     if (!plan.ok) return plan;
     const { signRuling } = await import('@hedgerow/core/entries');
     const resolutions = plan.value.rulings.map((body) => signRuling(signer.value, body));
-    const published = await publish(config, resolutions);
+    const published = await publishEntries(config, resolutions);
     return published.ok ? printResult(context, plan.value, resolvedText) : published;
   },
 };

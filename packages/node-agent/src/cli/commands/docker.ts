@@ -35,8 +35,11 @@ export const docker: CommandSpec = {
     const { socket, engine, lookEvery } = command.opts<Flags>();
     const checkIntervalMs = parseDuration(lookEvery);
     if (checkIntervalMs === undefined || checkIntervalMs < 1000) {
-      const wanted = 'a duration of at least 1s, such as 90s or 1h30m';
-      return refuse('usage', `--look-every must be ${wanted}, not ${JSON.stringify(lookEvery)}.`);
+      const expectedFormat = 'a duration of at least 1s, such as 90s or 1h30m';
+      return refuse(
+        'usage',
+        `--look-every must be ${expectedFormat}, not ${JSON.stringify(lookEvery)}.`,
+      );
     }
     const { createLog } = await import('../createLog.ts');
     const { runDriver } = await import('../../integrations/docker/index.ts');

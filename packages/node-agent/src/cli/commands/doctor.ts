@@ -5,9 +5,9 @@ import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import { detectEnvironment, isInContainer } from '../environment.ts';
 import { helmLines } from '../helmAdvice.ts';
-import { collect } from '../options.ts';
+import { collectRepeatedFlag } from '../options.ts';
 import { stepsToShow } from '../outageSteps.ts';
-import { alreadyPrinted, printResult } from '../output.ts';
+import { alreadyPrintedCode, printResult } from '../output.ts';
 import type { CommandSpec } from './types.ts';
 
 /**
@@ -35,12 +35,12 @@ export const doctor: CommandSpec = {
       .option(
         '--bin-dir <dir>',
         `directory of CNI plugins (repeatable) (default: ${binDirs.join(', ')})`,
-        collect,
+        collectRepeatedFlag,
       )
       .option(
         '--conf-dir <dir>',
         `directory of CNI network configurations (repeatable) (default: ${confDirs.join(', ')})`,
-        collect,
+        collectRepeatedFlag,
       );
   },
   async run(context) {
@@ -55,14 +55,19 @@ export const doctor: CommandSpec = {
     const { hostToDiagnose } = await import('./up/realHost.ts');
     const facts = await gatherFacts(context.config, cniDirs, hostToDiagnose(context));
     const { status } = facts.agent;
-    const comparison =
+    const duplicateComparison =
       status && (await callAgent(context.config.run, 'POST /v1/cluster/duplicates'));
-    const diagnosis = diagnose({ ...facts, ...(comparison && { comparison }) });
-    const recovery = status && !context.config.json ? await stepsToShow(context, status) : [];
-    const report = recovery.length > 0 ? { ...diagnosis, recovery } : diagnosis;
+    const diagnosis = diagnose({
+      ...facts,
+      ...(duplicateComparison && { comparison: duplicateComparison }),
+    });
+    const recoverySteps = status && !context.config.json ? await stepsToShow(context, status) : [];
+    const report = recoverySteps.length > 0 ? { ...diagnosis, recovery: recoverySteps } : diagnosis;
     const printed = printResult(context, report, (all) =>
       [doctorText(all, io), ...helmLines(io.env, all.findings)].join('\n'),
     );
-    return diagnosis.problems === 0 ? printed : refuse(alreadyPrinted, 'at least one check failed');
+    return diagnosis.problems === 0
+      ? printed
+      : refuse(alreadyPrintedCode, 'at least one check failed');
   },
 };

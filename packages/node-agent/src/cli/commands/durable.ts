@@ -9,7 +9,7 @@ import type { DurableAllocation } from '../../contract/durable.ts';
 import { blockAvailability } from '../../integrations/restart/retry.ts';
 import { isSocketListening } from '../../support/sockets.ts';
 import { printAnswer } from '../agentCalls.ts';
-import { collect } from '../options.ts';
+import { collectRepeatedFlag } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 
 /**
@@ -38,7 +38,7 @@ interface AddFlags {
   readonly adopt?: boolean;
 }
 
-const addrAdd: CommandSpec = {
+const addrAddCommand: CommandSpec = {
   group: 'addr',
   usage: 'add <name>',
   help: 'allocate a durable address, which the name keeps through reboots; safe to repeat',
@@ -47,13 +47,17 @@ const addrAdd: CommandSpec = {
       .option(
         '--pool <name>',
         'the pool, "default" if omitted; repeat it for one address of each',
-        collect,
+        collectRepeatedFlag,
       )
-      .option('--address <address>', 'request this address; at most one for each pool', collect)
+      .option(
+        '--address <address>',
+        'request this address; at most one for each pool',
+        collectRepeatedFlag,
+      )
       .option(
         '--fallback <name>',
         'use this pool if the first one has no free address; repeatable',
-        collect,
+        collectRepeatedFlag,
       )
       .option('--adopt', 'confirm that the named device already uses the requested address');
   },
@@ -77,13 +81,17 @@ const addrAdd: CommandSpec = {
   },
 };
 
-const addrRm: CommandSpec = {
+const addrRmCommand: CommandSpec = {
   group: 'addr',
   usage: 'rm [name]',
   help: "release a name's durable addresses on this host and in durable=only pools",
   setUp: (command) => {
     command
-      .option('--pool <name>', 'release only the address of this pool; repeatable', collect)
+      .option(
+        '--pool <name>',
+        'release only the address of this pool; repeatable',
+        collectRepeatedFlag,
+      )
       .option('--address <address>', 'release only this address; the name is then optional');
   },
   run: async (context) => {
@@ -102,4 +110,4 @@ function releasedText(allocations: readonly DurableAllocation[]): string {
 }
 
 /** The commands of this file, in the order of the help. */
-export const durableCommands: readonly CommandSpec[] = [addrAdd, addrRm];
+export const durableCommands: readonly CommandSpec[] = [addrAddCommand, addrRmCommand];

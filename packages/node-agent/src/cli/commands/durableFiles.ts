@@ -8,7 +8,7 @@ import { readInputBytes } from '../../support/inputFile.ts';
 import { plural } from '../../support/text.ts';
 import { printAnswer } from '../agentCalls.ts';
 import type { Io } from '../io.ts';
-import { collect } from '../options.ts';
+import { collectRepeatedFlag } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 
 interface ExportFlags {
@@ -18,14 +18,14 @@ interface ExportFlags {
   readonly discarded?: boolean;
 }
 
-const addrExport: CommandSpec = {
+const addrExportCommand: CommandSpec = {
   group: 'addr',
   usage: 'export',
   help: 'print the durable addresses of this host and of all durable=only pools, for a backup or a spreadsheet',
   setUp: (command) => {
     command
       .option('--format <format>', 'json or csv', 'json')
-      .option('--pool <name>', 'export only this pool; repeatable', collect)
+      .option('--pool <name>', 'export only this pool; repeatable', collectRepeatedFlag)
       .option(
         '--discarded',
         'print the names that this host discarded when its history lost a fork',
@@ -61,13 +61,17 @@ interface ImportFlags {
   readonly column?: string[];
 }
 
-const addrImport: CommandSpec = {
+const addrImportCommand: CommandSpec = {
   group: 'addr',
   usage: 'import <file>',
   help: 'allocate the durable addresses of a JSON or CSV file ("-" for standard input), unless any row conflicts; safe to repeat',
   setUp: (command) => {
     command
-      .option('--pool <name>', 'refuse addresses outside this pool; repeatable', collect)
+      .option(
+        '--pool <name>',
+        'refuse addresses outside this pool; repeatable',
+        collectRepeatedFlag,
+      )
       .option('--adopt', 'confirm that the named devices already use these addresses')
       .option(
         '--complete',
@@ -77,7 +81,7 @@ const addrImport: CommandSpec = {
       .option(
         '--column <field=title>',
         'read the name, address, pool or value from this column, as in "name=DNS name"; repeatable',
-        collect,
+        collectRepeatedFlag,
       )
       .option('--dry-run', 'report conflicts, and change nothing')
       .option(
@@ -133,4 +137,4 @@ async function readImportFile(path: string, { readPiped }: Io): Promise<Result<B
 }
 
 /** The commands of this file, in the order of the help. */
-export const durableFileCommands: readonly CommandSpec[] = [addrExport, addrImport];
+export const durableFileCommands: readonly CommandSpec[] = [addrExportCommand, addrImportCommand];

@@ -6,20 +6,20 @@ import type { Command } from 'commander';
 import { defaultEngineSocket } from '../../integrations/docker/defaults.ts';
 import type {
   CniNetwork,
+  ImportPlan,
   ImportSite,
+  ImportSource,
   Outcome,
-  Plan,
-  Source,
-  WayBack,
+  UndoResult,
 } from '../../integrations/import/index.ts';
 import { addAuthorityOptions } from '../authority.ts';
 import { installFile } from '../installFile.ts';
-import { collect } from '../options.ts';
+import { collectRepeatedFlag } from '../options.ts';
 import { printResult } from '../output.ts';
 import { changePool } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const group = 'import';
+const commandGroup = 'import';
 const dryRunText = 'Nothing was changed. Add --yes to do this.';
 /**
  * The pause before a refused import is planned again. A container that is being removed loses its lease a moment before
@@ -42,14 +42,14 @@ interface Flags {
 
 /** `hedgerow import host-local` */
 const importHostLocal: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'host-local',
   help: 'take over a CNI network from host-local on this host; running containers keep their addresses',
   setUp: (command) => {
-    cniOptions(command).option(
+    addCniOptions(command).option(
       '--subnet <cidr>',
       "this host's subnet, where the file has none (flannel, Calico's usePodCidr); repeat it for a second family",
-      collect,
+      collectRepeatedFlag,
     );
   },
   run: (context) => importCni(context, 'host-local'),
@@ -57,23 +57,23 @@ const importHostLocal: CommandSpec = {
 
 /** `hedgerow import whereabouts` */
 const importWhereabouts: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'whereabouts',
   help: 'take over a CNI network from whereabouts on this host; running pods keep their addresses',
   setUp: (command) => {
     const help = 'the output of `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
-    cniOptions(command).option('--ippools <file>', help);
+    addCniOptions(command).option('--ippools <file>', help);
   },
   run: (context) => importCni(context, 'whereabouts'),
 };
 
 /** `hedgerow import docker` */
 const importDocker: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'docker',
   help: "keep Hedgerow out of a Docker network's addresses until that network is removed; run it again afterwards",
   setUp: (command) => {
-    commonOptions(command)
+    addImportOptions(command)
       .option('--network <name>', 'the Docker network')
       .option('--engine <path>', "socket of Docker's API", defaultEngineSocket);
     addAuthorityOptions(command);
@@ -89,8 +89,8 @@ const importDocker: CommandSpec = {
   },
 };
 
-function cniOptions(command: Command): Command {
-  return commonOptions(command)
+function addCniOptions(command: Command): Command {
+  return addImportOptions(command)
     .option(
       '--conf <file>',
       "the network's file in /etc/cni/net.d, or a NetworkAttachmentDefinition",
@@ -98,7 +98,7 @@ function cniOptions(command: Command): Command {
     .option('--network <name>', "the network's name, where the file has none or several");
 }
 
-function commonOptions(command: Command): Command {
+function addImportOptions(command: Command): Command {
   return command
     .option('--yes', 'make the changes; without it, only show them')
     .option(
@@ -108,7 +108,7 @@ function commonOptions(command: Command): Command {
     .option(
       '--ignore-network <name>',
       'confirm that this other network, which import names, does not allocate in the fenced range; repeatable',
-      collect,
+      collectRepeatedFlag,
     )
     .option('--undo', 'return the network to the old allocator on this host')
     .option(
@@ -151,11 +151,11 @@ async function createImportSite({ config, command }: CommandContext): Promise<Im
 async function runImport(
   context: CommandContext,
   site: ImportSite,
-  source: Source,
+  source: ImportSource,
 ): Promise<Result<unknown>> {
   const { yes, partly, force } = context.command.opts<Flags>();
   if (force) return refuse('usage', '--force only applies to --undo. Did you mean --partly?');
-  const { planText, countRefusals, takeOver, withRemoteDuplicates } = await import(
+  const { planText, countRefusals, applyImport, withRemoteDuplicates } = await import(
     '../../integrations/import/index.ts'
   );
   const firstPlan = await source.plan();
@@ -174,10 +174,10 @@ async function runImport(
     return refuse('refused', refusal);
   }
   const excluded = await applyExclusions(context, plan);
-  const done = excluded.ok ? await takeOver(site, source, plan) : excluded;
-  if (!done.ok) return done;
+  const importOutcome = excluded.ok ? await applyImport(site, source, plan) : excluded;
+  if (!importOutcome.ok) return importOutcome;
   const { conf } = context.command.opts<Flags>();
-  return printResult(context, done.value, (each) =>
+  return printResult(context, importOutcome.value, (each) =>
     [
       planText(each),
       nextStepText(source, each),
@@ -201,7 +201,7 @@ function unreadConfWarning(conf: string | undefined): readonly string[] {
 /** Excludes gateways and auxiliary addresses from their pools, which takes the key of an authority. */
 async function applyExclusions(
   context: CommandContext,
-  { exclusions }: Plan,
+  { exclusions }: ImportPlan,
 ): Promise<Result<unknown>> {
   for (const pool of new Set(exclusions.map((each) => each.pool))) {
     const changes = exclusions
@@ -220,7 +220,7 @@ async function applyExclusions(
 }
 
 /** Describes the state after the import, and the operator's next step. */
-function nextStepText(source: Source, outcome: Outcome): string {
+function nextStepText(source: ImportSource, outcome: Outcome): string {
   const { isComplete, manualStep, objections, fenced, ended } = outcome;
   if (!isComplete && objections.length === 0 && manualStep === undefined) {
     return (
@@ -235,7 +235,7 @@ function nextStepText(source: Source, outcome: Outcome): string {
         : manualStep;
     return `Not finished: the old allocator is still in use, and Hedgerow stays out of its range.\n${todo}, then run this command again.`;
   }
-  const restriction =
+  const restrictionText =
     source.ranges === 'per-node'
       ? 'Each imported host allocates only in its own former range'
       : 'No host allocates in the old range';
@@ -243,7 +243,7 @@ function nextStepText(source: Source, outcome: Outcome): string {
     'Done: no container was restarted.',
     ...fenced.map(
       (pool) =>
-        `${restriction} until the migration ends. When every host has imported, run "hedgerow migration end ${pool}".`,
+        `${restrictionText} until the migration ends. When every host has imported, run "hedgerow migration end ${pool}".`,
     ),
     ...ended.map(
       (pool) =>
@@ -258,7 +258,7 @@ function undoOptions({ command }: CommandContext): { shouldApply: boolean; isFor
   return { shouldApply: yes, isForced: force };
 }
 
-function printUndoResult(context: CommandContext, undoResult: Result<WayBack>): Result<unknown> {
+function printUndoResult(context: CommandContext, undoResult: Result<UndoResult>): Result<unknown> {
   if (!undoResult.ok) return undoResult;
   const doneText =
     "Done: no container was restarted. Hedgerow stays out of the old allocator's range.";

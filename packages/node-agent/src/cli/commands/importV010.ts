@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { type Result, refuse } from '@hedgerow/core';
 import type {
   ExportPlan,
-  Imported,
+  ImportedNode,
   NodeDirectories,
   NodeExport,
   SpaceDivision,
@@ -16,11 +16,11 @@ import { nodeOptions } from '../config/index.ts';
 import { withFlagNames } from '../flagNames.ts';
 import { installFile } from '../installFile.ts';
 import {
+  addTokenOptions,
+  addWaitOption,
   joinWithRetries,
   parseWaitOption,
   readTokenInput,
-  tokenOptions,
-  waitOption,
 } from '../joining.ts';
 import { printResult } from '../output.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -60,21 +60,22 @@ export const importV010: CommandSpec = {
         'with --found: these hosts have no export because they are permanently off',
       )
       .option('--yes', 'run the step; without this option it is only checked');
-    tokenOptions(command);
-    waitOption(command);
+    addTokenOptions(command);
+    addWaitOption(command);
   },
   async run(context) {
     const { export: file, found, gone, tokenFile } = context.command.opts<Flags>();
-    const chosen = [file, found, context.command.args[0] ?? tokenFile].filter(
+    const chosenSteps = [file, found, context.command.args[0] ?? tokenFile].filter(
       (each) => each !== undefined,
     );
-    if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${stepsHelp}`);
+    if (chosenSteps.length !== 1)
+      return refuse('usage', `Name one of the three steps:\n${stepsHelp}`);
     if (gone !== undefined && found === undefined)
       return refuse('usage', '--gone goes with --found.');
     const { isAlreadyImported } = await import('../../integrations/releaseV010/index.ts');
     if (isAlreadyImported(context.config.state)) return printAlreadyImported(context);
-    if (file !== undefined) return exportStep(context, file);
-    return found === undefined ? joinStep(context) : foundingStep(context, found, gone ?? []);
+    if (file !== undefined) return runExportStep(context, file);
+    return found === undefined ? runJoinStep(context) : runFoundingStep(context, found, gone ?? []);
   },
 };
 
@@ -93,7 +94,7 @@ function printAlreadyImported(context: CommandContext): Result<unknown> {
   return printResult(context, { changed: false, message }, (result) => result.message);
 }
 
-async function exportStep(context: CommandContext, file: string): Promise<Result<unknown>> {
+async function runExportStep(context: CommandContext, file: string): Promise<Result<unknown>> {
   const { exportNode } = await import('../../integrations/releaseV010/index.ts');
   try {
     accessSync(dirname(file), constants.W_OK);
@@ -112,8 +113,8 @@ async function exportStep(context: CommandContext, file: string): Promise<Result
       'export',
       `${placed.error.message} The host is retired; run the command again with another file.`,
     );
-  const next = `Wrote ${file}. When every host has its export, run on one of them: hedgerow import 623671a --found FILE... --yes`;
-  return printResult(context, answer, (each) => `${exportText(each)}\n${next}`);
+  const nextStepText = `Wrote ${file}. When every host has its export, run on one of them: hedgerow import 623671a --found FILE... --yes`;
+  return printResult(context, answer, (each) => `${exportText(each)}\n${nextStepText}`);
 }
 
 function exportText({ exported, addresses }: ExportPlan): string {
@@ -124,12 +125,12 @@ Other hosts: ${others.map((each) => each.name || each.member).join(', ') || 'non
 After the export, no agent of 623671a starts on this host again, and only the plugin of this version works here.`;
 }
 
-async function foundingStep(
+async function runFoundingStep(
   context: CommandContext,
   files: readonly string[],
   gone: readonly string[],
 ): Promise<Result<unknown>> {
-  const { divideSpace, foundFromExports, readExport } = await import(
+  const { divideSpace, foundClusterFromExports, readExport } = await import(
     '../../integrations/releaseV010/index.ts'
   );
   const exports: NodeExport[] = [];
@@ -140,7 +141,11 @@ async function foundingStep(
   }
   const division = divideSpace(exports, gone);
   if (!division.ok) return division;
-  const node = await foundFromExports(nodeDirectories(context), division.value, isDryRun(context));
+  const node = await foundClusterFromExports(
+    nodeDirectories(context),
+    division.value,
+    isDryRun(context),
+  );
   if (!node.ok) return node;
   const answer = { ...division.value, ...node.value, changed: !isDryRun(context) };
   if (isDryRun(context))
@@ -179,7 +184,7 @@ function divisionText({ cluster, founders, unclaimed }: SpaceDivision): string {
   ].join('\n');
 }
 
-async function joinStep(context: CommandContext): Promise<Result<unknown>> {
+async function runJoinStep(context: CommandContext): Promise<Result<unknown>> {
   const { command, io } = context;
   const waitMs = parseWaitOption(command);
   if (!waitMs.ok) return waitMs;
@@ -203,7 +208,7 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
   );
 }
 
-function importedText({ name, member, addresses, blocks }: Imported): string {
+function importedText({ name, member, addresses, blocks }: ImportedNode): string {
   return `${name || member} is imported, with ${usageText(addresses, blocks)}.
 Start its agent as before, with all the options that it had.`;
 }

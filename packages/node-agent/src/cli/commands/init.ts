@@ -11,7 +11,7 @@ import type { Founded } from '../../agent/index.ts';
 import type { AgentKey } from '../../identity/keys/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
-import { addAuthorityOptions, getPassphrase, streamedKey } from '../authority.ts';
+import { addAuthorityOptions, getPassphrase, readKeyFromStream } from '../authority.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
 import { detectEnvironment, startAdvice } from '../environment.ts';
 import { withFlagNames } from '../flagNames.ts';
@@ -32,7 +32,7 @@ export const init: CommandSpec = {
       ),
       'where to write the authority key (default: authority.key in the state directory)',
     );
-    ignoreLiveOption(command);
+    addIgnoreLiveOption(command);
   },
   async run(context) {
     const { migrating = false } = context.command.opts<{ migrating?: boolean }>();
@@ -42,7 +42,7 @@ export const init: CommandSpec = {
       );
     const founded = await foundCluster(context, {
       migrating,
-      readKey: () => readKeyChoice(context),
+      readKey: () => readAuthorityKeyChoice(context),
     });
     if (!founded.ok) return founded;
     return printResult(context, founded.value, (cluster) => newClusterText(context, cluster));
@@ -50,7 +50,7 @@ export const init: CommandSpec = {
 };
 
 /** The authority key of a new cluster. By default, a new one is written to the state directory. */
-interface KeyChoice {
+interface AuthorityKeyChoice {
   readonly authorityKey?: string;
   readonly passphrase?: string;
   readonly signer?: AgentKey;
@@ -61,7 +61,7 @@ interface FoundingOptions {
   /** True if the caller never shows the first token, which `token ls` then does not list. */
   readonly discardsToken?: boolean;
   /** Reads the authority key. It may prompt, so it is called only after the other checks have passed. */
-  readonly readKey?: () => Promise<Result<KeyChoice>>;
+  readonly readKey?: () => Promise<Result<AuthorityKeyChoice>>;
 }
 
 /** Creates the cluster of `config.newCluster` and its first token. Prints only warnings and notes. */
@@ -115,10 +115,12 @@ export async function foundCluster(
   return ok({ ...initialized.value, token: token.value });
 }
 
-async function readKeyChoice(context: CommandContext): Promise<Result<KeyChoice>> {
+async function readAuthorityKeyChoice(
+  context: CommandContext,
+): Promise<Result<AuthorityKeyChoice>> {
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   if (authorityKey === undefined) return ok({});
-  const keyFromStream = await streamedKey(context);
+  const keyFromStream = await readKeyFromStream(context);
   if (keyFromStream?.ok === false) return keyFromStream;
   if (keyFromStream) return ok({ authorityKey, signer: keyFromStream.value });
   const passphrase = await getPassphrase(context, authorityKey);
@@ -128,7 +130,7 @@ async function readKeyChoice(context: CommandContext): Promise<Result<KeyChoice>
 }
 
 /** Adds the flag that turns off the check for containers that still have addresses of an earlier cluster. */
-export function ignoreLiveOption(command: Command): void {
+export function addIgnoreLiveOption(command: Command): void {
   command.option(
     '--ignore-live-addresses',
     'proceed although containers still have addresses from an earlier cluster or allocator; unsafe if this cluster can allocate them',

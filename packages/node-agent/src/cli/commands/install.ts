@@ -12,7 +12,7 @@ import { readInputText } from '../../support/inputFile.ts';
 import {
   installStandardPlugins,
   limitCniVersions,
-  networksNeeding,
+  networkFilesUsing,
   pluginsOf,
 } from '../cniPlugins.ts';
 import { detectEnvironment, isInContainer } from '../environment.ts';
@@ -21,7 +21,7 @@ import { printResult } from '../output.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** Each program's installed name, with its paths relative to this bundle: in a checkout, and in the packages. */
-const programs = {
+const bundledPathsByProgram = {
   'hedgerow-ipam': ['../bin/hedgerow-ipam', '../cni/hedgerow-ipam'],
   hedgerow: ['../bin/hedgerow-netavark', '../netavark/hedgerow'],
 } as const;
@@ -40,7 +40,7 @@ interface Flags {
 interface InstallTarget {
   readonly targetPath: string;
   /** The program to install. Undefined for a network file, which is installed after the programs that it names. */
-  readonly program?: keyof typeof programs;
+  readonly program?: keyof typeof bundledPathsByProgram;
   read(): Result<Uint8Array>;
 }
 
@@ -74,25 +74,28 @@ const install: CommandSpec = {
     const contents = new Map<InstallTarget, Uint8Array>();
     for (const target of targets.value) {
       const checked = checkDirectory(dirname(target.targetPath));
-      const found = checked.ok ? target.read() : checked;
-      if (!found.ok) return found;
+      const readResult = checked.ok ? target.read() : checked;
+      if (!readResult.ok) return readResult;
       contents.set(
         target,
-        target.program ? found.value : await withFittedMtu(context, found.value),
+        target.program ? readResult.value : await withFittedMtu(context, readResult.value),
       );
     }
     const files: string[] = [];
-    const standardPlugins = installStandard(context, contents);
+    const standardPlugins = installStandardIfRequested(context, contents);
     if (!standardPlugins.ok) return standardPlugins;
     for (const [{ targetPath, program }, content] of contents) {
-      const isNetwork = program === undefined;
-      const network = isNetwork ? limitCniVersions(content, resolve(binDir)) : undefined;
-      for (const warning of network?.warnings ?? []) context.io.err(`warning: ${warning}`);
+      const isNetworkFile = program === undefined;
+      const limitedNetworkFile = isNetworkFile
+        ? limitCniVersions(content, resolve(binDir))
+        : undefined;
+      for (const warning of limitedNetworkFile?.warnings ?? [])
+        context.io.err(`warning: ${warning}`);
       if (program !== undefined && isScript(content)) context.io.err(scriptWarning(targetPath));
       const placed = installFile(
         targetPath,
-        network?.contents ?? content,
-        isNetwork ? 0o644 : 0o755,
+        limitedNetworkFile?.contents ?? content,
+        isNetworkFile ? 0o644 : 0o755,
       );
       if (!placed.ok) return placed;
       files.push(targetPath);
@@ -120,7 +123,7 @@ const uninstall: CommandSpec = {
       .filter(({ targetPath }) => existsSync(targetPath))
       .reverse()) {
       const dependentNetworks =
-        program === undefined ? [] : networksNeeding(program, confDir, network?.targetPath);
+        program === undefined ? [] : networkFilesUsing(program, confDir, network?.targetPath);
       if (dependentNetworks.length > 0) {
         context.io.err(
           `kept ${targetPath}: ${dependentNetworks.join(', ')} ${dependentNetworks.length > 1 ? 'need' : 'needs'} it`,
@@ -147,12 +150,12 @@ async function withFittedMtu(
   network: Uint8Array,
 ): Promise<Uint8Array> {
   if (!command.opts<Flags>().fitMtu) return network;
-  const { fitMtu } = await import('../fitMtu.ts');
-  return fitMtu(network, config, io.err);
+  const { withHostTunnelMtu } = await import('../fitMtu.ts');
+  return withHostTunnelMtu(network, config, io.err);
 }
 
 /** With `--standard`, installs the bundled standard CNI plugins. Returns the paths that it wrote. */
-function installStandard(
+function installStandardIfRequested(
   { command, io }: CommandContext,
   contents: ReadonlyMap<InstallTarget, Uint8Array>,
 ): Result<readonly string[]> {
@@ -221,17 +224,19 @@ function installTargets(
   return ok(targets);
 }
 
-function programTarget(program: keyof typeof programs, folder: string): InstallTarget {
+function programTarget(program: keyof typeof bundledPathsByProgram, folder: string): InstallTarget {
   return { targetPath: join(resolve(folder), program), program, read: () => readProgram(program) };
 }
 
 /** Returns the path of a program that is shipped with the `hedgerow` command, or undefined if it is missing. */
-export function bundledProgramPath(name: keyof typeof programs): string | undefined {
-  const candidates = programs[name].map((path) => fileURLToPath(new URL(path, import.meta.url)));
+export function bundledProgramPath(name: keyof typeof bundledPathsByProgram): string | undefined {
+  const candidates = bundledPathsByProgram[name].map((path) =>
+    fileURLToPath(new URL(path, import.meta.url)),
+  );
   return candidates.find((path) => existsSync(path));
 }
 
-function readProgram(name: keyof typeof programs): Result<Uint8Array> {
+function readProgram(name: keyof typeof bundledPathsByProgram): Result<Uint8Array> {
   const programPath = bundledProgramPath(name);
   if (programPath !== undefined) {
     const content = readFileSync(programPath);

@@ -12,15 +12,15 @@ import { nodeOptions } from '../config/index.ts';
 import { detectEnvironment, startAdvice } from '../environment.ts';
 import { withFlagNames } from '../flagNames.ts';
 import {
+  addTokenOptions,
+  addWaitOption,
   joinWithRetries,
   parseWaitOption,
   readTokenInput,
-  tokenOptions,
-  waitOption,
 } from '../joining.ts';
 import { printResult } from '../output.ts';
 import { reconnectWithToken } from '../reconnect.ts';
-import { ignoreLiveOption } from './init.ts';
+import { addIgnoreLiveOption } from './init.ts';
 import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {
@@ -35,22 +35,23 @@ export const join: CommandSpec = {
   help: 'join a cluster with a token; pass - to read the token from standard input',
   options: nodeOptions,
   setUp: (command) => {
-    tokenOptions(command);
+    addTokenOptions(command);
     command.option(
       '--if-needed',
       "if this host is already a member, only have it dial the token's addresses",
     );
-    waitOption(command);
-    ignoreLiveOption(command);
+    addWaitOption(command);
+    addIgnoreLiveOption(command);
   },
   async run(context) {
     const { command, io } = context;
     const { ifNeeded = false, tokenFile } = command.opts<Flags>();
     const waitMs = parseWaitOption(command);
     if (!waitMs.ok) return waitMs;
-    const existing = ifNeeded ? await localMembership(context) : ok(undefined);
-    if (!existing.ok) return existing;
-    if (existing.value !== undefined) return printAlreadyMember(context, existing.value);
+    const existingMembership = ifNeeded ? await localMembership(context) : ok(undefined);
+    if (!existingMembership.ok) return existingMembership;
+    if (existingMembership.value !== undefined)
+      return printAlreadyMember(context, existingMembership.value);
     const membership = await requestAdmission(context, {
       token: () => readTokenInput(command, io),
       isFile: tokenFile !== undefined,
@@ -105,7 +106,7 @@ async function requestAdmission(
       const precheck = checkBeforeJoin(context, token);
       if (!precheck.ok) return precheck;
       const joined = await performJoin({ stateDir: config.state, token });
-      return isBrief && !joined.ok ? briefRefusal(joined.error, token) : joined;
+      return isBrief && !joined.ok ? rewordConnectionRefusal(joined.error, token) : joined;
     },
     ...(ifNeeded ? { known: () => localMembership(context) } : {}),
     onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${withFlagNames(why)}`),
@@ -121,7 +122,7 @@ const unreachableHints: Readonly<Record<string, string>> = {
 };
 
 /** Rewords a failed connection with plain addresses. Other refusals are unchanged. */
-async function briefRefusal(error: Refusal, token: string): Promise<Result<never>> {
+async function rewordConnectionRefusal(error: Refusal, token: string): Promise<Result<never>> {
   const { decodeToken } = await import('../../identity/token/index.ts');
   const decoded = decodeToken(token);
   const reason = unreachableHints[error.code];
@@ -226,9 +227,9 @@ export const rejoin: CommandSpec = {
   help: 'join as a new member after forget, leave or damage to the database, and archive the old state; pass - to read the token from standard input',
   options: nodeOptions,
   setUp: (command) => {
-    tokenOptions(command);
-    waitOption(command);
-    ignoreLiveOption(command);
+    addTokenOptions(command);
+    addWaitOption(command);
+    addIgnoreLiveOption(command);
   },
   async run(context) {
     const { config, command, io } = context;
@@ -236,8 +237,8 @@ export const rejoin: CommandSpec = {
     if (!waitMs.ok) return waitMs;
     const { wait, tokenFile } = command.opts<Flags>();
     const token = await readTokenInput(command, io);
-    const usable = await checkToken(token, waitMs.value > 0);
-    if (!usable.ok) return usable;
+    const tokenCheck = await checkToken(token, waitMs.value > 0);
+    if (!tokenCheck.ok) return tokenCheck;
     const status = await callAgent(config.run, 'GET /v1/status');
     if (status.ok) {
       if (status.value.state === 'leaving') return refusal('leaving', 'rejoin', {});

@@ -3,18 +3,18 @@ import { type Result, refuse } from '@hedgerow/core';
 import { readSecret } from '../../integrations/kubernetes/index.ts';
 import { initOptions, nodeOptions, parseDuration } from '../config/index.ts';
 import { printResult } from '../output.ts';
-import { ignoreLiveOption } from './init.ts';
+import { addIgnoreLiveOption } from './init.ts';
 import { ensureCluster } from './kubernetes/founding.ts';
 import { renewedToken } from './kubernetes/renewal.ts';
 import { checkKeyOffline, storeToken, withAuthorityKeyFile } from './kubernetes/secrets.ts';
 import {
+  addSecretOptions,
   type KubernetesSettings,
   readKubernetesSettings,
-  secretOptions,
 } from './kubernetes/settings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const group = 'kubernetes';
+const commandGroup = 'kubernetes';
 
 interface ManageFlags {
   readonly statusFile?: string;
@@ -24,12 +24,12 @@ interface ManageFlags {
 
 /** `hedgerow kubernetes manage` */
 const kubernetesManage: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'manage',
   help: 'create the cluster, keep its join token, operators and pools up to date, and follow the Nodes; runs in a pod, in the foreground',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
-    secretOptions(command);
+    addSecretOptions(command);
     command.option(
       '--status-file <file>',
       'write "ok" or the current problem to this file, for a readiness probe',
@@ -42,7 +42,7 @@ const kubernetesManage: CommandSpec = {
       '--forget-deleted-after <time>',
       'also do the work of "hedgerow controller": forget a member, with a hold-down, once its Node has been absent for this long',
     );
-    ignoreLiveOption(command);
+    addIgnoreLiveOption(command);
   },
   async run(context) {
     const {
@@ -79,20 +79,20 @@ const kubernetesManage: CommandSpec = {
 
 /** `hedgerow kubernetes init` */
 const kubernetesInit: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'init',
   help: 'create a cluster unless one exists, and store its join token in a Secret; runs in a pod',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
-    secretOptions(command);
-    ignoreLiveOption(command);
+    addSecretOptions(command);
+    addIgnoreLiveOption(command);
   },
   async run(context) {
     const settings = readKubernetesSettings(context);
     if (!settings.ok) return settings;
     const cluster = await ensureCluster(context, settings.value);
     if (!cluster.ok) return cluster;
-    if (cluster.value === undefined) return renew(context, settings.value);
+    if (cluster.value === undefined) return renewJoinToken(context, settings.value);
     return printResult(context, cluster.value, ({ network, isFirst }) =>
       isFirst
         ? `Created a new cluster, with this node as its first member: ${network}`
@@ -103,17 +103,17 @@ const kubernetesInit: CommandSpec = {
 
 /** `hedgerow kubernetes renew` */
 const kubernetesRenew: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'renew',
   help: 'store a new join token in the Secret, and make every member an operator; runs in a pod',
-  setUp: secretOptions,
+  setUp: addSecretOptions,
   async run(context) {
     const settings = readKubernetesSettings(context);
-    return settings.ok ? renew(context, settings.value) : settings;
+    return settings.ok ? renewJoinToken(context, settings.value) : settings;
   },
 };
 
-async function renew(
+async function renewJoinToken(
   context: CommandContext,
   settings: KubernetesSettings,
 ): Promise<Result<unknown>> {
@@ -121,8 +121,9 @@ async function renew(
   const secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
   const token = await withAuthorityKeyFile(client, authoritySecret, async (authorityKey) => {
-    const offline = authorityKey === undefined ? await checkKeyOffline(settings) : undefined;
-    if (offline?.ok === false) context.io.err(`warning: ${offline.error.message}`);
+    const offlineKeyCheck =
+      authorityKey === undefined ? await checkKeyOffline(settings) : undefined;
+    if (offlineKeyCheck?.ok === false) context.io.err(`warning: ${offlineKeyCheck.error.message}`);
     return renewedToken(context, { ttlMs, authorityKey });
   });
   if (!token.ok) return token;

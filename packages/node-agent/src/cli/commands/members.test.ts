@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { RevocationPlan } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
-import { authoritiesText, votedText } from './authority.ts';
+import { authoritiesText, voteResultText } from './authority.ts';
 import { keyChangeText, membersText, revocationPlanText, revokedText } from './members.ts';
 import { tokensText } from './tokens.ts';
 
@@ -67,8 +67,8 @@ test('the authority commands show how many members each key admitted, and the re
   const vote = { network: 'n', sequence: 2, authorities: ['Ky'] };
   const said = { admissions: [], revocations: [], properties: [], rulings: [] };
   const plan = { vote, voted: ['Kx'], needed: 2, ...said };
-  expect(votedText(plan, 'Kx')).toMatch(/1 more.*\n.*authority set Ky/);
-  expect(votedText(plan, 'Ky')).toMatch(/now: Ky$/);
+  expect(voteResultText(plan, 'Kx')).toMatch(/1 more.*\n.*authority set Ky/);
+  expect(voteResultText(plan, 'Ky')).toMatch(/now: Ky$/);
 });
 
 test('the member list does not call a host unreachable if it needs no direct connection', () => {

@@ -7,8 +7,8 @@ import type { KeyChangeReport, MemberReport, RevocationPlan } from '../../contra
 import type { PeerStatus } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { printAnswer } from '../agentCalls.ts';
-import { addAuthorityOptions, loadCurrentAuthority, publish } from '../authority.ts';
-import { readTokenInput, tokenOptions } from '../joining.ts';
+import { addAuthorityOptions, loadCurrentAuthority, publishEntries } from '../authority.ts';
+import { addTokenOptions, readTokenInput } from '../joining.ts';
 import { printMembershipNotice } from '../membershipAdvice.ts';
 import { confirm, printResult } from '../output.ts';
 import { tableWithHeader } from '../text/terminal.ts';
@@ -53,7 +53,7 @@ const memberRevoke: CommandSpec = {
     if (!confirmation.ok) return confirmation;
     const { signAdmission, signRevocation } = await import('@hedgerow/core/entries');
     const { admissions, revocation } = plan.value;
-    const published = await publish(config, [
+    const published = await publishEntries(config, [
       ...admissions.map((body) => signAdmission(signer.value, body)),
       signRevocation(signer.value, revocation),
     ]);
@@ -65,7 +65,7 @@ const memberRevoke: CommandSpec = {
 export const memberCommands: readonly CommandSpec[] = [memberLs, memberRevoke];
 
 /** Prints the member id that this node has, or will have. */
-const key: CommandSpec = {
+const keyCommand: CommandSpec = {
   usage: 'key',
   help: 'print the member id of this host, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
   async run(context) {
@@ -116,13 +116,13 @@ const keyRenew: CommandSpec = {
   group: 'key',
   usage: 'renew [token]',
   help: 'install the current pre-shared key from a new token, on a host that missed a rotation',
-  setUp: tokenOptions,
+  setUp: addTokenOptions,
   async run(context) {
     const { config, command, io } = context;
     const token = await readTokenInput(command, io);
     if (!token.ok) return token;
-    const { renewMember } = await import('../../agent/index.ts');
-    const renewed = renewMember(config.state, token.value);
+    const { applyTokenToMember } = await import('../../agent/index.ts');
+    const renewed = applyTokenToMember(config.state, token.value);
     if (!renewed.ok) return renewed;
     const text = renewed.value
       ? 'Added the pre-shared key of the token to this host. Start the agent: it learns from other hosts which key is current.'
@@ -132,16 +132,18 @@ const keyRenew: CommandSpec = {
 };
 
 /** The `key` commands, in the order of the help. */
-export const keyCommands: readonly CommandSpec[] = [key, keyRotate, keyRenew];
+export const keyCommands: readonly CommandSpec[] = [keyCommand, keyRotate, keyRenew];
 
 /** Text of `member ls`. */
 export function membersText(
   members: readonly MemberReport[],
   peers: readonly Pick<PeerStatus, 'member' | 'apart'>[] = [],
 ): string {
-  const apart = new Set(peers.filter((peer) => peer.apart).map(({ member }) => member));
-  const unconnected = (member: string): string =>
-    apart.has(member) ? 'no direct connection needed' : 'unreachable';
+  const unconnectedByDesign = new Set(
+    peers.filter((peer) => peer.apart).map(({ member }) => member),
+  );
+  const unconnectedText = (member: string): string =>
+    unconnectedByDesign.has(member) ? 'no direct connection needed' : 'unreachable';
   const sortKey = (member: MemberReport): string =>
     `${member.isGone ? 1 : 0} ${member.name || '~'}`;
   const sorted = [...members].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
@@ -150,7 +152,7 @@ export function membersText(
     sorted.map(({ member, name, role, connected, isGone, by, byName }) => [
       name || '(not started yet)',
       role,
-      isGone ? 'left or forgotten' : connected ? 'connected' : unconnected(member),
+      isGone ? 'left or forgotten' : connected ? 'connected' : unconnectedText(member),
       by === undefined ? 'founder' : byName || shortId(by),
       shortId(member),
     ]),

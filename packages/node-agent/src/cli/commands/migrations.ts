@@ -8,11 +8,11 @@ import { printResult } from '../output.ts';
 import { migrationsText, migrationText } from '../text/migrationText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const group = 'migration';
+const commandGroup = 'migration';
 
 /** `hedgerow migration status` */
 const migrationStatus: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'status',
   help: 'show what is fenced in each pool, why, and what is left to do',
   run: (context) =>
@@ -21,7 +21,7 @@ const migrationStatus: CommandSpec = {
 
 /** `hedgerow migration begin` */
 const migrationBegin: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'begin <pool>',
   help: 'fence a pool on all hosts before the first import; a pool that is in use needs an operator',
   setUp: (command) => {
@@ -43,7 +43,7 @@ const migrationBegin: CommandSpec = {
 
 /** `hedgerow migration end` */
 const migrationEnd: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'end [pool]',
   help: 'lift the fence on all hosts, once no machine uses the old allocator; run it on an operator',
   setUp: (command) => {
@@ -81,18 +81,18 @@ const migrationEnd: CommandSpec = {
 
 /** `hedgerow migration release` */
 const migrationRelease: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'release <address...>',
   help: 'stop fencing held addresses of this host; their old containers must have ended',
   async run(context) {
-    const all = await callAgent(context.config.run, 'GET /v1/migrations');
-    if (!all.ok) return all;
+    const migrations = await callAgent(context.config.run, 'GET /v1/migrations');
+    if (!migrations.ok) return migrations;
     const byPool = new Map<string, string[]>();
     for (const text of context.command.args) {
       const parsed = parseAddress(text);
       if (!parsed.ok) return refuse('address', parsed.error.message);
       const address = formatAddress(parsed.value);
-      const holder = all.value.find(({ members }) => members[0]?.held.includes(address));
+      const holder = migrations.value.find(({ members }) => members[0]?.held.includes(address));
       if (holder === undefined) return refuseNotHeld(address);
       byPool.set(holder.pool, [...(byPool.get(holder.pool) ?? []), address]);
     }

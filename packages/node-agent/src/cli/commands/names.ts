@@ -8,18 +8,18 @@ import { printAnswer } from '../agentCalls.ts';
 import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
-const stateText = { served: 'yes', conflict: 'no: two projects claim it' } as const;
+const servedColumnTexts = { served: 'yes', conflict: 'no: two projects claim it' } as const;
 
 /** The part of the status that tells why a name is omitted. */
-interface Circumstances {
+interface OmissionFacts {
   readonly peers: readonly Pick<PeerStatus, 'member' | 'connected' | 'apart'>[];
   readonly notices?: readonly { readonly code: string }[];
 }
 
 /** Returns a function that gives the cause of the state `omitted`, which the agent's list does not include. */
-function omissionCauses(
+function createOmissionExplainer(
   all: readonly DnsName[],
-  { peers, notices = [] }: Circumstances,
+  { peers, notices = [] }: OmissionFacts,
 ): (row: DnsName) => string {
   const keyOf = ({ name, address }: DnsName): string => `${name} ${familyOf(address)}`;
   const served = all.filter(({ state }) => state === 'served');
@@ -40,22 +40,22 @@ function omissionCauses(
 }
 
 /** Text of `names`. */
-export function namesText(all: readonly DnsName[], status: Circumstances): string {
+export function namesText(all: readonly DnsName[], status: OmissionFacts): string {
   if (all.length === 0)
     return 'No container has a name. If names are off on this host, run "hedgerow up --dns on".';
-  const causeOf = omissionCauses(all, status);
+  const causeOf = createOmissionExplainer(all, status);
   const rows = all.map((row) => [
     `${row.name}.${dnsDomain}`,
     row.address,
     row.host,
     row.project ?? '-',
-    row.state === 'omitted' ? `no: ${causeOf(row)}` : stateText[row.state],
+    row.state === 'omitted' ? `no: ${causeOf(row)}` : servedColumnTexts[row.state],
   ]);
   return tableWithHeader(['NAME', 'ADDRESS', 'HOST', 'PROJECT', 'RESOLVES'], rows);
 }
 
 /** `hedgerow names` */
-export const names: CommandSpec = {
+export const namesCommand: CommandSpec = {
   usage: 'names',
   help: 'list the DNS names of containers, with their addresses, hosts and Compose projects',
   async run(context) {

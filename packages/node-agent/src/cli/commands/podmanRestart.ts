@@ -2,13 +2,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, refuse } from '@hedgerow/core';
 import {
+  containerRunsToResume,
   type Exec,
   findWaitingContainers,
-  runsToResume,
   startWaitingContainers,
 } from '../../integrations/restart/podman.ts';
-import { blockAvailability, Retry, tickMs } from '../../integrations/restart/retry.ts';
-import { readRecord, writeRecord } from '../../integrations/restart/shutdownRecord.ts';
+import { blockAvailability, Retry, retryTickMs } from '../../integrations/restart/retry.ts';
+import {
+  readInterruptedRuns,
+  writeInterruptedRuns,
+} from '../../integrations/restart/shutdownRecord.ts';
 import { StartLog } from '../../integrations/restart/startLog.ts';
 import { runProgram } from '../../support/programs.ts';
 import type { CommandSpec } from './types.ts';
@@ -34,13 +37,13 @@ export const podmanRestart: CommandSpec = {
     );
   },
   async run({ config, command }) {
-    const recorded = readRecord(config.state);
-    if (!recorded.ok) return recorded;
+    const restartRecord = readInterruptedRuns(config.state);
+    if (!restartRecord.ok) return restartRecord;
     if (command.opts<{ record?: boolean }>().record) {
-      const runs = await runsToResume(exec, recorded.value);
-      return runs.ok ? writeRecord(config.state, runs.value) : runs;
+      const runs = await containerRunsToResume(exec, restartRecord.value);
+      return runs.ok ? writeInterruptedRuns(config.state, runs.value) : runs;
     }
-    const found = await findWaitingContainers(exec, recorded.value);
+    const found = await findWaitingContainers(exec, restartRecord.value);
     if (!found.ok) return found;
     const { createLog } = await import('../createLog.ts');
     const log = createLog(config.logLevel);
@@ -54,7 +57,7 @@ export const podmanRestart: CommandSpec = {
     const retry = new Retry(() => blockAvailability(config.run), attempt);
     while (waiting.length > 0) {
       await retry.tick();
-      await sleep(tickMs);
+      await sleep(retryTickMs);
     }
     return ok(undefined);
   },

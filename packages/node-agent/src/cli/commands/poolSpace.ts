@@ -4,10 +4,10 @@ import { formatPrefix } from '@hedgerow/core/address';
 import type { Signer } from '@hedgerow/core/crypto';
 import {
   addedPrefixes,
-  checkLengths,
+  checkListLengths,
   poolSettings,
   rangeWarnings,
-  refuseFence,
+  refuseDurableOnlyMigration,
   settingsHelp,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
@@ -16,7 +16,7 @@ import { callAgent } from '../../api/index.ts';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';
 import { badTimeout, waitFor } from '../agentCalls.ts';
-import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
+import { addAuthorityOptions, loadAuthority, publishEntries } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { confirm, printResult, succeedIfUnchanged } from '../output.ts';
 import { hostWarnings, strandedAddressNotes } from '../poolWarnings.ts';
@@ -52,7 +52,7 @@ export const poolAdd: CommandSpec = {
     const { timeout, yes = false, migrating = false } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
-    const lengthCheck = checkLengths(splitSettings(command.args));
+    const lengthCheck = checkListLengths(splitSettings(command.args));
     if (!lengthCheck.ok) return lengthCheck;
     const signer = await loadAuthority(context);
     if (!signer.ok) return signer;
@@ -65,13 +65,13 @@ export const poolAdd: CommandSpec = {
     if (!plan.ok) return succeedIfUnchanged(context, plan);
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
-    if (migrating && pool.durable) return refuseFence();
+    if (migrating && pool.durable) return refuseDurableOnlyMigration();
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
     const { liveAddressWarnings } = await import('../earlierCluster.ts');
     // Only warn of live addresses in the pool. Asking for confirmation would stop scripts.
-    const live = migrating ? [] : await liveAddressWarnings([pool]);
+    const liveWarnings = migrating ? [] : await liveAddressWarnings([pool]);
     for (const note of strandedAddressNotes([pool])) io.err(`note: ${note}`);
-    for (const warning of [...rangeWarnings(pool), ...warnings, ...live])
+    for (const warning of [...rangeWarnings(pool), ...warnings, ...liveWarnings])
       io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
@@ -82,19 +82,19 @@ export const poolAdd: CommandSpec = {
       const fenced = migrating ? await fenceNewPool(config.run, pool) : ok(undefined);
       if (!fenced.ok) return fenced;
       const { signAddition } = await import('@hedgerow/core/entries');
-      const published = await publish(config, [signAddition(signer.value, addition)]);
+      const published = await publishEntries(config, [signAddition(signer.value, addition)]);
       if (!published.ok) return published;
     }
-    const last = await waitFor(fetchPlan, () => false, timeoutMs);
-    if (last.ok) {
+    const additionWait = await waitFor(fetchPlan, () => false, timeoutMs);
+    if (additionWait.ok) {
       return refuse(
         'timeout',
-        `Pool ${pool.name} was requested, but was not added within ${timeout}: it waits ${last.value.waits}. ` +
+        `Pool ${pool.name} was requested, but was not added within ${timeout}: it waits ${additionWait.value.waits}. ` +
           'The request stays active. Run the same command again to keep waiting.',
       );
     }
     // `same` means that the pool now exists. Otherwise another pool may have taken its name or addresses.
-    if (last.error.code !== 'same') return last;
+    if (additionWait.error.code !== 'same') return additionWait;
     return showPool(context, pool.name, 'Added the pool.');
   },
 };
@@ -163,18 +163,18 @@ export async function growPool(
 ): Promise<Result<void>> {
   if (!isAsked) {
     const { signAddition } = await import('@hedgerow/core/entries');
-    const published = await publish(config, [signAddition(signer, addition)]);
+    const published = await publishEntries(config, [signAddition(signer, addition)]);
     if (!published.ok) return published;
   }
   const { name, prefix } = addition.pool;
   const query = { pool: name, prefix, writer: signer.member };
   const fetchPlan = () => callAgent(config.run, 'GET /v1/pools/growth', query);
-  const isReplaced = (plan: GrowthPlan): boolean =>
+  const isGrowthSuperseded = (plan: GrowthPlan): boolean =>
     !plan.isAsked &&
     (plan.before.prefix !== addition.grows || plan.addition.sequence > addition.sequence);
-  const last = await waitFor(fetchPlan, isReplaced, timeoutMs);
+  const last = await waitFor(fetchPlan, isGrowthSuperseded, timeoutMs);
   if (!last.ok) return last.error.code === 'same' ? ok(undefined) : last;
-  if (isReplaced(last.value)) {
+  if (isGrowthSuperseded(last.value)) {
     return refuse(
       'superseded',
       `Another request for pool ${name} replaced this one, and the pool is ${last.value.before.prefix} now. Run the same command again to grow it to ${prefix}.`,

@@ -2,31 +2,31 @@
 
 import { ok, type Result } from '@hedgerow/core';
 import {
-  checkLengths,
+  checkListLengths,
   type PoolProperty,
   poolProperties,
   settingsHelp,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
-import { missingMemberText, totalLabels } from '../../contract/clusterTexts.ts';
+import { missingMemberText, poolTotalLabels } from '../../contract/clusterTexts.ts';
 import type { PoolTotals } from '../../contract/clusterView.ts';
-import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
+import type { DisabledPoolUsage, PoolPlan, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { pinLines } from '../../wording/pins.ts';
-import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
+import { addAuthorityOptions, loadAuthority, publishEntries } from '../authority.ts';
 import { printResult, succeedIfUnchanged } from '../output.ts';
 import { table } from '../text/terminal.ts';
 import { containerText } from './addresses.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const group = 'pool';
+const commandGroup = 'pool';
 
 /** `hedgerow pool ls` */
 const poolLs: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'ls',
   help: 'list the pools with their properties, cluster-wide totals, local allocations that they no longer allow, and what is left in disabled pools',
   async run(context) {
@@ -44,7 +44,7 @@ const poolLs: CommandSpec = {
     const listed = pools.value.map((pool): ListedPool => {
       const totals =
         clusterTotals.ok && clusterTotals.value.find((each) => each.pool === pool.name);
-      const pins = pinsIn(pool.name, status.value.pins);
+      const pins = pinnedBlocksField(pool.name, status.value.pins);
       return { ...withRemainingUsage(pool, nodes.value), ...(totals && { totals }), ...pins };
     });
     return printResult(context, listed, poolsText);
@@ -53,7 +53,7 @@ const poolLs: CommandSpec = {
 
 /** `hedgerow pool set` */
 const poolSet: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'set <pool> <key=value...>',
   help: 'change the properties of a pool on all hosts',
   setUp(command) {
@@ -70,7 +70,7 @@ const poolSet: CommandSpec = {
 
 /** `hedgerow pool disable` */
 const poolDisable: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'disable <pool>',
   help: 'stop allocating from a pool on all hosts; running containers keep their addresses',
   setUp: addAuthorityOptions,
@@ -79,7 +79,7 @@ const poolDisable: CommandSpec = {
 
 /** `hedgerow pool enable` */
 const poolEnable: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'enable <pool>',
   help: 'allocate from a disabled pool again',
   setUp: addAuthorityOptions,
@@ -104,7 +104,7 @@ export async function changePool(
 ): Promise<Result<PoolPlan>> {
   const { config } = context;
   // Check lengths here, because an overlong list would not fit into the request to the agent.
-  const lengthCheck = checkLengths(splitSettings(changes));
+  const lengthCheck = checkListLengths(splitSettings(changes));
   if (!lengthCheck.ok) return lengthCheck;
   const signer = await loadAuthority(context);
   if (!signer.ok) return signer;
@@ -113,7 +113,7 @@ export async function changePool(
   const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
   if (!plan.ok) return plan;
   const { signProperties } = await import('@hedgerow/core/entries');
-  const published = await publish(config, [signProperties(signer.value, plan.value.change)]);
+  const published = await publishEntries(config, [signProperties(signer.value, plan.value.change)]);
   return published.ok ? plan : published;
 }
 
@@ -139,7 +139,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
       ...propertyTexts(pool, ({ listLayout }) => listLayout === 'lines').map(
         (text) => `    ${text}`,
       ),
-      ...rarePropertiesLine(pool),
+      ...advancedPropertiesLine(pool),
       ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
       ...emptyZoneLines(pool).map((line) => `    ${line}`),
       ...remainingUsageLines(pool).map((line) => `    ${line}`),
@@ -154,7 +154,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
 function totalsLines(pools: readonly ListedPool[]): readonly string[] {
   const all = pools.flatMap(({ totals, prefix }) => (totals ? [{ ...totals, prefix }] : []));
   if (all.length === 0) return [];
-  const columns = [['size', 'size'] as const, ...totalLabels];
+  const columns = [['size', 'size'] as const, ...poolTotalLabels];
   const row = (title: string, group: readonly PoolTotals[]): readonly string[] => [
     title,
     ...columns.map(([key]) => `${group.reduce((sum, each) => sum + BigInt(each[key]), 0n)}`),
@@ -216,7 +216,7 @@ function propertyTexts(
  * Formats a pool's rarely used properties as one line. A group of related properties appears only if one of them
  * differs from its default.
  */
-function rarePropertiesLine(pool: PoolReport): readonly string[] {
+function advancedPropertiesLine(pool: PoolReport): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
   const groups = poolProperties.flatMap(({ field, defaultValue, listLayout }) =>
     typeof listLayout === 'object' && (values[field] ?? defaultValue) !== defaultValue
@@ -276,7 +276,7 @@ function withRemainingUsage(pool: PoolReport, nodes: readonly NodeReport[]): Lis
   return { ...pool, remaining: { used, nodes: users, uncounted } };
 }
 
-function pinsIn(pool: string, all: readonly PinStatus[] = []): Pick<ListedPool, 'pins'> {
+function pinnedBlocksField(pool: string, all: readonly PinStatus[] = []): Pick<ListedPool, 'pins'> {
   const pins = all
     .map((each) => ({ ...each, blocks: each.blocks.filter((block) => block.pool === pool) }))
     .filter(({ blocks }) => blocks.length > 0);
@@ -286,7 +286,7 @@ function pinsIn(pool: string, all: readonly PinStatus[] = []): Pick<ListedPool, 
 /** A pool in the output of `pool ls`. */
 interface ListedPool extends PoolReport {
   /** What is still in use of the pool. It is present only for a disabled pool. */
-  readonly remaining?: PoolRemainder;
+  readonly remaining?: DisabledPoolUsage;
   readonly totals?: PoolTotals;
   /** The forgotten members that still pin blocks of the pool. Absent if there are none. */
   readonly pins?: readonly PinStatus[];

@@ -11,7 +11,7 @@ const confirmationWord = 'accept-loss';
 /**
  * Access to the report on blocks that a wipe lost: through the agent or, while that is stopped, its state directory.
  */
-interface LossSource {
+interface LostBlocksAccess {
   report(): Promise<Result<LossReport>>;
   accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
   close(): void;
@@ -30,17 +30,20 @@ export const acceptLoss: CommandSpec = {
     );
   },
   async run(context) {
-    const source = await openLossSource(context);
+    const source = await openLostBlocksAccess(context);
     if (!source.ok) return source;
     try {
-      return await accept(context, source.value);
+      return await acceptLostBlocks(context, source.value);
     } finally {
       source.value.close();
     }
   },
 };
 
-async function accept(context: CommandContext, source: LossSource): Promise<Result<unknown>> {
+async function acceptLostBlocks(
+  context: CommandContext,
+  source: LostBlocksAccess,
+): Promise<Result<unknown>> {
   const { command, io } = context;
   const plan = await source.report();
   if (!plan.ok) return plan;
@@ -58,11 +61,11 @@ async function accept(context: CommandContext, source: LossSource): Promise<Resu
   return accepted.ok ? printResult(context, accepted.value, acceptedLossText) : accepted;
 }
 
-async function openLossSource({ config }: CommandContext): Promise<Result<LossSource>> {
-  const first = await callAgent(config.run, 'GET /v1/run-dir/loss');
-  if (first.ok || first.error.code !== 'agent-down') {
+async function openLostBlocksAccess({ config }: CommandContext): Promise<Result<LostBlocksAccess>> {
+  const agentReport = await callAgent(config.run, 'GET /v1/run-dir/loss');
+  if (agentReport.ok || agentReport.error.code !== 'agent-down') {
     return ok({
-      report: async () => first,
+      report: async () => agentReport,
       accept: (ignoreBlind) =>
         callAgent(config.run, 'POST /v1/run-dir/loss', ignoreBlind ? { ignoreBlind } : {}),
       close: () => undefined,

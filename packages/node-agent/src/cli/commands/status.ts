@@ -14,7 +14,7 @@ import { printResult } from '../output.ts';
 import { waitUntilReady } from '../readiness.ts';
 import { mapText } from '../text/mapText.ts';
 import { statusText } from '../text/statusText.ts';
-import { entryText } from '../text/terminal.ts';
+import { eventLineText } from '../text/terminal.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const watchIntervalMs = 2000;
@@ -118,34 +118,37 @@ export const map: CommandSpec = {
 };
 
 /** How many past events `--follow` prints first. */
-const backlogCount = 10;
+const pastEventsToPrint = 10;
 
-export const events: CommandSpec = {
+export const eventsCommand: CommandSpec = {
   usage: 'events',
   help: 'list the events on this host since its agent started, oldest first',
   setUp: (command) => {
-    command.option('-f, --follow', `print the last ${backlogCount} events, then follow new ones`);
+    command.option(
+      '-f, --follow',
+      `print the last ${pastEventsToPrint} events, then follow new ones`,
+    );
   },
   run: async (context) => {
     const { config, command } = context;
     const pastEvents = await callAgent(config.run, 'GET /v1/events');
     if (!pastEvents.ok) return pastEvents;
     if (command.opts<{ follow?: boolean }>().follow === true)
-      return follow(context, pastEvents.value);
-    for (const entry of pastEvents.value) print(context, entry);
+      return printAndFollowEvents(context, pastEvents.value);
+    for (const entry of pastEvents.value) printEvent(context, entry);
     return ok(undefined);
   },
 };
 
-function follow(
+function printAndFollowEvents(
   context: CommandContext,
   pastEvents: readonly JournalEntry[],
 ): Promise<Result<never>> {
-  const first = Math.max(0, (pastEvents.at(-1)?.number ?? 0) - backlogCount);
-  return followEvents(context.config.run, first, (entry) => print(context, entry));
+  const first = Math.max(0, (pastEvents.at(-1)?.number ?? 0) - pastEventsToPrint);
+  return followEvents(context.config.run, first, (entry) => printEvent(context, entry));
 }
 
 /** Prints one event. With `--json` it is one object on one line, so that a pipe can read events one by one. */
-function print({ config, io }: CommandContext, entry: JournalEntry): void {
-  io.out(config.json ? printableJson(entry) : entryText(entry));
+function printEvent({ config, io }: CommandContext, entry: JournalEntry): void {
+  io.out(config.json ? printableJson(entry) : eventLineText(entry));
 }

@@ -13,12 +13,12 @@ import {
   addAuthorityOptions,
   createAdmission,
   loadCurrentAuthority,
-  publish,
+  publishEntries,
 } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { withFlagNames } from '../flagNames.ts';
 import { printResult } from '../output.ts';
-import { checkSponsorAnswers } from '../sponsors.ts';
+import { checkSomeSponsorAnswers } from '../sponsors.ts';
 import { table } from '../text/terminal.ts';
 import { findTokenTarget } from '../tokenTarget.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -38,7 +38,7 @@ async function existingMember(
 }
 
 /** Returns a line that tells the operator whether the member now has `role`. Only an authority can change a role. */
-async function roleOutcome(
+async function roleOutcomeText(
   config: Config,
   before: MemberReport,
   role: Role,
@@ -59,7 +59,7 @@ async function roleOutcome(
   return `${memberName} now has the role ${role} (was ${before.role}).${tokenNote}`;
 }
 
-const group = 'token';
+const commandGroup = 'token';
 /** A peer id of libp2p with an Ed25519 key. */
 const memberIdPattern = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
 const roles: readonly string[] = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
@@ -83,7 +83,7 @@ async function resolvedFlags({ command, config, io }: CommandContext): Promise<R
 
 /** `hedgerow token create` */
 const tokenCreate: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'create',
   help: 'create a join token and print it',
   setUp: (command) => {
@@ -118,13 +118,18 @@ const tokenCreate: CommandSpec = {
     if (!request.ok) return request;
     const created = await callAgent(config.run, 'POST /v1/tokens', request.value.body);
     if (!created.ok) return created;
-    const before = await existingMember(config, options.value.member);
-    if (!before.ok) return before;
-    const admitted = await publish(config, request.value.admissions);
+    const memberBefore = await existingMember(config, options.value.member);
+    if (!memberBefore.ok) return memberBefore;
+    const admitted = await publishEntries(config, request.value.admissions);
     if (!admitted.ok) return admitted;
-    if (before.value !== undefined)
+    if (memberBefore.value !== undefined)
       io.err(
-        await roleOutcome(config, before.value, options.value.role ?? 'member', isByAuthority),
+        await roleOutcomeText(
+          config,
+          memberBefore.value,
+          options.value.role ?? 'member',
+          isByAuthority,
+        ),
       );
     for (const warning of tokenWarnings(created.value.token).map(withFlagNames))
       io.err(`warning: ${warning}`);
@@ -134,7 +139,7 @@ const tokenCreate: CommandSpec = {
 
 /** `hedgerow token ls` */
 const tokenLs: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'ls',
   help: 'list the tokens created or used on this host, and how many hosts joined with each',
   run: (context) =>
@@ -143,7 +148,7 @@ const tokenLs: CommandSpec = {
 
 /** `hedgerow token revoke` */
 const tokenRevoke: CommandSpec = {
-  group,
+  group: commandGroup,
   usage: 'revoke <id>',
   help: 'revoke a token by its id or id prefix, as "token ls" prints it',
   setUp: (command) =>
@@ -161,7 +166,7 @@ const tokenRevoke: CommandSpec = {
     if (!revoked.ok) return revoked;
     const others = await otherSponsorNames(config, revoked.value);
     if (!others.ok) return others;
-    const scopeText = others.value.length === 0 ? '' : localOnlyText(others.value);
+    const scopeText = others.value.length === 0 ? '' : revokedOnlyHereText(others.value);
     return printResult(context, revoked.value, (token) => `Revoked token ${token.id}${scopeText}`);
   },
 };
@@ -179,7 +184,7 @@ async function otherSponsorNames(
   return ok(acceptedBy.filter((member) => member !== self).map(nameOf));
 }
 
-function localOnlyText(sponsors: readonly string[]): string {
+function revokedOnlyHereText(sponsors: readonly string[]): string {
   return (
     ' on this host only. Other sponsors still accept it: pass --authority-key, or repeat the command on ' +
     `each of ${sponsors.join(', ')}`
@@ -212,7 +217,7 @@ async function revokeEverywhere(
   const { signRevocation } = await import('@hedgerow/core/entries');
   // A token's id is a public key, like a member's, so the same kind of entry revokes both.
   const body = { network: status.value.network, member: token.id, sequence: 1 };
-  const published = await publish(config, [signRevocation(signer, body)]);
+  const published = await publishEntries(config, [signRevocation(signer, body)]);
   if (!published.ok) return published;
   const member = revoked.ok ? revoked.value.member : undefined;
   const stillMemberText =
@@ -245,12 +250,12 @@ function parseTokenOptions(
 }
 
 /** A request to create a token, and the admissions to publish once the agent has accepted that request. */
-interface PreparedRequest {
+interface PreparedTokenRequest {
   readonly body: TokenRequest;
   readonly admissions: readonly SignedEntry[];
 }
 
-function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedRequest {
+function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedTokenRequest {
   return { body: { ...options, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
 }
 
@@ -261,7 +266,7 @@ function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedRequest 
 async function signedRequest(
   context: CommandContext,
   options: TokenWish,
-): Promise<Result<PreparedRequest>> {
+): Promise<Result<PreparedTokenRequest>> {
   const { config } = context;
   const signer = await loadCurrentAuthority(context);
   if (!signer.ok) return signer;
@@ -277,8 +282,10 @@ async function signedRequest(
   if (member === undefined) {
     // Skip the sponsor check on a revoked node, which no member answers. Its agent refuses the token, and says why.
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
-    const usable = isRevoked ? ok(undefined) : await checkSponsorAnswers(config.run, counter, role);
-    if (!usable.ok) return usable;
+    const sponsorCheck = isRevoked
+      ? ok(undefined)
+      : await checkSomeSponsorAnswers(config.run, counter, role);
+    if (!sponsorCheck.ok) return sponsorCheck;
     const bearerSeed = Buffer.from(seedOf(key)).toString('base64');
     return ok({ body: { prepared: { signed, bearer: bearerSeed } }, admissions: [] });
   }

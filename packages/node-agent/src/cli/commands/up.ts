@@ -3,9 +3,9 @@
 import type { Command } from 'commander';
 import { defaultUpMode } from '../../host/network/index.ts';
 import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
-import { tokenOptions, waitOption } from '../joining.ts';
-import { collect } from '../options.ts';
-import { durableFlag } from './departures.ts';
+import { addTokenOptions, addWaitOption } from '../joining.ts';
+import { collectRepeatedFlag } from '../options.ts';
+import { releaseDurableFlag } from './departures.ts';
 import type { CommandSpec } from './types.ts';
 
 /** The options that `up` stores unless the user sets them. */
@@ -16,7 +16,7 @@ const upDefaults: Readonly<Record<string, string>> = {
 };
 
 /** `hedgerow up` sets up this host. It succeeds only if the host is ready for containers. */
-export const up: CommandSpec = {
+export const upCommand: CommandSpec = {
   usage: 'up [token]',
   help: 'set up this host: create a cluster or join one with a token, start the agent, and create a network for each container runtime',
   options: [...initOptions, ...nodeOptions, ...daemonOptions].map((option) => {
@@ -24,21 +24,21 @@ export const up: CommandSpec = {
     return upDefault === undefined ? option : { ...option, otherwise: upDefault };
   }),
   setUp: (command) => {
-    tokenOptions(command);
-    waitOption(command);
-    planOptions(command);
+    addTokenOptions(command);
+    addWaitOption(command);
+    addPlanOptions(command);
   },
   run: async (context) => (await import('./up/index.ts')).bringUp(context),
 };
 
 /** `hedgerow down` undoes `up`. It refuses while containers have addresses. */
-export const down: CommandSpec = {
+export const downCommand: CommandSpec = {
   usage: 'down',
   help: 'leave the cluster, and remove the networks, firewall rules and files that `up` created',
   setUp: (command) =>
-    planOptions(
+    addPlanOptions(
       command
-        .option(...durableFlag)
+        .option(...releaseDurableFlag)
         .option(
           '--force',
           'clean up this host without leaving; the other hosts must then forget it',
@@ -47,14 +47,14 @@ export const down: CommandSpec = {
   run: async (context) => (await import('./up/index.ts')).takeDown(context),
 };
 
-function planOptions(command: Command): void {
+function addPlanOptions(command: Command): void {
   command
     .option('--yes', 'do not ask for confirmation')
     .option('--dry-run', 'print the plan in full, and change nothing')
     .option(
       '--skip <runtime>',
       'do not call or set up docker, podman, containerd or nomad (repeatable)',
-      collect,
+      collectRepeatedFlag,
     )
     .option('--timeout <time>', 'how long each step waits for the agent, such as 30s or 5m', '2m');
 }

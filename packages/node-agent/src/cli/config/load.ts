@@ -35,7 +35,7 @@ interface LoadedConfig {
 }
 
 /** These variables are known, although they set no option. */
-const otherVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN', installedRoutesVariable];
+const nonOptionVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN', installedRoutesVariable];
 
 type RawValues = Record<string, unknown>;
 
@@ -50,26 +50,26 @@ export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
   const explicitFile = sources.file ?? sources.env.HEDGEROW_CONFIG;
   const file = readFileConfig(explicitFile ?? defaultConfigFile, explicitFile !== undefined);
   if (!file.ok) return file;
-  const isDefault = (explicitFile ?? defaultConfigFile) === defaultConfigFile;
-  const stored = isDefault ? readFileConfig(upConfigFile, false) : ok({});
-  if (!stored.ok) return stored;
+  const isDefaultFile = (explicitFile ?? defaultConfigFile) === defaultConfigFile;
+  const upFileValues = isDefaultFile ? readFileConfig(upConfigFile, false) : ok({});
+  if (!upFileValues.ok) return upFileValues;
   const environment = readEnvironment(sources.env);
   const layers = [
-    readLayer(stored.value, (key) => `${key} in ${upConfigFile}`),
-    readLayer(file.value, (key) => `${key} in ${explicitFile ?? defaultConfigFile}`),
-    readLayer(environment.values, envVariableName),
-    readLayer(sources.flags, (key) => `--${key}`),
+    readConfigLayer(upFileValues.value, (key) => `${key} in ${upConfigFile}`),
+    readConfigLayer(file.value, (key) => `${key} in ${explicitFile ?? defaultConfigFile}`),
+    readConfigLayer(environment.values, envVariableName),
+    readConfigLayer(sources.flags, (key) => `--${key}`),
   ];
   const merged = new Map<string, SourcedValue>();
   for (const layer of layers) {
     if (!layer.ok) return layer;
     for (const [key, entry] of layer.value) merged.set(key, entry);
   }
-  const isInstalled = merged.get('routes')?.value === 'installed';
-  if (isInstalled) merged.delete('routes');
+  const usesInstalledRoutes = merged.get('routes')?.value === 'installed';
+  if (usesInstalledRoutes) merged.delete('routes');
   const valid = validate(merged);
   if (!valid.ok) return valid;
-  const config = isInstalled ? withInstalledRoutes(valid.value, sources.env) : valid.value;
+  const config = usesInstalledRoutes ? withInstalledRoutes(valid.value, sources.env) : valid.value;
   return ok({ config, warnings: environment.warnings });
 }
 
@@ -82,7 +82,7 @@ function withInstalledRoutes(config: Config, env: ConfigSources['env']): Config 
  * Reads the options of one configuration source, such as the flags or a file. It refuses if the source gives different
  * values to two names of the same option.
  */
-function readLayer(
+function readConfigLayer(
   values: Readonly<RawValues>,
   describeSource: (key: string) => string,
 ): Result<ReadonlyMap<string, SourcedValue>> {
@@ -114,11 +114,11 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
   // Also replace the no-break spaces of text that was copied from a web page.
   const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');
   let data: unknown;
-  let literal: RawValues;
+  let valuesAsStrings: RawValues;
   try {
     data = parse(yaml);
     // Also parse with the failsafe schema, which has only strings. As numbers, `zone: 01` and `name: 1.10` lose digits.
-    literal = parse(yaml, { schema: 'failsafe', logLevel: 'error' });
+    valuesAsStrings = parse(yaml, { schema: 'failsafe', logLevel: 'error' });
   } catch (error) {
     // Keep only the error's first line. The others quote the file, which could be a secret that was named by mistake.
     const [detail] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
@@ -134,10 +134,10 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
   const raw: RawValues = {};
   for (const [key, value] of Object.entries(data)) {
     const option = allOptions.find((spec) => normalizeKey(spec.key) === normalizeKey(key));
-    if (option === undefined) return { ok: false, error: unknownKey(key, path) };
+    if (option === undefined) return { ok: false, error: unknownKeyRefusal(key, path) };
     if (value === null) continue;
     if (option.key in raw) return refuse('config', `${path} sets ${option.key} twice. Remove one.`);
-    const rawValue = option.kind === 'count' ? value : (literal[key] ?? value);
+    const rawValue = option.kind === 'count' ? value : (valuesAsStrings[key] ?? value);
     raw[option.key] =
       option.kind === 'list' && typeof rawValue === 'string' ? [rawValue] : rawValue;
   }
@@ -149,7 +149,7 @@ function normalizeKey(key: string): string {
   return key.toLowerCase().replace(/[-_]/g, '');
 }
 
-/** The values in a file by option key. Only a file that the user has `mustExist` must exist. */
+/** The values in a file by option key. A missing file is an error only with `mustExist`. */
 export function readFileConfig(path: string, mustExist: boolean): Result<RawValues> {
   try {
     return parseConfigFile(readInputText(path, 'configuration file'), path);
@@ -160,7 +160,7 @@ export function readFileConfig(path: string, mustExist: boolean): Result<RawValu
   }
 }
 
-function unknownKey(key: string, path: string): Refusal {
+function unknownKeyRefusal(key: string, path: string): Refusal {
   const keys = allOptions.map((spec) => spec.key);
   const guess = suggest(key, keys);
   const hint = guess === undefined ? `Known keys: ${keys.join(', ')}.` : `Did you mean "${guess}"?`;
@@ -175,11 +175,11 @@ function readEnvironment(env: ConfigSources['env']): {
   const values: RawValues = {};
   const warnings: string[] = [];
   for (const [variable, text] of Object.entries(env)) {
-    if (!variable.startsWith('HEDGEROW_') || otherVariables.includes(variable)) continue;
+    if (!variable.startsWith('HEDGEROW_') || nonOptionVariables.includes(variable)) continue;
     if (text === undefined || text === '') continue;
     const option = byVariable.get(variable);
     if (option === undefined) {
-      const guess = suggest(variable.toLowerCase(), [...byVariable.keys()].map(lower));
+      const guess = suggest(variable.toLowerCase(), [...byVariable.keys()].map(lowerCase));
       const hint = guess === undefined ? '' : ` Did you mean ${guess.toUpperCase()}?`;
       warnings.push(`Ignored ${variable}: no option has that name.${hint}`);
       continue;
@@ -189,7 +189,7 @@ function readEnvironment(env: ConfigSources['env']): {
   return { values, warnings };
 }
 
-function lower(text: string): string {
+function lowerCase(text: string): string {
   return text.toLowerCase();
 }
 

@@ -24,8 +24,8 @@ import { defaultListen } from '../../transport/agentAddress.ts';
 import { defaultStateDir } from './paths.ts';
 import * as types from './values.ts';
 
-/** The agent's options that have the same name in `Config`, and have a default. `OptionalKey` lists those without one. */
-type DefaultedKey =
+/** The agent's options that have the same name in `Config`, and have a default. `AgentKeyWithoutDefault` lists those without one. */
+type AgentKeyWithDefault =
   | 'listen'
   | 'advertise'
   | 'name'
@@ -33,7 +33,7 @@ type DefaultedKey =
   | 'routes'
   | 'leakCollection'
   | 'tuning';
-type OptionalKey =
+type AgentKeyWithoutDefault =
   | 'preserveSource'
   | 'forwarding'
   | 'dns'
@@ -44,14 +44,14 @@ type OptionalKey =
 
 /** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
 export interface Config
-  extends Required<Pick<AgentOptions, DefaultedKey>>,
-    Pick<AgentOptions, OptionalKey | keyof typeof routingLimits> {
+  extends Required<Pick<AgentOptions, AgentKeyWithDefault>>,
+    Pick<AgentOptions, AgentKeyWithoutDefault | keyof typeof routingLimits> {
   readonly state: string;
   readonly run: string;
   readonly logLevel: types.LogLevel;
   readonly json: boolean;
   readonly offlineBlocks?: number | 'auto';
-  readonly newCluster: NewCluster;
+  readonly newCluster: NewClusterOptions;
   readonly nodeAddress: readonly string[];
   readonly peer: readonly string[];
   readonly http: string | undefined;
@@ -63,7 +63,7 @@ export interface Config
 }
 
 /** What `init` creates. */
-interface NewCluster {
+interface NewClusterOptions {
   readonly pools: readonly string[];
   readonly cluster: string;
   readonly founders?: string;
@@ -75,7 +75,7 @@ interface NewCluster {
  * Ties an option to one field of `Group`, so that the compiler checks the option's value type and default against that
  * field. A list option is empty by default.
  */
-type FieldBinding<Group, Path extends string = ''> = {
+type OptionFieldBinding<Group, Path extends string = ''> = {
   [Name in keyof Group & string]: types.ValueType<Group[Name]> & {
     readonly field: `${Path}${Name}`;
     readonly default?: Group[Name];
@@ -93,12 +93,12 @@ export type OptionSpec = {
   /** The option of `createAgent` that gets the value. `tuning` is passed as a whole. */
   readonly agent?: keyof AgentOptions;
 } & (
-  | FieldBinding<Config>
-  | FieldBinding<NewCluster, 'newCluster.'>
-  | FieldBinding<Tuning, 'tuning.'>
+  | OptionFieldBinding<Config>
+  | OptionFieldBinding<NewClusterOptions, 'newCluster.'>
+  | OptionFieldBinding<Tuning, 'tuning.'>
 );
 
-const maxHostName = 253;
+const maxHostNameLength = 253;
 
 /** Options that every command takes. */
 export const commonOptions: readonly OptionSpec[] = [
@@ -178,7 +178,7 @@ export const nodeOptions: readonly OptionSpec[] = [
     key: 'listen',
     ...types.list(
       'multiaddr',
-      z.array(types.multiaddr, 'must be a list, such as [0.0.0.0:4710]').min(1),
+      z.array(types.multiaddrSchema, 'must be a list, such as [0.0.0.0:4710]').min(1),
     ),
     help: 'address to listen on for other hosts, as HOST:PORT or a multiaddr (repeatable)',
     default: defaultListen,
@@ -187,7 +187,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'advertise',
-    ...types.announcedList('multiaddr', types.multiaddr),
+    ...types.announcedList('multiaddr', types.multiaddrSchema),
     help: 'address that other hosts connect to and tokens contain, as HOST:PORT or a multiaddr (repeatable)',
     otherwise: 'every routable address of this host',
     field: 'advertise',
@@ -195,7 +195,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'name',
-    ...types.label('name', maxHostName),
+    ...types.label('name', maxHostNameLength),
     help: 'display name of this host',
     otherwise: 'the host name',
     default: '',
@@ -224,7 +224,7 @@ export const nodeOptions: readonly OptionSpec[] = [
 export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'peer',
-    ...types.list('multiaddr', z.array(types.multiaddr)),
+    ...types.list('multiaddr', z.array(types.multiaddrSchema)),
     help: 'address of a host to connect to if all known addresses are outdated, as HOST:PORT or a multiaddr (repeatable)',
     field: 'peer',
     agent: 'peers',
@@ -365,7 +365,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'rejoin',
     ...types.singleValueType('file', z.string()),
-    normalize: types.unlessOff,
+    normalize: types.undefinedIfOff,
     help: 'if this host is forgotten, rejoin with the token in this file once its containers have stopped',
     field: 'rejoin',
   },
@@ -393,7 +393,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'forget-after',
     ...types.durationType,
-    normalize: types.unlessOff,
+    normalize: types.undefinedIfOff,
     help: 'stop allocating after this long without a quorum; on an operator host, also forget hosts that have been unreachable for this long, which is unsafe if they still run containers',
     otherwise: 'off',
     field: 'forgetAfterMs',

@@ -5,9 +5,9 @@ import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { allOptions, type Config, type OptionSpec } from './options.ts';
 
-type Values = Record<string, unknown>;
+type OptionValues = Record<string, unknown>;
 
-const primaryOptions = allOptions.filter(({ sameAs }) => sameAs === undefined);
+const nonAliasOptions = allOptions.filter(({ sameAs }) => sameAs === undefined);
 
 function schemaOf(option: OptionSpec): z.ZodType {
   const schema: z.ZodType = option.schema;
@@ -18,8 +18,8 @@ function schemaOf(option: OptionSpec): z.ZodType {
 /**
  * The schema of all options, by their keys in the configuration file. Unknown keys are refused before it is applied.
  */
-export const fileSchema: z.ZodType<Values> = z
-  .strictObject(Object.fromEntries(primaryOptions.map((option) => [option.key, schemaOf(option)])))
+export const fileSchema: z.ZodType<OptionValues> = z
+  .strictObject(Object.fromEntries(nonAliasOptions.map((option) => [option.key, schemaOf(option)])))
   .superRefine((file, context) => {
     for (const { key, message } of findConflicts(file)) {
       context.addIssue({ code: 'custom', path: [key], message });
@@ -27,21 +27,21 @@ export const fileSchema: z.ZodType<Values> = z
   });
 
 /** Puts each value that `fileSchema` yields into its field. */
-export function toConfig(file: Values): Config {
+export function toConfig(file: OptionValues): Config {
   const disabledByDefault = { http: undefined, ui: undefined, rejoin: undefined };
-  const config: Values = { ...disabledByDefault, newCluster: {}, tuning: {} };
-  for (const { key, field } of primaryOptions) {
+  const config: OptionValues = { ...disabledByDefault, newCluster: {}, tuning: {} };
+  for (const { key, field } of nonAliasOptions) {
     if (file[key] === undefined) continue;
     const [outer = '', inner] = field.split('.');
     if (inner === undefined) config[outer] = file[key];
-    else (config[outer] as Values)[inner] = file[key];
+    else (config[outer] as OptionValues)[inner] = file[key];
   }
   return config as unknown as Config;
 }
 
 /** The options of `createAgent`. Empty values are left to the agent's defaults. */
 export function toAgentOptions(config: Config): AgentOptions {
-  const entries = primaryOptions.flatMap(({ field, agent }): unknown[][] => {
+  const entries = nonAliasOptions.flatMap(({ field, agent }): unknown[][] => {
     const value = config[field as keyof Config] ?? '';
     if (agent === 'offlineBlocks' && value === 'auto') return [['autoOfflineBlocks', true]];
     const isEmpty = value === '' || (Array.isArray(value) && value.length === 0);
@@ -51,17 +51,17 @@ export function toAgentOptions(config: Config): AgentOptions {
 }
 
 /** The options that constrain each other. Times are in milliseconds. */
-type RelatedOptions = Partial<
+type InterdependentOptions = Partial<
   Record<'heartbeat' | 'reclaim-delay' | 'forget-after' | 'low-free' | 'high-free', number>
 >;
 
 /** A conflict between two options, reported for the first of them that is set. */
 interface OptionConflict {
-  readonly key: keyof RelatedOptions;
+  readonly key: keyof InterdependentOptions;
   readonly message: string;
 }
 
-function findConflicts(options: RelatedOptions): readonly OptionConflict[] {
+function findConflicts(options: InterdependentOptions): readonly OptionConflict[] {
   const { heartbeatMs, reclaimMs, lowFree, highFree } = defaultTuning;
   const { heartbeat = heartbeatMs, 'reclaim-delay': delay = reclaimMs } = options;
   const { 'low-free': low = lowFree, 'high-free': high = highFree } = options;

@@ -48,8 +48,8 @@ function isMultiaddr(text: string): boolean {
   }
 }
 
-const directory = z.string().refine(isAbsolute, 'must be an absolute path');
-export const multiaddr: z.ZodType<string> = z
+const directorySchema = z.string().refine(isAbsolute, 'must be an absolute path');
+export const multiaddrSchema: z.ZodType<string> = z
   .string()
   .max(256, 'must have at most 256 characters')
   .refine(
@@ -64,7 +64,7 @@ export const address: z.ZodType<string> = z.string().transform((text, context) =
   return z.NEVER;
 });
 /** The schema of a host and port to listen on. A port without a host means all interfaces. */
-const endpoint = z
+const endpointSchema = z
   .string()
   .regex(
     /^(\[[0-9a-f:]+\]|[^\s:]*):\d{1,5}$/i,
@@ -72,7 +72,7 @@ const endpoint = z
   )
   .refine((text) => !(Number(text.split(':').at(-1)) > 65_535), 'must have a port from 0 to 65535');
 /** The schema of a duration such as `5s`, which yields milliseconds. */
-const duration = z.string('must be a duration, such as 5s').transform((text, context) => {
+const durationSchema = z.string('must be a duration, such as 5s').transform((text, context) => {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 1000) return ms;
   context.addIssue('must be a duration of at least 1s with a unit, such as 90s, 5m or 1h30m');
@@ -112,35 +112,37 @@ export function announcedList(value: string, entry: z.ZodType<string>): ValueTyp
   return list(value, z.array(entry).max(64, 'must have at most 64 entries'));
 }
 
-export const stateDirectory: ValueType<string> = singleValueType('dir', directory);
+export const stateDirectory: ValueType<string> = singleValueType('dir', directorySchema);
 export const runDirectory: ValueType<string> = singleValueType(
   'dir',
-  directory.refine((path) => Buffer.byteLength(path) <= maxRunDirBytes, { error: tooLongText }),
+  directorySchema.refine((path) => Buffer.byteLength(path) <= maxRunDirBytes, {
+    error: tooLongText,
+  }),
 );
-export const durationType: ValueType<number> = singleValueType('time', duration);
+export const durationType: ValueType<number> = singleValueType('time', durationSchema);
 export const holdDown: ValueType<number> = singleValueType(
   'time',
-  duration.refine(
+  durationSchema.refine(
     (ms) => ms >= minHoldDownMs,
     `must be at least ${minHoldDownMs / 1000}s: the plugin stops allocating when the agent has been silent for half of the hold-down`,
   ),
 );
 export const listener: ValueType<string> = {
-  ...singleValueType('host:port', endpoint),
+  ...singleValueType('host:port', endpointSchema),
   normalize: normalizeEndpoint,
 };
 export const onOff: ValueType<'on' | 'off'> = {
   ...singleValueType('mode', z.enum(['on', 'off'])),
-  normalize: onOrOff,
+  normalize: normalizeOnOff,
 };
 export const forwarding: ValueType<'on' | 'accept' | 'off'> = {
   ...singleValueType('mode', z.enum(['on', 'accept', 'off'])),
-  normalize: onOrOff,
+  normalize: normalizeOnOff,
 };
 export const logLevel: ValueType<LogLevel> = {
   ...singleValueType('level', z.enum(['debug', 'info', 'warn', 'error', 'silent'])),
   normalize: (text) =>
-    unlessOff(text)
+    undefinedIfOff(text)
       ?.toLowerCase()
       .replace(/(?<=^warn)ing$/, '') ?? 'silent',
 };
@@ -152,13 +154,13 @@ export function parseBoolean(value: unknown): boolean | undefined {
   return /^(0|false|no|off|none|disabled?)$/i.test(text) ? false : undefined;
 }
 
-function onOrOff(text: string): string {
+function normalizeOnOff(text: string): string {
   const isOn = parseBoolean(text);
   return isOn === undefined ? text : isOn ? 'on' : 'off';
 }
 
 /** Returns the text, or undefined if it is a word such as `off`, which turns the option off. */
-export function unlessOff(text: string): string | undefined {
+export function undefinedIfOff(text: string): string | undefined {
   return parseBoolean(text) === false && text !== '0' ? undefined : text;
 }
 
@@ -196,7 +198,7 @@ function canonicalList(
 }
 
 function normalizeEndpoint(text: string): string | undefined {
-  if (text === '' || unlessOff(text) === undefined) return undefined;
+  if (text === '' || undefinedIfOff(text) === undefined) return undefined;
   return text.replace(/^http:\/\/(.*?)\/?$/i, '$1');
 }
 

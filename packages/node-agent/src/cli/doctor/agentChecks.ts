@@ -4,13 +4,13 @@ import { finding, riskOf } from '@hedgerow/core/internal/diagnostics';
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { plural, timeText } from '../../support/text.ts';
+import { plural, roundedDurationText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
-import { type Finding, fault, okFinding, skipped, toFinding } from './findings.ts';
+import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const minFreeBytes = 100 * 1024 * 1024;
-const minFreeFiles = 10_000;
+const minFreeInodes = 10_000;
 /** A small file system, such as /run on a host with 1 GB, needs only this share of its size free. */
 const minFreeShare = 0.1;
 
@@ -32,27 +32,31 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   if (status === undefined) {
     const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
     if (agent.startCommand !== undefined)
-      return [fault('agent-down', 'stopped', { command: agent.startCommand, ...downDetails })];
+      return [
+        faultFinding('agent-down', 'stopped', { command: agent.startCommand, ...downDetails }),
+      ];
     const detail = agent.problem ?? 'The agent is not responding.';
-    return [fault('agent-down', 'no-answer', { detail, ...downDetails })];
+    return [faultFinding('agent-down', 'no-answer', { detail, ...downDetails })];
   }
   const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
   const slow = noticesOf(status).host.filter(({ code }) => code === 'slow');
   const faults = [
     ...allocationFaults(status, agent),
-    ...(status.state === 'isolated' && !hasOnlyNames ? [fault('peer', 'isolated', {})] : []),
+    ...(status.state === 'isolated' && !hasOnlyNames ? [faultFinding('peer', 'isolated', {})] : []),
     ...unreachableSpaceFaults(status, agent),
     ...status.alarms.map((alarm) => toFinding('problem', alarm)),
     ...status.waiting.filter(({ code }) => !codesCheckedElsewhere.has(code)).map(waitingFinding),
     ...slow.map((each) => toFinding('warning', each)),
   ];
   if (status.version !== version) {
-    faults.push(fault('version', 'agent', { version: status.version, ownVersion: version }));
+    faults.push(faultFinding('version', 'agent', { version: status.version, ownVersion: version }));
   }
-  const healthy = okFinding(`${status.name} is ${status.state}, up ${timeText(status.upMs)}`);
+  const healthy = okFinding(
+    `${status.name} is ${status.state}, up ${roundedDurationText(status.upMs)}`,
+  );
   const disabled = status.pools
     .filter((pool) => pool.disabled === true)
-    .map(({ name }) => fault('pool-disabled', 'disabled', { pool: name }));
+    .map(({ name }) => faultFinding('pool-disabled', 'disabled', { pool: name }));
   return [...(faults.length > 0 ? faults : [healthy]), ...disabled];
 }
 
@@ -79,7 +83,7 @@ export function checkDirectories({
 }: Facts): readonly Finding[] {
   const creators = { state: '"hedgerow up"', run: 'the agent' };
   return [
-    ...(isUpUnfinished ? [fault('up-unfinished', 'interrupted', {})] : []),
+    ...(isUpUnfinished ? [faultFinding('up-unfinished', 'interrupted', {})] : []),
     ...checkDirectory('state directory', config.state, state, creators.state),
     ...checkDirectory('run directory', config.run, run, creators.run),
   ];
@@ -92,30 +96,30 @@ function checkDirectory(
   creator: string,
 ): readonly Finding[] {
   if (directoryProblem !== undefined)
-    return [fault('directory', 'unusable', { detail: directoryProblem })];
+    return [faultFinding('directory', 'unusable', { detail: directoryProblem })];
   if (!exists)
-    return [skipped(`the ${what} ${path} does not exist yet: ${creator} will create it`)];
-  const { freeBytes = minFreeBytes, freeFiles = minFreeFiles } = disk ?? {};
+    return [skippedFinding(`the ${what} ${path} does not exist yet: ${creator} will create it`)];
+  const { freeBytes = minFreeBytes, freeFiles = minFreeInodes } = disk ?? {};
   const { totalBytes = Infinity, totalFiles = Infinity } = disk ?? {};
   const lacksBytes = freeBytes < Math.min(minFreeBytes, minFreeShare * totalBytes);
-  const lacksFiles = freeFiles < Math.min(minFreeFiles, minFreeShare * totalFiles);
+  const lacksFiles = freeFiles < Math.min(minFreeInodes, minFreeShare * totalFiles);
   if (!lacksBytes && !lacksFiles) return [okFinding(`${what} ${path}`)];
   const freeText = lacksFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
   const cause = freeBytes === 0 || freeFiles === 0 ? 'full' : 'nearly-full';
-  return [fault('directory', cause, { what, path, left: freeText })];
+  return [faultFinding('directory', cause, { what, path, left: freeText })];
 }
 
 /** Checks that a running agent listens on its ports, and that they are free otherwise. */
 export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
   return ports.map(({ address, answers, lacksIpv6 }) => {
-    if (lacksIpv6) return skipped(`${address} is untested, because IPv6 is off on lo`);
+    if (lacksIpv6) return skippedFinding(`${address} is untested, because IPv6 is off on lo`);
     if (agent.status !== undefined) {
       return answers
         ? okFinding(`the agent listens on ${address}`)
-        : fault('port', 'closed', { address });
+        : faultFinding('port', 'closed', { address });
     }
     if (!answers) return okFinding(`${address} is free for the agent`);
-    return fault('port', 'in-use', { address });
+    return faultFinding('port', 'in-use', { address });
   });
 }
 
@@ -123,14 +127,14 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
 export function checkPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
   if (agent.status === undefined && dialAttempts.length === 0) {
-    return [skipped('the addresses of other hosts are known only while the agent runs')];
+    return [skippedFinding('the addresses of other hosts are known only while the agent runs')];
   }
   if (dialAttempts.length === 0) {
     const silent = others.filter(({ state }) => state === 'silent');
     const detail = 'it announces no address';
     if (silent.length > 0)
       return silent.map(({ name, member }) =>
-        fault('peer', 'unreachable', { target: name || member, detail }),
+        faultFinding('peer', 'unreachable', { target: name || member, detail }),
       );
     return [
       okFinding(others.length === 0 ? 'no other host is known' : 'all other hosts are connected'),
@@ -138,9 +142,9 @@ export function checkPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
   }
   return dialAttempts.map(({ name, address, problem: why }) => {
     const target = name === '' ? address : `${name} at ${address}`;
-    if (why !== undefined) return fault('peer', 'unreachable', { target, detail: why });
+    if (why !== undefined) return faultFinding('peer', 'unreachable', { target, detail: why });
     if (agent.status === undefined) return okFinding(`${target} answers`);
-    return fault('peer', 'not-connected', { target, detail: lastDialError(agent, name) });
+    return faultFinding('peer', 'not-connected', { target, detail: lastDialError(agent, name) });
   });
 }
 
@@ -156,33 +160,34 @@ function lastDialError({ status, nodes = [] }: Facts['agent'], name: string): st
 /** Compares the members' clocks, which decide when tokens expire. */
 export function checkClocks({ agent }: Facts): readonly Finding[] {
   const reporting = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
-  if (reporting.length === 0) return [skipped('no other host has reported its time')];
+  if (reporting.length === 0) return [skippedFinding('no other host has reported its time')];
   const skewed = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
   if (skewed.length === 0)
     return [okFinding(`the clock agrees with that of ${plural(reporting.length, 'other host')}`)];
   const offsets = skewed.map(({ name, told }) => {
     const clockAheadMs = told?.clockAheadMs ?? 0;
-    return `${name} is ${timeText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
+    return `${name} is ${roundedDurationText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
   });
   // The majority decides which clock is wrong. This node's own clock counts too, so two hosts always tie.
   const agreeingClockCount = reporting.length - skewed.length + 1;
-  if (skewed.length === agreeingClockCount) return [fault('clock', 'undecided', { offsets })];
-  return [fault('clock', 'skewed', { offsets, isOwn: skewed.length > agreeingClockCount })];
+  if (skewed.length === agreeingClockCount)
+    return [faultFinding('clock', 'undecided', { offsets })];
+  return [faultFinding('clock', 'skewed', { offsets, isOwn: skewed.length > agreeingClockCount })];
 }
 
 /** Waiting codes under which a node opens no block. */
-const blockingCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
+const noNewBlockWaitCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
 
 /** Why new containers get no address. Empty if they do. */
 function allocationFaults(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
   const { hasOpenBlock, waiting } = status;
   const hasPlan = status.recovery !== undefined;
-  if (unconfirmed === true) return [fault('no-allocation', 'unconfirmed', { hasPlan })];
-  if (hasOpenBlock === false && waiting.some(({ code }) => blockingCodes.has(code)))
-    return [fault('no-allocation', 'no-block', { hasPlan })];
+  if (unconfirmed === true) return [faultFinding('no-allocation', 'unconfirmed', { hasPlan })];
+  if (hasOpenBlock === false && waiting.some(({ code }) => noNewBlockWaitCodes.has(code)))
+    return [faultFinding('no-allocation', 'no-block', { hasPlan })];
   return waiting
     .filter(({ code, args }) => code === 'space' && args?.free === 0)
-    .map(({ pool = '' }) => fault('no-allocation', 'no-address', { pool, hasPlan }));
+    .map(({ pool = '' }) => faultFinding('no-allocation', 'no-address', { pool, hasPlan }));
 }
 
 /** Reports the space that is still owned by members that the recovery plan says to forget. */
@@ -203,7 +208,9 @@ function unreachableSpaceFaults(
     byPool.set(pool, (byPool.get(pool) ?? 0) + addresses);
   if (byPool.size === 0) return [];
   const pools = Object.fromEntries(byPool);
-  return [fault('space-unreachable', 'held', { count: holders.length, pools, hasPlan: true })];
+  return [
+    faultFinding('space-unreachable', 'held', { count: holders.length, pools, hasPlan: true }),
+  ];
 }
 
 /** Checks whether membership depends on one node or one key. */
@@ -223,7 +230,7 @@ export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
     ({ code }) => !code?.startsWith('dns-') && code !== 'disk-full' && code !== 'slow',
   );
   if (warnings.length > 0) return warnings.map((each) => toFinding('warning', each));
-  if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
+  if (pools.length === 0) return [skippedFinding('the pools are unknown until an agent runs')];
   return [okFinding('no pool overlaps another network of this host')];
 }
 

@@ -3,7 +3,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status, TunnelStatus } from '../../contract/status.ts';
 import { checkAgent } from './agentChecks.ts';
-import { checks, diagnose } from './diagnose.ts';
+import { allChecks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';
 import type { Facts, NetworkFacts } from './facts.ts';
 import { parseIptables } from './firewall/iptables.ts';
@@ -439,7 +439,7 @@ test('every check of doctor passes on a healthy host', () => {
 
 describe('the findings of doctor:', () => {
   test.each(cases)('the check %s reports the expected finding for %j', (name, change, expected) => {
-    const found = checks[name]?.({ ...well, ...change }) ?? [];
+    const found = allChecks[name]?.({ ...well, ...change }) ?? [];
     const said = found.map(({ level, message, todo }) => `${level} ${message} do: ${todo ?? ''}`);
     expect(
       said.find((text) => expected.test(text)),
@@ -448,7 +448,7 @@ describe('the findings of doctor:', () => {
   });
 
   test('every check has a test case', () => {
-    expect(new Set(cases.map(([name]) => name))).toEqual(new Set(Object.keys(checks)));
+    expect(new Set(cases.map(([name]) => name))).toEqual(new Set(Object.keys(allChecks)));
   });
 });
 
@@ -584,16 +584,19 @@ test.each([
   ['ACCEPT', '-s 192.0.2.9/32 -j DROP', 'no-answer'],
   ['DROP', '-p udp -m multiport --dports 53,4000:5000 -j ACCEPT', 'no-answer'],
   ['DROP', '-s 192.0.2.0/24 -j ACCEPT', 'no-answer'],
-])('doctor blames ufw for an unanswered tunnel probe only if it blocks the port: policy %s, rule %s', (policy, rule, cause) => {
-  const rules = `-P INPUT ${policy}\n-N ufw-user-input\n-A ufw-user-input ${rule}`;
-  const findings = checks['routes']?.({
-    ...well,
-    agent: { status: { ...status, routes: 'vxlan', tunnel: { port: 4710 } as TunnelStatus } },
-    probes: [{ name: 'birch', mode: 'vxlan', port: 4710, addresses: ['10.0.1.2'], answered: [] }],
-    firewall: [parseIptables('iptables', rules)],
-  });
-  expect(findings).toMatchObject([{ cause }]);
-});
+])(
+  'doctor blames ufw for an unanswered tunnel probe only if it blocks the port: policy %s, rule %s',
+  (policy, rule, cause) => {
+    const rules = `-P INPUT ${policy}\n-N ufw-user-input\n-A ufw-user-input ${rule}`;
+    const findings = allChecks['routes']?.({
+      ...well,
+      agent: { status: { ...status, routes: 'vxlan', tunnel: { port: 4710 } as TunnelStatus } },
+      probes: [{ name: 'birch', mode: 'vxlan', port: 4710, addresses: ['10.0.1.2'], answered: [] }],
+      firewall: [parseIptables('iptables', rules)],
+    });
+    expect(findings).toMatchObject([{ cause }]);
+  },
+);
 
 test('the diagnosis at the end of up warns of a container runtime that cannot be used', () => {
   const runtime = {

@@ -16,7 +16,7 @@ import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import { checkNames } from './dns.ts';
 import { checkDuplicates } from './duplicates.ts';
 import type { Facts } from './facts.ts';
-import type { Diagnosed, Finding } from './findings.ts';
+import type { Finding, FindingWithCheckName } from './findings.ts';
 import { checkSavedRulesets } from './firewall/savedRuleset.ts';
 import { checkTransit } from './firewall/transit.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
@@ -40,7 +40,7 @@ const agentChecks: Readonly<Record<string, Check>> = {
 };
 
 /** The checks by name, ordered so that the prerequisites of a feature are checked before the feature. */
-export const checks: Readonly<Record<string, Check>> = {
+export const allChecks: Readonly<Record<string, Check>> = {
   ...agentChecks,
   pools: checkOverlaps,
   addresses: checkDuplicates,
@@ -63,21 +63,26 @@ export const checks: Readonly<Record<string, Check>> = {
 export interface Diagnosis {
   readonly problems: number;
   readonly warnings: number;
-  readonly findings: readonly Diagnosed[];
+  readonly findings: readonly FindingWithCheckName[];
   /** The agent's recovery plan. Absent if there is none. */
   readonly recovery?: readonly RecoveryStatus[];
 }
 
-const order: readonly Finding['level'][] = ['problem', 'warning', 'skipped', 'ok'];
+const levelOrder: readonly Finding['level'][] = ['problem', 'warning', 'skipped', 'ok'];
 
 /** Runs all checks, and sorts the most severe findings first. */
 export function diagnose(facts: Facts): Diagnosis {
   const { status } = facts.agent;
   const hasOnlyNames = status?.sharedNames !== undefined && status.pools.length === 0;
-  const found = Object.entries(hasOnlyNames ? agentChecks : checks).flatMap(([check, runCheck]) =>
-    runCheck(facts).map(
-      (finding): Diagnosed => ({ check, ...finding, message: withFlagNames(finding.message) }),
-    ),
+  const found = Object.entries(hasOnlyNames ? agentChecks : allChecks).flatMap(
+    ([check, runCheck]) =>
+      runCheck(facts).map(
+        (finding): FindingWithCheckName => ({
+          check,
+          ...finding,
+          message: withFlagNames(finding.message),
+        }),
+      ),
   );
   const count = (level: Finding['level']): number =>
     found.filter((finding) => finding.level === level).length;
@@ -85,7 +90,7 @@ export function diagnose(facts: Facts): Diagnosis {
   return {
     problems: count('problem'),
     warnings: count('warning'),
-    findings: found.toSorted((a, b) => order.indexOf(a.level) - order.indexOf(b.level)),
+    findings: found.toSorted((a, b) => levelOrder.indexOf(a.level) - levelOrder.indexOf(b.level)),
     ...(recovery === undefined ? {} : { recovery }),
   };
 }

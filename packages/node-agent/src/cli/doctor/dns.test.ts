@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import { parseNameServers } from './containerResolvers.ts';
 import { checkNames } from './dns.ts';
-import type { NameFacts } from './nameFacts.ts';
+import type { DnsNameFacts } from './nameFacts.ts';
 
-function problems(names: Partial<NameFacts>, ofHost?: string): string {
+function problems(names: Partial<DnsNameFacts>, ofHost?: string): string {
   const lookupOf = (failure?: string) => (failure === undefined ? {} : { failure });
   return checkNames({
     lookup: lookupOf(ofHost),

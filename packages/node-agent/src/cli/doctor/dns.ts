@@ -1,6 +1,6 @@
 /** Turns the results of the DNS lookups in `hedgerow.internal` into findings. */
 import type { Facts } from './facts.ts';
-import { type Finding, fault, okFinding, toFinding } from './findings.ts';
+import { type Finding, faultFinding, okFinding, toFinding } from './findings.ts';
 import type { ContainerLookup } from './nameFacts.ts';
 
 /** Reports the agent's warnings about names, and the results of the lookups. */
@@ -19,10 +19,11 @@ function checkLookups({
 }: Pick<Facts, 'lookup' | 'names' | 'packets'>): readonly Finding[] {
   if (lookup === undefined) return [];
   if (lookup.failure !== undefined) {
-    if (names?.hasStrictForwardPorts) return [fault('dns-lookup', 'strict-forward-ports', {})];
+    if (names?.hasStrictForwardPorts)
+      return [faultFinding('dns-lookup', 'strict-forward-ports', {})];
     const directory = names?.apparmorDeniedDir;
     return directory !== undefined && lookup.failure === 'ENOTFOUND'
-      ? [fault('dns-lookup', 'apparmor', { directory })]
+      ? [faultFinding('dns-lookup', 'apparmor', { directory })]
       : [failedFinding('this host', lookup.failure)];
   }
   const networkFindings = packets.flatMap(({ label: origin, lookup: result }) => {
@@ -45,21 +46,21 @@ function resolvedFinding(origin: string): Finding {
 }
 
 function failedFinding(origin: string, detail: string): Finding {
-  return fault('dns-lookup', 'failed', { origin, detail });
+  return faultFinding('dns-lookup', 'failed', { origin, detail });
 }
 
 function checkContainerLookups(lookups: readonly ContainerLookup[]): readonly Finding[] {
   const faults = lookups.flatMap((each) => {
     if (each.outcome === 'resolves') return [];
     if (each.outcome === 'unnamed')
-      return fault('dns-lookup', 'unnamed', { address: each.address });
+      return faultFinding('dns-lookup', 'unnamed', { address: each.address });
     if (each.outcome === 'internal') {
       const { name, server } = each;
-      return fault('dns-lookup', 'internal', { name, ...(server && { server }) });
+      return faultFinding('dns-lookup', 'internal', { name, ...(server && { server }) });
     }
     const { name, detail } = each;
-    if (each.outcome === 'stale') return fault('dns-lookup', 'stale', { name, detail });
-    return fault('dns-lookup', 'name-server', { name, detail, servers: each.servers });
+    if (each.outcome === 'stale') return faultFinding('dns-lookup', 'stale', { name, detail });
+    return faultFinding('dns-lookup', 'name-server', { name, detail, servers: each.servers });
   });
   if (faults.length > 0 || lookups.length === 0) return faults;
   return [okFinding('running containers resolve their own names')];

@@ -6,9 +6,11 @@ import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
 import { colourByTone, type Screen, type Tone } from '../text/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
-import type { Diagnosed } from './findings.ts';
+import type { FindingWithCheckName } from './findings.ts';
 
-const levelLabels: Readonly<Record<Diagnosed['level'] | 'advice', readonly [string, Tone]>> = {
+const levelLabels: Readonly<
+  Record<FindingWithCheckName['level'] | 'advice', readonly [string, Tone]>
+> = {
   problem: ['PROBLEM', 'bad'],
   warning: ['warning', 'doubtful'],
   skipped: ['skipped', 'quiet'],
@@ -23,7 +25,7 @@ export function doctorText(
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
   const hasCommands = recovery?.some(({ commands }) => commands.length > 0) ?? false;
-  const folded = withEffectsFolded(
+  const folded = withOutageEffectsMerged(
     findings.filter((each) => !isMembershipAdvice(each)),
     hasCommands,
   );
@@ -48,20 +50,26 @@ export function doctorText(
 }
 
 /** True for the advice that `member ls` and `authority ls` print. */
-function isMembershipAdvice({ level, code = '' }: Diagnosed): boolean {
+function isMembershipAdvice({ level, code = '' }: FindingWithCheckName): boolean {
   return level === 'ok' && membershipCodes.has(code);
 }
 
 /** True for a finding that ends when the unreachable hosts return or are removed. */
-function isOutageEffect(finding: Diagnosed): boolean {
+function isOutageEffect(finding: FindingWithCheckName): boolean {
   const { code, cause } = finding;
   if (code === 'space' && cause === 'owners-unreachable') return true;
   return isCausedByOutage(finding) || lacksDonors(finding);
 }
 
 /** Prints why a pool has no address as the remedy of that problem, instead of as a warning with a second remedy. */
-function withShortagesMerged(findings: readonly Diagnosed[]): readonly Diagnosed[] {
-  const reasonFor = ({ code, cause, args }: Diagnosed): Diagnosed | undefined =>
+function withShortagesMerged(
+  findings: readonly FindingWithCheckName[],
+): readonly FindingWithCheckName[] {
+  const reasonFor = ({
+    code,
+    cause,
+    args,
+  }: FindingWithCheckName): FindingWithCheckName | undefined =>
     code === 'no-allocation' && cause === 'no-address'
       ? findings.find((each) => each.code === 'space' && each.args?.['pool'] === args?.['pool'])
       : undefined;
@@ -77,16 +85,16 @@ function withShortagesMerged(findings: readonly Diagnosed[]): readonly Diagnosed
 }
 
 /** Replaces the warnings that follow from an unreachable host with one line, because their remedies compete with its own. */
-function withEffectsFolded(
-  findings: readonly Diagnosed[],
+function withOutageEffectsMerged(
+  findings: readonly FindingWithCheckName[],
   hasCommands: boolean,
-): readonly Diagnosed[] {
+): readonly FindingWithCheckName[] {
   const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
   const effects = findings.filter((each) => each.level === 'warning' && isOutageEffect(each));
   if (host === undefined || effects.length === 0) return findings;
   // Refer to `up` only if the recovery steps have no command. After a removal, `forget` says how to go on.
   const isIsolated = effects.some(({ code, cause }) => code === 'peer' && cause === 'isolated');
-  const summary: Diagnosed = {
+  const summary: FindingWithCheckName = {
     level: 'warning',
     check: host.check,
     message: `this causes ${plural(effects.length, 'more warning')}, which --json lists`,

@@ -3,12 +3,13 @@ import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { formatList, nameOrId, plural } from '../../support/text.ts';
 import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, okFinding, skipped, toFinding } from './findings.ts';
+import { type Finding, okFinding, skippedFinding, toFinding } from './findings.ts';
 
 /** Reports the result of the comparison, if there was one. */
 export function checkDuplicates({ agent: { status }, comparison }: Facts): readonly Finding[] {
   if (comparison === undefined || status === undefined) return [];
-  if (!comparison.ok) return [skipped(`cannot compare addresses: ${comparison.error.message}`)];
+  if (!comparison.ok)
+    return [skippedFinding(`cannot compare addresses: ${comparison.error.message}`)];
   const { duplicates, compared, missing } = comparison.value;
   // `checkAgent` reports the alarms of this node.
   const raisedAlarmKeys = new Set(status.alarms.map(({ args }) => JSON.stringify(args)));
@@ -19,6 +20,8 @@ export function checkDuplicates({ agent: { status }, comparison }: Facts): reado
   if (duplicates.length === 0)
     findings.push(okFinding(`no address is allocated twice on ${plural(compared, 'host')}`));
   if (missing.length > 0)
-    findings.push(skipped(`cannot compare the addresses of ${formatList(missing.map(nameOrId))}`));
+    findings.push(
+      skippedFinding(`cannot compare the addresses of ${formatList(missing.map(nameOrId))}`),
+    );
   return findings;
 }

@@ -5,14 +5,14 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
-import type { Difference } from '../../host/network/index.ts';
+import type { KernelDifference } from '../../host/network/index.ts';
 import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
 import type { Runtime, StoredNetwork } from '../system/runtime.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 import type { TransitDrop } from './firewall/transit.ts';
-import type { NameFacts } from './nameFacts.ts';
-import type { Lookup, MainPlugin, PacketFacts } from './packets/types.ts';
+import type { DnsNameFacts } from './nameFacts.ts';
+import type { DnsLookupResult, InterfacePluginConfig, PacketFacts } from './packets/types.ts';
 
 /** All facts about a host that the checks of `hedgerow doctor` use. */
 export interface Facts {
@@ -24,7 +24,7 @@ export interface Facts {
   /** True if the configuration sets neither `pin-blocks` nor an option that rules out offline blocks. */
   readonly isPinningUnset?: boolean;
   /** How the kernel differs from the agent's desired state. Undefined if that is unknown. */
-  readonly kernel?: readonly Difference[] | undefined;
+  readonly kernel?: readonly KernelDifference[] | undefined;
   readonly agent: AgentFacts;
   /** The comparison of all members' addresses. `up` omits it, because it asks every member. */
   readonly comparison?: Result<DuplicateReport>;
@@ -54,8 +54,8 @@ export interface Facts {
   /** The kernel modules that this host needs and lacks. */
   readonly modules?: readonly MissingModule[];
   /** The result of the test DNS lookup from the host itself. It is undefined while the option `dns` is off. */
-  readonly lookup?: Lookup | undefined;
-  readonly names?: NameFacts | undefined;
+  readonly lookup?: DnsLookupResult | undefined;
+  readonly names?: DnsNameFacts | undefined;
   readonly packets?: readonly PacketFacts[];
   /** How to install the standard CNI plugins on this host. */
   readonly pluginAdvice?: string;
@@ -166,7 +166,7 @@ export interface NetworkFacts {
   /** The device, if the network uses the `bridge` plugin. */
   readonly bridge?: string;
   /** The plugin that creates a container's interface. */
-  readonly plugin?: MainPlugin;
+  readonly plugin?: InterfacePluginConfig;
   /** The plugin's error, if STATUS fails. */
   readonly refusal?: string;
 }

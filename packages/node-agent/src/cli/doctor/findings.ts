@@ -15,12 +15,12 @@ export interface Finding extends Partial<Omit<Condition, 'remedy'>> {
 }
 
 /** A finding with the name of its check. */
-export interface Diagnosed extends Finding {
+export interface FindingWithCheckName extends Finding {
   readonly check: string;
 }
 
 /** A fault that `doctor` found itself. */
-export function fault<
+export function faultFinding<
   Code extends keyof FindingArguments,
   Cause extends keyof FindingArguments[Code] & string,
 >(code: Code, cause: Cause, args: FindingArguments[Code][Cause]): Finding {
@@ -48,4 +48,4 @@ export function toFinding(
 
 export const okFinding = (message: string): Finding => ({ level: 'ok', message });
 
-export const skipped = (message: string): Finding => ({ level: 'skipped', message });
+export const skippedFinding = (message: string): Finding => ({ level: 'skipped', message });

@@ -25,17 +25,17 @@ import { unloadableRulesets } from './firewall/savedRuleset.ts';
 import { gatherTransitDrops } from './firewall/transit.ts';
 import { type CniDirectories, gatherCni } from './gatherCni.ts';
 import {
+  areBlocksUnconfirmed,
   canAllocate,
   countLocalRoutes,
+  hostOverlapWarnings,
   inspectDirectory,
-  isUnconfirmed,
-  overlapsOf,
   readRunDirPools,
   runDirProblem,
 } from './gatherHost.ts';
-import { gatherNames } from './gatherNames.ts';
+import { gatherDnsFacts } from './gatherNames.ts';
 import { bridgeSysctls } from './hostChecks.ts';
-import { gatherKernel, gatherModules } from './kernel.ts';
+import { gatherKernelDifferences, gatherMissingModules } from './kernel.ts';
 import { gatherPackets } from './packets/gather.ts';
 import { lookUp } from './packets/lookup.ts';
 import { hostNamespace } from './packets/namespace.ts';
@@ -51,11 +51,12 @@ export async function gatherFacts(
   cniDirs: CniDirectories,
   host: Host,
 ): Promise<Facts> {
-  const isUp = config.state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
+  const wasSetUpByUp =
+    config.state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
   const [node, runtimes, modules] = await Promise.all([
-    gatherNode(config, cniDirs, host),
-    isUp ? gatherRuntimes(host, readRunDirPools(config.run)) : undefined,
-    gatherModules(config.run, host),
+    gatherNodeFacts(config, cniDirs, host),
+    wasSetUpByUp ? gatherRuntimes(host, readRunDirPools(config.run)) : undefined,
+    gatherMissingModules(config.run, host),
   ]);
   const facts = {
     ...node,
@@ -70,12 +71,16 @@ export async function gatherFacts(
   return {
     ...facts,
     packets: await gatherPackets(facts, host),
-    names: await gatherNames(facts, host),
+    names: await gatherDnsFacts(facts, host),
   };
 }
 
-async function gatherNode(config: Config, cniDirs: CniDirectories, host: Host): Promise<Facts> {
-  const agent = await gatherAgent(config, host);
+async function gatherNodeFacts(
+  config: Config,
+  cniDirs: CniDirectories,
+  host: Host,
+): Promise<Facts> {
+  const agent = await gatherAgentFacts(config, host);
   const pools = readRunDirPools(config.run);
   const bootstrapAddresses: string[] = [];
   const state = inspectDirectory(config.state, () => {
@@ -93,12 +98,12 @@ async function gatherNode(config: Config, cniDirs: CniDirectories, host: Host): 
     gatherFirewall(),
     countLocalRoutes(pools),
     agent.status === undefined
-      ? overlapsOf(pools, config.state, config.run)
+      ? hostOverlapWarnings(pools, config.state, config.run)
       : noticesOf(agent.status).host,
-    tryPorts(agent.status?.listen ?? config.listen),
-    tryPeers(agent.nodes, bootstrapAddresses),
+    connectToOwnPorts(agent.status?.listen ?? config.listen),
+    dialUnreachablePeers(agent.nodes, bootstrapAddresses),
     probeMembers(config.run, agent),
-    gatherKernel(config.run, agent.status !== undefined),
+    gatherKernelDifferences(config.run, agent.status !== undefined),
   ]);
   const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSysctls);
   const names = [...Object.values(forwardingSysctls), ...bridges.flatMap((b) => [b.arp, b.delay])];
@@ -145,7 +150,7 @@ function missingAgentFacts(run: string, host: Host, problem: string): AgentFacts
   };
 }
 
-async function gatherAgent(config: Config, host: Host): Promise<AgentFacts> {
+async function gatherAgentFacts(config: Config, host: Host): Promise<AgentFacts> {
   const { run } = config;
   const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) {
@@ -153,14 +158,14 @@ async function gatherAgent(config: Config, host: Host): Promise<AgentFacts> {
     return { ...missingAgentFacts(run, host, message), canAllocate: canAllocate(run) };
   }
   const nodes = await callAgent(run, 'GET /v1/nodes');
-  const unconfirmed = isUnconfirmed(run) ? { unconfirmed: true } : {};
+  const unconfirmed = areBlocksUnconfirmed(run) ? { unconfirmed: true } : {};
   return { status: status.value, ...unconfirmed, ...(nodes.ok ? { nodes: nodes.value } : {}) };
 }
 
 /** The errors of a connection to ::1 if sysctls or the kernel's command line turn IPv6 off. */
 const noIpv6Codes: ReadonlySet<unknown> = new Set(['EADDRNOTAVAIL', 'ENETUNREACH', 'EAFNOSUPPORT']);
 
-function tryPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
+function connectToOwnPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
   const endpoints = listen.flatMap((address) => {
     const endpoint = endpointOf(address);
     return endpoint === undefined ? [] : [{ address, ...endpoint }];
@@ -175,7 +180,7 @@ function tryPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
 }
 
 /** Connects to unreachable members or, if the agent is down, to the bootstrap addresses. */
-function tryPeers(
+function dialUnreachablePeers(
   nodes: readonly NodeReport[] | undefined,
   bootstrapAddresses: readonly string[],
 ): Promise<readonly DialAttempt[]> {

@@ -12,7 +12,7 @@ import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
 
 const pluginName = 'hedgerow-ipam';
 
-const plugin = z.looseObject({
+const pluginSchema = z.looseObject({
   type: z.string(),
   bridge: z.string().optional(),
   ipam: z
@@ -24,12 +24,14 @@ const plugin = z.looseObject({
     .optional(),
 });
 /** A network configuration: a plugin list, or the older form with a single plugin. */
-const network = z.union([
-  z.looseObject({ name: z.string(), plugins: z.array(plugin).min(1) }),
-  plugin.extend({ name: z.string() }).transform((one) => ({ name: one.name, plugins: [one] })),
+const networkSchema = z.union([
+  z.looseObject({ name: z.string(), plugins: z.array(pluginSchema).min(1) }),
+  pluginSchema
+    .extend({ name: z.string() })
+    .transform((one) => ({ name: one.name, plugins: [one] })),
 ]);
 
-type Plugin = z.infer<typeof plugin>;
+type Plugin = z.infer<typeof pluginSchema>;
 
 /** The directories to search. */
 export type CniDirectories = Pick<CniFacts, 'binDirs' | 'confDirs'>;
@@ -78,7 +80,7 @@ async function inspectNetwork(
     const text = readInputBytes(file, 'network file').toString();
     if (!text.includes(pluginName)) return undefined;
     const json = JSON.parse(text);
-    const { name, plugins } = network.parse(json);
+    const { name, plugins } = networkSchema.parse(json);
     const main = plugins.find(({ ipam }) => ipam?.type === pluginName);
     if (main === undefined) return undefined;
     const types = plugins.flatMap(({ type, ipam }) => [type, ...(ipam?.type ? [ipam.type] : [])]);
@@ -102,14 +104,14 @@ async function inspectNetwork(
   }
 }
 
-const range = z.object({ subnet: z.string() });
+const rangeSchema = z.object({ subnet: z.string() });
 
 /** The pools that a network names, directly or by host-local's subnets. STATUS reports a subnet that is wrong. */
 function poolNamesOf({ ipam = {} }: Plugin, pools: readonly Pool[]): readonly string[] {
   const { subnet, ranges } = ipam;
   if (subnet === undefined && ranges === undefined) return ipam.pools ?? ['default'];
   const subnets = [ipam, ranges].flat(2).flatMap((each) => {
-    const parsed = parsePrefix(range.safeParse(each).data?.subnet ?? '');
+    const parsed = parsePrefix(rangeSchema.safeParse(each).data?.subnet ?? '');
     return parsed.ok ? [parsed.value] : [];
   });
   return pools

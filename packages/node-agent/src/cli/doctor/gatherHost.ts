@@ -18,7 +18,7 @@ import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   hostRoutes,
-  isBlockBridge,
+  isBridgeOfOpenBlock,
   isPodBridge,
   orphanedRouteWarnings,
   overlapWarnings,
@@ -88,7 +88,7 @@ export function readRunDirPools(run: string): readonly FencedPool[] {
 }
 
 /** True if the plugin would refuse an ADD because the agent has not confirmed its blocks. */
-export function isUnconfirmed(run: string): boolean {
+export function areBlocksUnconfirmed(run: string): boolean {
   const agent = readAgentFile(nodeFiles, run);
   if (typeof agent === 'string' || !agent.ok) return false;
   return !usableBlocksOf({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
@@ -97,14 +97,14 @@ export function isUnconfirmed(run: string): boolean {
 /** True if the run directory has an open block of this boot, from which the plugin may allocate. */
 export function canAllocate(run: string): boolean {
   const runPaths = runPlace(run, readBootId());
-  if (runPaths === undefined || isUnconfirmed(run)) return false;
+  if (runPaths === undefined || areBlocksUnconfirmed(run)) return false;
   return readRunDirPools(run).some(
     ({ name }) => listDirectory(areaPath(runPaths, name, 'blocks')).length > 0,
   );
 }
 
 /** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */
-export async function overlapsOf(
+export async function hostOverlapWarnings(
   pools: readonly FencedPool[],
   stateDir: string,
   run: string,
@@ -113,7 +113,8 @@ export async function overlapsOf(
     const hostNetworks = await readLocalNetwork();
     const isOpen = openBlockCheck(run, readBootId());
     const networks = withDriverBridges(hostNetworks.networks, stateDir).filter(
-      (one) => !pools.some((pool) => isPodBridge(one, pool) || isBlockBridge(one, pool, isOpen)),
+      (one) =>
+        !pools.some((pool) => isPodBridge(one, pool) || isBridgeOfOpenBlock(one, pool, isOpen)),
     );
     const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
     const overlaps = overlapWarnings(

@@ -11,7 +11,7 @@ import {
   runningContainers,
 } from './containerResolvers.ts';
 import type { Facts } from './facts.ts';
-import type { ContainerLookup, NameFacts } from './nameFacts.ts';
+import type { ContainerLookup, DnsNameFacts } from './nameFacts.ts';
 import { lookUp } from './packets/lookup.ts';
 import { hostNamespace } from './packets/namespace.ts';
 
@@ -20,10 +20,10 @@ const maxLookups = 8;
 /** A container that has just started gets its name within this many attempts, a second apart. */
 const maxAttempts = 6;
 /** Docker's own DNS server, which forwards to the host's name servers. */
-const dockerServer = '127.0.0.11';
+const dockerDnsServer = '127.0.0.11';
 
 /** Gathers the facts about DNS names. Undefined while the option `dns` is off. */
-export async function gatherNames(facts: Facts, host: Host): Promise<NameFacts | undefined> {
+export async function gatherDnsFacts(facts: Facts, host: Host): Promise<DnsNameFacts | undefined> {
   if (facts.lookup === undefined) return undefined;
   const directory = dnsHostsPath(facts.config.run);
   const isConfined =
@@ -64,11 +64,14 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
   const routed = facts.pools.filter(({ routes }) => routes !== 'none').map(({ name }) => name);
   const running = runningContainers(allocations.value.filter(({ pool }) => routed.includes(pool)));
   const namesByAddress = Map.groupBy(names.value, ({ address }) => address);
-  const isLimited = facts.agent.status?.notices?.some(({ code }) => code === 'dns-incomplete');
+  const isDnsIncomplete = facts.agent.status?.notices?.some(
+    ({ code }) => code === 'dns-incomplete',
+  );
   const unnamed = running.find(
     ({ allocation }) => allocation.network === 'docker' && !namesByAddress.has(allocation.address),
   );
-  if (unnamed && !isLimited) return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
+  if (unnamed && !isDnsIncomplete)
+    return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
   const samples = new Map<string, Promise<ContainerLookup>>();
   const clients = running
     .filter(usesExternalResolver)
@@ -87,7 +90,7 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
 /** False for a container that has no name server, or runs its own. */
 function usesExternalResolver({ servers: [first] }: RunningContainer): boolean {
   if (first === undefined) return false;
-  return first === dockerServer || !/^(127\.|::1$)/.test(first);
+  return first === dockerDnsServer || !/^(127\.|::1$)/.test(first);
 }
 
 async function lookUpInContainer(
@@ -109,7 +112,7 @@ async function lookUpInContainer(
     return { outcome: 'internal', name, ...(server && { server }) };
   }
   const forwardedTo =
-    servers[0] === dockerServer ? parseNameServers(host.read('/etc/resolv.conf')) : [];
+    servers[0] === dockerDnsServer ? parseNameServers(host.read('/etc/resolv.conf')) : [];
   return { outcome: 'name-server', name, detail: failure, servers: [...servers, ...forwardedTo] };
 }
 

@@ -7,15 +7,15 @@ import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { forwardingSysctls } from '../../host/machine/forwarding.ts';
 import { routeModeOf } from '../../host/network/index.ts';
-import { innerPort, wireguardDeviceName } from '../../host/network/tunnel/carrier.ts';
+import { innerVxlanPort, wireguardDeviceName } from '../../host/network/tunnel/carrier.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellQuote } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, fault, okFinding, skipped, toFinding } from './findings.ts';
+import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
 import { type ForwardChain, firewalldCommand, predictVerdict } from './firewall/chains.ts';
-import { blockingRestriction } from './firewall/restrictions.ts';
+import { findBlockingDropRule } from './firewall/restrictions.ts';
 import { ufwBlocks } from './firewall/ufw.ts';
-import type { Paths } from './packets/types.ts';
+import type { ProbedPaths } from './packets/types.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */
 export function bridgeSysctls(bridge: string): { readonly arp: string; readonly delay: string } {
@@ -33,7 +33,7 @@ export function checkForwarding({ pools, sysctls }: Facts): readonly Finding[] {
   return [...families].sort().map((family) => {
     const name = forwardingSysctls[family];
     if (sysctls[name] !== '0') return okFinding(`${name} is on`);
-    return fault('forwarding-off', 'sysctl', { family, setting: name });
+    return faultFinding('forwarding-off', 'sysctl', { family, setting: name });
   });
 }
 
@@ -47,7 +47,7 @@ export function checkRoutes({
   firewall = [],
 }: Facts): readonly Finding[] {
   if (routes.problem !== undefined)
-    return [fault('routing', 'unreadable', { detail: routes.problem })];
+    return [faultFinding('routing', 'unreadable', { detail: routes.problem })];
   const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
   const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
   const { status } = agent;
@@ -60,13 +60,13 @@ export function checkRoutes({
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
     const why = 'a probe needs this agent, and a host that answers and has a tunnel or a container';
-    return [skipped(`${plural(routes.count, 'route')} to other hosts, not probed: ${why}`)];
+    return [skippedFinding(`${plural(routes.count, 'route')} to other hosts, not probed: ${why}`)];
   }
   if (others === undefined)
-    return [skipped('the space of other hosts is known only while the agent runs')];
+    return [skippedFinding('the space of other hosts is known only while the agent runs')];
   if (others.length === 0) return [okFinding('no other host has containers')];
-  if (!routeModeOf(config).writesRoutes) return [fault('routing', 'off', {})];
-  return [fault('routing', 'not-restarted', { mode: config.routes })];
+  if (!routeModeOf(config).writesRoutes) return [faultFinding('routing', 'off', {})];
+  return [faultFinding('routing', 'not-restarted', { mode: config.routes })];
 }
 
 /** Suggests a firewall rule that limits the tunnel to members, if the agent cannot write its own. */
@@ -82,14 +82,14 @@ function checkTunnelFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
   const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${status.tunnel.port}`;
   const members = hosts.filter((host) => isIP(host) === family).join();
   const command = `${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
-  return [fault('tunnel-open', 'no-filter', { detail: status.tunnel.warning, command })];
+  return [faultFinding('tunnel-open', 'no-filter', { detail: status.tunnel.warning, command })];
 }
 
 /** One finding for each address family in which the member has a live address. */
 function checkProbe(
   { routes, tunnel, waiting }: Status,
   probe: Facts['probes'][number],
-  paths: readonly Paths[],
+  paths: readonly ProbedPaths[],
   firewall: readonly ForwardChain[],
 ): Finding[] {
   const { name, addresses } = probe;
@@ -106,13 +106,13 @@ function checkProbe(
   if (isOtherMode && waiting.some(({ cause }) => cause === 'encryption')) return [];
   if (isOtherMode || probe.port !== tunnel?.port) {
     const mode = modeText(probe.mode, probe.port);
-    return [fault('routing', 'modes-differ', { name, mode, ownMode })];
+    return [faultFinding('routing', 'modes-differ', { name, mode, ownMode })];
   }
   let hint =
     'check that its containers have a default route. Use routes: vxlan if the network between the hosts drops pool addresses';
   if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
   if (tunnel?.encrypted && tunnel.endpoints?.every(({ hasHandshake }) => hasHandshake))
-    hint = `check that both firewalls accept UDP port ${innerPort(tunnel.port)} on ${wireguardDeviceName(tunnel.device)}. firewalld needs StrictForwardPorts=no`;
+    hint = `check that both firewalls accept UDP port ${innerVxlanPort(tunnel.port)} on ${wireguardDeviceName(tunnel.device)}. firewalld needs StrictForwardPorts=no`;
   if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   const underlay = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;
@@ -121,8 +121,13 @@ function checkProbe(
     const reached = probedAddresses.find((address) => answered.includes(address));
     if (reached !== undefined) return okFinding(`${reached} on ${name} answers through ${ownMode}`);
     if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
-      return fault('routing', 'ufw-blocks', { name, port: tunnel.port });
-    return fault('routing', 'no-answer', { name, addresses: probedAddresses, mode: ownMode, hint });
+      return faultFinding('routing', 'ufw-blocks', { name, port: tunnel.port });
+    return faultFinding('routing', 'no-answer', {
+      name,
+      addresses: probedAddresses,
+      mode: ownMode,
+      hint,
+    });
   });
 }
 
@@ -135,19 +140,24 @@ export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[]
   return bridged.flatMap(({ bridge, shared }) => {
     const { arp, delay } = bridgeSysctls(bridge);
     const ipv6Pools = shared.filter((pool) => familyOf(pool.prefix) === 6);
-    const findings = ipv6Pools.map(({ name }) => fault('bridge', 'ipv6', { bridge, pool: name }));
+    const findings = ipv6Pools.map(({ name }) =>
+      faultFinding('bridge', 'ipv6', { bridge, pool: name }),
+    );
     if (ipv6Pools.length === shared.length) return findings;
     const hasProxyDelay = !['0', ''].includes(sysctls[delay] ?? '');
     if (sysctls[arp] === '') {
-      return [...findings, skipped(`the bridge ${bridge} is created with its first container`)];
+      return [
+        ...findings,
+        skippedFinding(`the bridge ${bridge} is created with its first container`),
+      ];
     }
     if (sysctls[arp] === '0') {
       const command = `sysctl -w ${shellQuote(arp)}=1${hasProxyDelay ? ` ${shellQuote(delay)}=0` : ''}`;
-      return [...findings, fault('bridge', 'no-proxy', { bridge, command })];
+      return [...findings, faultFinding('bridge', 'no-proxy', { bridge, command })];
     }
     if (hasProxyDelay) {
       const command = `sysctl -w ${shellQuote(delay)}=0`;
-      return [...findings, fault('bridge', 'slow-proxy', { bridge, command })];
+      return [...findings, faultFinding('bridge', 'slow-proxy', { bridge, command })];
     }
     return [...findings, okFinding(`${bridge} answers ARP for containers of other hosts`)];
   });
@@ -161,7 +171,7 @@ export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
   const routed = pools.filter(({ routes }) => routes !== 'none');
   if (routed.length === 0) return [];
   if (firewall === undefined)
-    return [skipped('reading the firewall needs root, and iptables or nft')];
+    return [skippedFinding('reading the firewall needs root, and iptables or nft')];
   const findings = routed.flatMap((pool) => firewall.flatMap((chain) => checkChain(chain, pool)));
   return findings.length > 0
     ? findings
@@ -174,8 +184,8 @@ function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
     ? predictVerdict(chain, prefix)
     : 'accepted';
   if (verdict === 'accepted') return [];
-  const restriction = verdict === 'dropped' ? blockingRestriction(chain, prefix) : undefined;
-  if (restriction) return [fault('firewall', 'rule-drops', { ...restriction, pool: name })];
+  const restriction = verdict === 'dropped' ? findBlockingDropRule(chain, prefix) : undefined;
+  if (restriction) return [faultFinding('firewall', 'rule-drops', { ...restriction, pool: name })];
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const ip = prefix.family === 4 ? 'ip' : 'ip6';
@@ -185,5 +195,5 @@ function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
   const remedy = firewalldCommand(chain, text) ?? { command: insertCommand };
   const cause = verdict === 'dropped' ? 'drops' : 'may-drop';
-  return [fault('firewall', cause, { chain: where, pool: name, ...remedy })];
+  return [faultFinding('firewall', cause, { chain: where, pool: name, ...remedy })];
 }

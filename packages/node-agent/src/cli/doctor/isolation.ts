@@ -1,6 +1,6 @@
 /** Checks that the pools with `isolated=true` are as separate as their user expects. */
 import type { Facts } from './facts.ts';
-import { type Finding, fault, okFinding } from './findings.ts';
+import { type Finding, faultFinding, okFinding } from './findings.ts';
 
 /** Reports an agent that writes no rules, and each network that joins an isolated pool with an open one. */
 export function checkIsolation(facts: Facts): readonly Finding[] {
@@ -14,10 +14,10 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
   const faults = networks.flatMap(({ label: network, pools: names }) => {
     const closed = names.find((name) => isolated.includes(name));
     const open = pools.find(({ name }) => names.includes(name) && !isolated.includes(name))?.name;
-    return closed && open ? fault('isolation', 'open-pool', { network, closed, open }) : [];
+    return closed && open ? faultFinding('isolation', 'open-pool', { network, closed, open }) : [];
   });
   if (agent.status?.routes === 'none' && kernel === undefined)
-    faults.push(fault('isolation', 'unmanaged', { pools: isolated }));
+    faults.push(faultFinding('isolation', 'unmanaged', { pools: isolated }));
   // `checkKernel` reports missing rules.
   const hasRules = kernel?.every(
     ({ part }) => part !== 'rules between pools' && part !== 'packet filter',

@@ -1,9 +1,9 @@
 /** Compares the kernel with the desired state that the agent has written to the run directory. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  type Difference,
+  type KernelDifference,
+  type KernelPartName,
   kernelDifferences,
-  type PartName,
   publishedState,
 } from '../../host/network/index.ts';
 import type { Host } from '../system/host.ts';
@@ -14,23 +14,27 @@ import {
   wireguardTrial,
 } from '../system/kernelModules.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, fault, okFinding } from './findings.ts';
+import { type Finding, faultFinding, okFinding } from './findings.ts';
 
 /** How long `doctor` waits for a running agent to repair a difference. A busy host needs several seconds. */
 const repairTimeoutMs = 8_000;
 const pollIntervalMs = 1_000;
 
 /** The parts of the kernel state that only add protection. Container traffic still flows without them. */
-const safeguards: readonly PartName[] = ['packet filter', 'blackholes', 'nftables rules'];
+const protectiveParts: readonly KernelPartName[] = [
+  'packet filter',
+  'blackholes',
+  'nftables rules',
+];
 
 /**
  * Lists how the kernel differs from the agent's desired state, except for what a running agent is about to repair.
  * Undefined if the agent manages nothing in the kernel.
  */
-export async function gatherKernel(
+export async function gatherKernelDifferences(
   runDir: string,
   isRunning: boolean,
-): Promise<readonly Difference[] | undefined> {
+): Promise<readonly KernelDifference[] | undefined> {
   for (let waitedMs = 0; ; waitedMs += pollIntervalMs) {
     const found = await kernelDifferences(runDir);
     const isRepairing = isRunning && found?.some(({ failure }) => failure === undefined);
@@ -40,7 +44,10 @@ export async function gatherKernel(
 }
 
 /** Finds missing kernel modules. It tries WireGuard's only if that device failed, because a trial loads the module. */
-export async function gatherModules(runDir: string, host: Host): Promise<readonly MissingModule[]> {
+export async function gatherMissingModules(
+  runDir: string,
+  host: Host,
+): Promise<readonly MissingModule[]> {
   const published = publishedState(runDir);
   if (published === undefined) return [];
   const hasFailed = published.failures['WireGuard device'] !== undefined;
@@ -58,12 +65,14 @@ export function checkKernel({ kernel, pools, agent: { status } }: Facts): readon
     if (changes.length === 0)
       return [
         {
-          ...fault('kernel-state', 'unreadable', { part, detail: failure ?? '' }),
+          ...faultFinding('kernel-state', 'unreadable', { part, detail: failure ?? '' }),
           level: 'warning',
         },
       ];
-    const found = fault('kernel-state', 'differs', { part, changes, detail: failure });
+    const found = faultFinding('kernel-state', 'differs', { part, changes, detail: failure });
     const separatesPools = part === 'packet filter' && pools.some(({ isolated }) => isolated);
-    return [safeguards.includes(part) && !separatesPools ? { ...found, level: 'warning' } : found];
+    return [
+      protectiveParts.includes(part) && !separatesPools ? { ...found, level: 'warning' } : found,
+    ];
   });
 }

@@ -18,7 +18,7 @@ export type ContainerLookup =
     };
 
 /** What `doctor` knows about DNS names, apart from its test lookups. */
-export interface NameFacts {
+export interface DnsNameFacts {
   readonly containers: readonly ContainerLookup[];
   /** The directory of the hosts files, if AppArmor confines dnsmasq and no local rule mentions that directory. */
   readonly apparmorDeniedDir?: string | undefined;

@@ -6,9 +6,9 @@ import { gatherNetworks } from '../system/networks.ts';
 import { networkName, type StoredNetwork } from '../system/runtime.ts';
 import { recordedRuntimes } from '../system/runtimeRecord.ts';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from './facts.ts';
-import { type Finding, fault, okFinding } from './findings.ts';
-import { outsidePrefix, predictVerdict } from './firewall/chains.ts';
-import { gatherStopped } from './stoppedContainers.ts';
+import { type Finding, faultFinding, okFinding } from './findings.ts';
+import { predictVerdict, sampleOutsideAddress } from './firewall/chains.ts';
+import { gatherStoppedContainers } from './stoppedContainers.ts';
 
 /** Inspects the installed container runtimes, without calling any that the last `up` skipped. */
 export async function gatherRuntimes(
@@ -26,8 +26,8 @@ export async function gatherRuntimes(
       hasNetwork: stored !== undefined || hasFile === true,
       wasConfigured: configured.includes(id),
       networks: networks.map((network) => networkFacts(name, network, pools)),
-      ...(id === 'docker' && !obstacle && (await gatherStopped(host, networks))),
-      iptables: id === 'docker' && !obstacle ? await dockerRules(host) : undefined,
+      ...(id === 'docker' && !obstacle && (await gatherStoppedContainers(host, networks))),
+      iptables: id === 'docker' && !obstacle ? await gatherDockerIptables(host) : undefined,
     }),
   );
   return Promise.all(gathered);
@@ -49,7 +49,7 @@ function networkFacts(
  * Checks whether Docker's iptables chains exist. Undefined if Docker does not use iptables, or the rules are
  * unreadable.
  */
-async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
+async function gatherDockerIptables(host: Host): Promise<RuntimeFacts['iptables']> {
   const settings = [
     '/etc/docker/daemon.json',
     '/var/snap/docker/current/config/daemon.json',
@@ -66,7 +66,7 @@ async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
     /^-A PREROUTING .*-j DOCKER$/m.test(rules) || jumpsToDocker(host, 'nat', 'PREROUTING'),
     /^-A FORWARD .*-j DOCKER/m.test(rules) || jumpsToDocker(host, 'filter', 'FORWARD'),
   ]);
-  return { hasChains: jumps.every(Boolean), restart: dockerRestart(host) };
+  return { hasChains: jumps.every(Boolean), restart: dockerRestartCommand(host) };
 }
 
 /** Asks nft, because iptables does not list a table that has a rule which only nft understands. */
@@ -75,7 +75,7 @@ async function jumpsToDocker(host: Host, table: string, chain: string): Promise<
   return listed.ok && listed.value.includes('jump DOCKER');
 }
 
-function dockerRestart(host: Host): string {
+function dockerRestartCommand(host: Host): string {
   if (host.exists('/snap/bin/docker')) return 'snap restart docker';
   return hasService(host) ? 'systemctl restart docker' : 'service docker restart';
 }
@@ -99,16 +99,18 @@ function checkBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Fi
   );
   const findings = routed
     .filter(({ prefix }) => familyOf(prefix) === 6)
-    .map(({ name }) => fault('runtime', 'ipv6-bridge', { network, pool: name }));
+    .map(({ name }) => faultFinding('runtime', 'ipv6-bridge', { network, pool: name }));
   if (option === undefined || routed.length === 0) return findings;
-  return [...findings, fault('runtime', 'filtered-bridge', { network, option })];
+  return [...findings, faultFinding('runtime', 'filtered-bridge', { network, option })];
 }
 
 function checkStoppedContainers(runtime: RuntimeFacts): readonly Finding[] {
   const { disconnected: containers = [], removedNetworks = [] } = runtime;
   return [
-    ...(containers.length > 0 ? [fault('runtime', 'disconnected-containers', { containers })] : []),
-    ...removedNetworks.map((removed) => fault('runtime', 'other-network-removed', removed)),
+    ...(containers.length > 0
+      ? [faultFinding('runtime', 'disconnected-containers', { containers })]
+      : []),
+    ...removedNetworks.map((removed) => faultFinding('runtime', 'other-network-removed', removed)),
   ];
 }
 
@@ -116,10 +118,10 @@ function checkRuntimeNetwork(runtime: RuntimeFacts): Finding {
   const { id, name, obstacle, isUnreachable = false, hasNetwork, wasConfigured } = runtime;
   const isSetUp = isUnreachable && wasConfigured;
   if (obstacle !== undefined)
-    return fault('runtime', 'unusable', { name, detail: obstacle, isSetUp });
+    return faultFinding('runtime', 'unusable', { name, detail: obstacle, isSetUp });
   if (hasNetwork) return okFinding(`${name} has a Hedgerow network`);
-  if (wasConfigured) return fault('runtime', 'network-removed', { name });
-  return fault('runtime', 'no-network', { name, id });
+  if (wasConfigured) return faultFinding('runtime', 'network-removed', { name });
+  return faultFinding('runtime', 'no-network', { name, id });
 }
 
 function checkDockerRules(
@@ -129,20 +131,22 @@ function checkDockerRules(
   if (iptables === undefined) return [];
   const forwardsAll = firewall
     ?.filter(({ families }) => families.includes(4))
-    .every((chain) => predictVerdict(chain, outsidePrefix[4]) === 'accepted');
+    .every((chain) => predictVerdict(chain, sampleOutsideAddress[4]) === 'accepted');
   // While Docker's chains exist, report a FORWARD policy that accepts everything as advice instead of a warning. Docker
   // does not change that policy if IP forwarding was on before Docker started, which the user may intend.
   const level = iptables.hasChains ? 'ok' : 'warning';
-  const policy: Finding = { ...fault('runtime', 'forward-policy', {}), level };
+  const policy: Finding = { ...faultFinding('runtime', 'forward-policy', {}), level };
   return [
     ...(iptables.hasChains
       ? []
-      : [fault('runtime', 'docker-chains', { command: iptables.restart })]),
+      : [faultFinding('runtime', 'docker-chains', { command: iptables.restart })]),
     ...(forwardsAll ? [policy] : []),
   ];
 }
 
 /** Reports the kernel modules that this host needs and lacks. */
 export function checkKernelModules({ modules = [] }: Facts): readonly Finding[] {
-  return modules.map(({ module, remedy }) => fault('kernel-module', 'missing', { module, remedy }));
+  return modules.map(({ module, remedy }) =>
+    faultFinding('kernel-module', 'missing', { module, remedy }),
+  );
 }

@@ -1,7 +1,7 @@
 /** The part of the diagnosis that `up` reports. */
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import type { Facts } from './facts.ts';
-import type { Diagnosed } from './findings.ts';
+import type { FindingWithCheckName } from './findings.ts';
 
 /**
  * Returns the problems and warnings that `up` reports. A full pool is only a warning, since the host is set up
@@ -13,14 +13,17 @@ export function diagnoseSetUp(facts: Facts, hasAgentRun = false): Diagnosis {
   const findings = all.findings
     .filter((each) => each.level === 'problem' || each.level === 'warning')
     .map(
-      (each): Diagnosed =>
-        isOnlyWarning(each, hasAgentRun) ? { ...each, level: 'warning' } : each,
+      (each): FindingWithCheckName =>
+        isOnlyWarningDuringUp(each, hasAgentRun) ? { ...each, level: 'warning' } : each,
     );
   const problems = findings.filter(({ level }) => level === 'problem').length;
   return { ...all, findings, problems, warnings: findings.length - problems };
 }
 
-function isOnlyWarning({ code, cause }: Diagnosed, hasAgentRun: boolean): boolean {
+function isOnlyWarningDuringUp(
+  { code, cause }: FindingWithCheckName,
+  hasAgentRun: boolean,
+): boolean {
   if (code === 'route' && cause === 'encryption') return hasAgentRun;
   // The holder to stop is usually on another host.
   if (code === 'duplicate' && cause === 'two-nodes') return true;

@@ -8,7 +8,7 @@ import { networkName, type StoredNetwork } from '../system/runtime.ts';
 import type { RemovedNetwork, RuntimeFacts } from './facts.ts';
 
 /** `networks` are Docker's networks that use the driver. Returns no facts if Docker does not answer. */
-export async function gatherStopped(
+export async function gatherStoppedContainers(
   host: Host,
   networks: readonly StoredNetwork[],
 ): Promise<Pick<RuntimeFacts, 'disconnected' | 'removedNetworks'>> {

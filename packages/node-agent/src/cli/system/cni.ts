@@ -4,11 +4,11 @@ import { basename, dirname, join } from 'node:path';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { type CniFiles, confDir, fileName, nomadDir } from './cniFiles.ts';
-import type { Content, Host } from './host.ts';
+import { type CniFiles, confDir, nomadConfDir, ownConflistName } from './cniFiles.ts';
+import type { FileContent, Host } from './host.ts';
 import { writeOwnFiles } from './ownFiles.ts';
 import { type NewNetwork, nameTakenText, networkName, type Runtime } from './runtime.ts';
-import { binDir, commonVersion, findPlugin, standardPlugins } from './standardPlugins.ts';
+import { binDir, commonCniVersion, findPlugin, standardPlugins } from './standardPlugins.ts';
 
 /**
  * The CNI versions that `up` may put in its network file, in order of preference. The standard plugins have supported
@@ -17,7 +17,7 @@ import { binDir, commonVersion, findPlugin, standardPlugins } from './standardPl
 const cniVersions = ['1.0.0', '0.4.0'];
 
 /** The container image in the example commands that `up` prints. */
-export const image = 'docker.io/library/busybox:latest';
+export const exampleImage = 'docker.io/library/busybox:latest';
 
 /** Finds containerd and Nomad. With `needsFallback`, a host that has neither still gets a CNI network file. */
 export async function findCni(
@@ -46,7 +46,7 @@ function containerdExample(host: Host, hasOtherNetworks: boolean): string {
   if (host.isInstalled('nerdctl')) return `nerdctl run --rm -it --network ${networkName} busybox`;
   // Suggest `ctr` only if the host has no other CNI network, because `ctr` can use only the default network.
   if (host.isInstalled('ctr') && !hasOtherNetworks)
-    return `ctr image pull ${image} && ctr run --rm -t --cni ${image} test`;
+    return `ctr image pull ${exampleImage} && ctr run --rm -t --cni ${exampleImage} test`;
   return `with containerd, use the CNI network ${networkName}`;
 }
 
@@ -56,27 +56,27 @@ export async function cniRuntime(
   files: CniFiles,
   identity: Pick<Runtime, 'id' | 'name' | 'example'>,
 ): Promise<Runtime> {
-  const directory = identity.id === 'nomad' ? nomadDir : confDir;
+  const directory = identity.id === 'nomad' ? nomadConfDir : confDir;
   const existing = files.networks.find(
     ({ path, name }) => dirname(path) === directory && name === networkName,
   );
-  const version = await commonVersion(host, cniVersions);
+  const version = await commonCniVersion(host, cniVersions);
   const unsupported = version.ok ? undefined : version.error.message;
   return {
     ...identity,
     hasFile:
-      host.exists(join(directory, fileName)) ||
+      host.exists(join(directory, ownConflistName)) ||
       files.networks.some(({ path, usesHedgerow }) => usesHedgerow && dirname(path) === directory),
     ranges: [],
     obstacle: existing?.usesHedgerow === false ? nameTakenText : unsupported,
     async create(target, wanted) {
       if (!version.ok) return version;
       const links = standardPlugins.map((plugin) =>
-        link(target, join(binDir, plugin), findPlugin(target, plugin)),
+        symlinkIfMissing(target, join(binDir, plugin), findPlugin(target, plugin)),
       );
       const network = existing
         ? {}
-        : { [join(directory, fileName)]: networkText(wanted, version.value) };
+        : { [join(directory, ownConflistName)]: networkText(wanted, version.value) };
       return writeOwnFiles(target, Object.assign(pluginLink(target), ...links, network));
     },
   };
@@ -115,16 +115,16 @@ function networkText({ pools, hasDns, mtu }: NewNetwork, cniVersion: string): st
 /**
  * Describes the symbolic link that installs `hedgerow-ipam` in `binDir`. It is empty if the plugin is already there.
  */
-export function pluginLink(host: Host): Record<string, Content> {
-  return link(host, join(binDir, 'hedgerow-ipam'), host.programPath('hedgerow-ipam'));
+export function pluginLink(host: Host): Record<string, FileContent> {
+  return symlinkIfMissing(host, join(binDir, 'hedgerow-ipam'), host.programPath('hedgerow-ipam'));
 }
 
 /** Describes a symbolic link to `target`, unless `path` exists. Unlike a copy, a link follows package upgrades. */
-export function link(
+export function symlinkIfMissing(
   host: Host,
   path: string,
   target: string | undefined,
-): Record<string, Content> {
+): Record<string, FileContent> {
   return target === undefined || host.exists(path) ? {} : { [path]: { link: target } };
 }
 

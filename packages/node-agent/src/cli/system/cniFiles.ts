@@ -8,12 +8,12 @@ import { parseRanges, type UsedRange } from './ranges.ts';
 export const confDir = '/etc/cni/net.d';
 
 /** The directory with Nomad's network files. */
-export const nomadDir = '/opt/cni/config';
+export const nomadConfDir = '/opt/cni/config';
 
 /**
  * The name of the network file that `up` writes. It sorts last, because containerd makes the first file its default.
  */
-export const fileName = 'zz-hedgerow.conflist';
+export const ownConflistName = 'zz-hedgerow.conflist';
 
 interface CniNetwork {
   readonly path: string;
@@ -31,12 +31,12 @@ export interface CniFiles {
   readonly unreadable: readonly { readonly path: string; readonly why: string }[];
 }
 
-/** Reads the user's CNI network files in `confDir` and `nomadDir`. */
+/** Reads the user's CNI network files in `confDir` and `nomadConfDir`. */
 export function readCniFiles(host: Pick<Host, 'list' | 'readNetworkFile'>): CniFiles {
-  const paths = [confDir, nomadDir].flatMap((directory) =>
+  const paths = [confDir, nomadConfDir].flatMap((directory) =>
     host
       .list(directory)
-      .filter((name) => name !== fileName && /\.(conflist|conf|json)$/.test(name))
+      .filter((name) => name !== ownConflistName && /\.(conflist|conf|json)$/.test(name))
       .map((name) => join(directory, name)),
   );
   const networks: CniNetwork[] = [];

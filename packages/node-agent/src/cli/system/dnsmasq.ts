@@ -1,6 +1,6 @@
 /** Knows how dnsmasq is started, and what a host needs to serve the names of containers. */
 import { dnsDomain, dnsHostsPath } from '@hedgerow/core/internal/podNames';
-import { dnsPort, dnsRules, nftArguments, tableWith } from '../../host/network/index.ts';
+import { dnsPort, dnsRules, nftArguments, tableFromSections } from '../../host/network/index.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
 
@@ -42,7 +42,7 @@ export async function dnsObstacle(host: Host): Promise<string | undefined> {
     'unshare',
     '--net',
     'nft',
-    ...nftArguments(tableWith('trial', [dnsRules([])])),
+    ...nftArguments(tableFromSections('trial', [dnsRules([])])),
   );
   if (trial.ok) return undefined;
   return `nft refuses rules that need Linux 5.2 with the modules nft_ct, nft_chain_nat and nft_redir: ${installAdvice(host, ['kernel-modules'])}`;

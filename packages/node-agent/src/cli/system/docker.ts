@@ -3,28 +3,28 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../contract/pools.ts';
-import { bridgeName, tunnelDevice } from '../../host/network/index.ts';
+import { bridgeName, tunnelDeviceName } from '../../host/network/index.ts';
 import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
 import { defaultEngineSocket, defaultSocket } from '../../integrations/docker/defaults.ts';
 import { fitsPool } from '../../integrations/docker/poolId.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';
+import { backendOptions, checkNetworkFitsBackend, missingBackendOption } from './dockerFirewall.ts';
 import { reconnectContainers } from './dockerReconnect.ts';
-import { placeholderLabel } from './dockerStopped.ts';
+import { placeholderNetworkLabel } from './dockerStopped.ts';
 import { type Host, systemctl } from './host.ts';
 import { networkPools } from './networkPools.ts';
 import { writeOwnFiles } from './ownFiles.ts';
 import { parseRanges, type UsedRange } from './ranges.ts';
 import {
+  createdByUpLabel,
   type NewNetwork,
   nameTakenText,
   networkName,
-  ownLabel,
   type Runtime,
   type StoredNetwork,
 } from './runtime.ts';
 
-interface Network {
+interface DockerNetwork {
   readonly Id?: string;
   readonly Name: string;
   readonly Internal?: boolean;
@@ -56,11 +56,11 @@ function hasDaemon(host: Host): boolean {
 export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   if (!hasDaemon(host)) return [];
   const listed = await inspectNetworks(host);
-  const networks = listed.ok ? parseJsonRows<Network>(listed.value) : [];
+  const networks = listed.ok ? parseJsonRows<DockerNetwork>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
   const ownNetworks = networks.filter((each) => !others.includes(each));
-  const stored = await Promise.all(ownNetworks.map((each) => describe(host, each)));
-  const existing = findUpNetwork(
+  const stored = await Promise.all(ownNetworks.map((each) => toStoredNetwork(host, each)));
+  const existing = findNetworkOfUp(
     ownNetworks,
     ownNetworks.length > 0 ? await chosenPools(host) : undefined,
   );
@@ -79,9 +79,9 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       async create(target, network) {
         const driver = await installDriver(target);
         if (!driver.ok) return driver;
-        const reused = findUpNetwork(ownNetworks, network.pools);
+        const reused = findNetworkOfUp(ownNetworks, network.pools);
         const ready = await (reused
-          ? checkBackend(target, reused)
+          ? checkNetworkFitsBackend(target, reused)
           : createNetwork(target, network));
         if (ready.ok) await reconnectContainers(target);
         return ready;
@@ -93,18 +93,18 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   ];
 }
 
-function isCreatedByUp({ Name, Labels }: Network): boolean {
-  return Boolean(Labels?.[Name === networkName ? ownLabel : placeholderLabel]);
+function isCreatedByUp({ Name, Labels }: DockerNetwork): boolean {
+  return Boolean(Labels?.[Name === networkName ? createdByUpLabel : placeholderNetworkLabel]);
 }
 
 /**
  * Finds the network of `up` among those that use the driver. Another bridge on its pool takes its place, because Docker
  * allows only one bridge for a subnet. While the pools are unknown, any bridge may be that one.
  */
-function findUpNetwork(
-  ownNetworks: readonly Network[],
+function findNetworkOfUp(
+  ownNetworks: readonly DockerNetwork[],
   pools: readonly PoolReport[] | undefined,
-): Network | undefined {
+): DockerNetwork | undefined {
   const bridges = ownNetworks.filter(({ Driver }) => Driver === 'bridge');
   const named = bridges.find((each) => each.Name === networkName || bridgeOf(each) === bridgeName);
   return named ?? bridges.find((each) => pools?.some((pool) => usesPool(each, pool)) ?? true);
@@ -119,11 +119,11 @@ async function chosenPools(host: Host): Promise<readonly PoolReport[] | undefine
   return chosen.ok ? chosen.value : undefined;
 }
 
-function usesPool(network: Network, pool: Pick<PoolReport, 'prefix'>): boolean {
+function usesPool(network: DockerNetwork, pool: Pick<PoolReport, 'prefix'>): boolean {
   return rangesOf(network).some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix)));
 }
 
-async function describe(host: Host, network: Network): Promise<StoredNetwork> {
+async function toStoredNetwork(host: Host, network: DockerNetwork): Promise<StoredNetwork> {
   const { Name: name, Driver, Internal = false, Options } = network;
   return {
     name,
@@ -133,7 +133,7 @@ async function describe(host: Host, network: Network): Promise<StoredNetwork> {
     isInternal: Internal,
     ...(Driver === 'bridge' && {
       link: { type: 'bridge', bridge: bridgeOf(network) },
-      missingOption: Internal ? undefined : await missingOption(host, Options ?? {}),
+      missingOption: Internal ? undefined : await missingBackendOption(host, Options ?? {}),
     }),
   };
 }
@@ -149,11 +149,11 @@ async function inspectNetworks(host: Host): Promise<Result<string>> {
   return inspected.ok ? inspected : failure;
 }
 
-function bridgeOf({ Id = '', Options }: Network): string {
+function bridgeOf({ Id = '', Options }: DockerNetwork): string {
   return Options?.['com.docker.network.bridge.name'] ?? `br-${Id.slice(0, 12)}`;
 }
 
-function rangesOf({ Name, IPAM }: Network): readonly UsedRange[] {
+function rangesOf({ Name, IPAM }: DockerNetwork): readonly UsedRange[] {
   return (IPAM.Config ?? []).flatMap(({ Subnet = '' }) =>
     parseRanges(Subnet, `the Docker network ${Name}`, 'docker'),
   );
@@ -187,7 +187,7 @@ async function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Re
   const options = [
     `name=${bridgeName}`,
     'enable_ip_masquerade=false',
-    `trusted_host_interfaces=${tunnelDevice(cluster.value)}`,
+    `trusted_host_interfaces=${tunnelDeviceName(cluster.value)}`,
     ...(await backendOptions(host)),
   ];
   const created = await host.exec(
@@ -195,7 +195,7 @@ async function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Re
     ...['network', 'create', '--ipam-driver', 'hedgerow', '--subnet', pool.prefix],
     ...options.map((option) => `--opt=com.docker.network.bridge.${option}`),
     ...(mtu === undefined ? [] : [`--opt=com.docker.network.driver.mtu=${mtu}`]),
-    ...['--label', `${ownLabel}=true`, networkName],
+    ...['--label', `${createdByUpLabel}=true`, networkName],
   );
   if (created.ok || !host.exists(snapCommand)) return created;
   return refuse('install', `${created.error.message}. ${snapAdvice}`);

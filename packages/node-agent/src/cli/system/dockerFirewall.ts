@@ -6,20 +6,20 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Host } from './host.ts';
 
-const gatewayMode = 'gateway_mode_ipv4';
+const gatewayModeOption = 'gateway_mode_ipv4';
 const unfilteredMode = 'nat-unprotected';
 
 /** Returns the bridge options that the daemon's firewall backend needs. */
 export async function backendOptions(host: Host): Promise<readonly string[]> {
-  return (await usesNftables(host)) ? [`${gatewayMode}=${unfilteredMode}`] : [];
+  return (await usesNftables(host)) ? [`${gatewayModeOption}=${unfilteredMode}`] : [];
 }
 
 /** Returns the option that a bridge network with these options lacks for the daemon's firewall backend, if any. */
-export async function missingOption(
+export async function missingBackendOption(
   host: Host,
   options: Readonly<Record<string, string>> = {},
 ): Promise<string | undefined> {
-  const key = `com.docker.network.bridge.${gatewayMode}`;
+  const key = `com.docker.network.bridge.${gatewayModeOption}`;
   if (options[key] === unfilteredMode || !(await usesNftables(host))) return undefined;
   return `${key}=${unfilteredMode}`;
 }
@@ -28,14 +28,14 @@ export async function missingOption(
  * Refuses an existing Docker network that lacks the option which Docker's nftables backend needs, if that backend is in
  * use. Docker cannot add the option to an existing network. Code: `install`.
  */
-export async function checkBackend(
+export async function checkNetworkFitsBackend(
   host: Host,
   { Name, Options }: { readonly Name: string; readonly Options?: Readonly<Record<string, string>> },
 ): Promise<Result<void>> {
-  if ((await missingOption(host, Options)) === undefined) return ok(undefined);
+  if ((await missingBackendOption(host, Options)) === undefined) return ok(undefined);
   return refuse(
     'install',
-    `Docker's nftables backend drops packets from other hosts to the network ${Name}, which lacks ${gatewayMode}=${unfilteredMode}. Remove its containers, run "docker network rm ${Name}", and repeat "hedgerow up".`,
+    `Docker's nftables backend drops packets from other hosts to the network ${Name}, which lacks ${gatewayModeOption}=${unfilteredMode}. Remove its containers, run "docker network rm ${Name}", and repeat "hedgerow up".`,
   );
 }
 

@@ -10,7 +10,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { formatList } from '../../support/text.ts';
 import {
   isDisconnected,
-  placeholderLabel,
+  placeholderNetworkLabel,
   type StoppedContainer,
   scanContainers,
 } from './dockerStopped.ts';
@@ -26,7 +26,7 @@ interface InspectedContainer {
 type Endpoint = Readonly<Record<string, unknown>>;
 
 /** The fields of an endpoint that the user sets. Docker fills in the others at each start. */
-const userFields = ['Aliases', 'IPAMConfig', 'Links', 'DriverOpts', 'GwPriority'];
+const userSetEndpointFields = ['Aliases', 'IPAMConfig', 'Links', 'DriverOpts', 'GwPriority'];
 
 /** Reconnects all such containers, and leaves them stopped. A failure is only a warning, because the network works. */
 export async function reconnectContainers(host: Host): Promise<void> {
@@ -40,7 +40,7 @@ export async function reconnectContainers(host: Host): Promise<void> {
     const { name, staleNetworks, networks } = container;
     const targets = staleNetworks.length > 0 ? staleNetworks : networks;
     const description = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${formatList(targets)}`;
-    const done = await repair(host, container, placeholders);
+    const done = await repairContainer(host, container, placeholders);
     host.notify(
       done.ok
         ? `note: reconnected ${description}`
@@ -55,13 +55,13 @@ export async function reconnectContainers(host: Host): Promise<void> {
 }
 
 /** `placeholders` collects those that this run has created, because containers share them. */
-async function repair(
+async function repairContainer(
   host: Host,
   container: StoppedContainer,
   placeholders: Set<string>,
 ): Promise<Result<unknown>> {
   for (const network of container.staleNetworks) {
-    const done = await reconnect(host, container, network);
+    const done = await reconnectToNetwork(host, container, network);
     if (!done.ok) return done;
   }
   const { staleNetworkMode } = container;
@@ -69,7 +69,7 @@ async function repair(
   const created = await host.callDocker('/networks/create', {
     Name: staleNetworkMode,
     ConfigOnly: true,
-    Labels: { [placeholderLabel]: 'true' },
+    Labels: { [placeholderNetworkLabel]: 'true' },
   });
   if (!created.ok) return created;
   placeholders.add(staleNetworkMode);
@@ -79,7 +79,7 @@ async function repair(
   return created;
 }
 
-async function reconnect(
+async function reconnectToNetwork(
   host: Host,
   { id, name }: StoppedContainer,
   network: string,
@@ -94,7 +94,9 @@ async function reconnect(
   const { Config, HostConfig, NetworkSettings } = before.value;
   const endpoint = NetworkSettings.Networks[network] ?? {};
   const mac = HostConfig.NetworkMode === network ? Config.MacAddress : undefined;
-  const settings = Object.fromEntries(userFields.map((field) => [field, endpoint[field]]));
+  const settings = Object.fromEntries(
+    userSetEndpointFields.map((field) => [field, endpoint[field]]),
+  );
   // Do not disconnect first. Docker replaces the stale endpoint in one step, so an interruption loses nothing.
   const connected = await host.callDocker(`/networks/${network}/connect`, {
     Container: id,

@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Host } from './host.ts';
 
 /** Marks the placeholder networks of `up`. See `dockerReconnect.ts`. */
-export const placeholderLabel = 'hedgerow.placeholder';
+export const placeholderNetworkLabel = 'hedgerow.placeholder';
 
 /** A stopped container, and the removed networks that it refers to. */
 export interface StoppedContainer {
@@ -52,9 +52,9 @@ export async function scanContainers(host: Host): Promise<Result<ContainerScan>>
   return ok({
     stopped: containers.value
       .filter(({ State }) => ['exited', 'created'].includes(State))
-      .map((container) => describe(container, networks.value)),
+      .map((container) => toStoppedContainer(container, networks.value)),
     unusedPlaceholders: networks.value
-      .filter(({ Name, Labels }) => Labels?.[placeholderLabel] && !modes.has(Name))
+      .filter(({ Name, Labels }) => Labels?.[placeholderNetworkLabel] && !modes.has(Name))
       .map(({ Name }) => Name),
   });
 }
@@ -64,7 +64,7 @@ export function isDisconnected({ staleNetworks, staleNetworkMode }: StoppedConta
   return staleNetworks.length > 0 || staleNetworkMode !== undefined;
 }
 
-function describe(container: Container, all: readonly Network[]): StoppedContainer {
+function toStoppedContainer(container: Container, all: readonly Network[]): StoppedContainer {
   const endpoints = container.NetworkSettings?.Networks ?? {};
   const names = Object.keys(endpoints);
   const hasId = (id: string): boolean => all.some(({ Id }) => Id === id);

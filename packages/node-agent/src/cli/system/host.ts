@@ -6,10 +6,10 @@ import type { Born } from '../../agent/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 
 /** The text of a file, or the target of a symbolic link. */
-export type Content = string | { readonly link: string };
+export type FileContent = string | { readonly link: string };
 
 /** This host's member. `end` is set if it has left, or was forgotten or revoked. */
-export type Member = Born & { readonly end?: string | undefined };
+export type LocalMember = Born & { readonly end?: string | undefined };
 
 /** The files and programs of the machine that `up` and `down` work on. */
 export interface Host {
@@ -34,13 +34,13 @@ export interface Host {
   /** Returns a file's text, or '' if it cannot be read. */
   read(path: string): string;
   /** What is at this path, without following a link. */
-  contentAt(path: string): Content | undefined;
+  contentAt(path: string): FileContent | undefined;
   /** Reads the options in a configuration file. A missing file has none. Code: `config`. */
   readConfig(path: string): Result<Record<string, unknown>>;
   /** Returns the text of a CNI network file. Throws if it cannot be read, or is too large. */
   readNetworkFile(path: string): string;
   /** Writes a file or a link, and creates its directory if necessary. Code: `install`. */
-  write(path: string, content: Content): Result<void>;
+  write(path: string, content: FileContent): Result<void>;
   remove(path: string): void;
 }
 
@@ -49,9 +49,9 @@ export interface LocalNode {
   /** Returns this host's member, unless it has left the cluster. It needs no agent. Code: `revoked`. */
   currentMember(): Promise<Result<Born | undefined>>;
   /** Returns this host's member, even if it has left or was removed. Needs no agent. */
-  lastMember(): Promise<Result<Member | undefined>>;
+  lastMember(): Promise<Result<LocalMember | undefined>>;
   /** Returns the member if its database is corrupt or missing. Its cluster id is empty unless an agent has run since the boot. */
-  damagedMember(): Member | undefined;
+  damagedMember(): LocalMember | undefined;
   hasState(): boolean;
   hasRunSinceBoot(): boolean;
   /** The cluster of the last agent that ran since the boot. */

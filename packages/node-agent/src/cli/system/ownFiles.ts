@@ -6,20 +6,20 @@
 
 import { hash } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
-import type { Content, Host } from './host.ts';
+import type { FileContent, Host } from './host.ts';
 
 /**
  * Lists the files that `up` wrote. Each version of a file has a line with its SHA-256 (of text or link target) and
  * path.
  */
-const recordFile = '/etc/hedgerow/up.sums';
+const checksumsFile = '/etc/hedgerow/up.sums';
 
-function checksumLine(path: string, content: Content): string {
+function checksumLine(path: string, content: FileContent): string {
   return `${hash('sha256', JSON.stringify(content))} ${path}`;
 }
 
 function recordedChecksums(host: Host): readonly string[] {
-  return host.read(recordFile).match(/^[0-9a-f]{64} \/.+$/gm) ?? [];
+  return host.read(checksumsFile).match(/^[0-9a-f]{64} \/.+$/gm) ?? [];
 }
 
 /** True if something is at this path that `up` did not put there. */
@@ -35,11 +35,14 @@ export function ownPaths(host: Host): readonly string[] {
 }
 
 /** Writes the files in order, except those of the user. Code: `install`. */
-export function writeOwnFiles(host: Host, files: Readonly<Record<string, Content>>): Result<void> {
+export function writeOwnFiles(
+  host: Host,
+  files: Readonly<Record<string, FileContent>>,
+): Result<void> {
   for (const [path, content] of Object.entries(files)) {
     if (host.read(path) === content || warnIfUserFile(host, path)) continue;
     const lines = new Set([...recordedChecksums(host), checksumLine(path, content)]);
-    const listed = host.write(recordFile, `${[...lines].join('\n')}\n`);
+    const listed = host.write(checksumsFile, `${[...lines].join('\n')}\n`);
     if (!listed.ok) return listed;
     const written = host.write(path, content);
     if (!written.ok) return written;
@@ -47,10 +50,10 @@ export function writeOwnFiles(host: Host, files: Readonly<Record<string, Content
   return ok(undefined);
 }
 
-/** Removes these files unless the user has edited them, and then `recordFile`, the list of what `up` wrote. */
+/** Removes these files unless the user has edited them, and then `checksumsFile`, the list of what `up` wrote. */
 export function removeOwnFiles(host: Host, paths: readonly string[]): void {
   for (const path of paths) if (!warnIfUserFile(host, path)) host.remove(path);
-  host.remove(recordFile);
+  host.remove(checksumsFile);
 }
 
 function warnIfUserFile(host: Host, path: string): boolean {

@@ -17,25 +17,25 @@ const defaultPackageNames: PackageManager['names'] = {
   nsenter: 'util-linux',
 };
 
-const debian = {
+const debianPackageNames = {
   dnsmasq: 'dnsmasq-base',
   // This package recommends a kernel, which apt would install beside a provider's own.
   wg: '--no-install-recommends wireguard-tools',
   'cni-plugins': 'containernetworking-plugins',
   'kernel-modules': 'linux-image-$(uname -r)',
 };
-const ubuntu = { 'kernel-modules': 'linux-modules-extra-$(uname -r)' };
-const redHat = {
+const ubuntuPackageNames = { 'kernel-modules': 'linux-modules-extra-$(uname -r)' };
+const redHatPackageNames = {
   ip: 'iproute',
   'cni-plugins': 'containernetworking-plugins',
   'kernel-modules': 'kernel-modules-extra-$(uname -r)',
 };
 
-const managers: readonly PackageManager[] = [
+const packageManagers: readonly PackageManager[] = [
   { program: 'zypper', install: 'zypper install', names: { 'kernel-modules': 'kernel-default' } },
-  { program: 'apt-get', install: 'apt install', names: debian },
-  { program: 'dnf', install: 'dnf install', names: redHat },
-  { program: 'yum', install: 'yum install', names: redHat },
+  { program: 'apt-get', install: 'apt install', names: debianPackageNames },
+  { program: 'dnf', install: 'dnf install', names: redHatPackageNames },
+  { program: 'yum', install: 'yum install', names: redHatPackageNames },
   { program: 'pacman', install: 'pacman -S', names: { 'kernel-modules': 'linux' } },
   { program: 'apk', install: 'apk add', names: { 'kernel-modules': 'linux-lts' } },
 ];
@@ -45,12 +45,12 @@ const managers: readonly PackageManager[] = [
  * `cni-plugins` or `kernel-modules`.
  */
 export function installAdvice(host: Host, requirements: readonly string[]): string {
-  const manager = managers.find(({ program }) => host.isInstalled(program));
+  const manager = packageManagers.find(({ program }) => host.isInstalled(program));
   const isUbuntu = /^ID(_LIKE)?=.*ubuntu/m.test(host.read('/etc/os-release'));
   const names: PackageManager['names'] = {
     ...defaultPackageNames,
     ...manager?.names,
-    ...(isUbuntu && ubuntu),
+    ...(isUbuntu && ubuntuPackageNames),
   };
   const packages = [
     ...new Set(requirements.map((requirement) => names[requirement] ?? requirement)),

@@ -1,20 +1,20 @@
 /** Detects Podman, and creates its network: with the netavark driver or, for Podman's CNI backend, as a file. */
 import { ok, type Result } from '@hedgerow/core';
 import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
-import { cniRuntime, image, link, pluginLink } from './cni.ts';
+import { cniRuntime, exampleImage, pluginLink, symlinkIfMissing } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';
 import { writeOwnFiles } from './ownFiles.ts';
 import { parseRanges } from './ranges.ts';
 import {
+  createdByUpLabel,
   type NewNetwork,
   nameTakenText,
   networkName,
-  ownLabel,
   type Runtime,
   type StoredNetwork,
 } from './runtime.ts';
-import { commonVersion } from './standardPlugins.ts';
+import { commonCniVersion } from './standardPlugins.ts';
 
 interface PodmanNetwork {
   readonly name: string;
@@ -29,10 +29,10 @@ interface PodmanNetwork {
 const podmanIdentity = {
   id: 'podman',
   name: 'Podman',
-  example: `podman run --rm -it --network ${networkName} ${image}`,
+  example: `podman run --rm -it --network ${networkName} ${exampleImage}`,
 } as const;
 
-const tooOldText =
+const podmanTooOldText =
   'the driver needs Podman 4.5. Upgrade, or select the CNI backend (docs/how-to/cni-runtimes.md#podman)';
 
 /** Describes this host's Podman and its networks. Returns an empty list if Podman is not installed. */
@@ -49,12 +49,12 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   const listed = await host.exec('podman', 'network', 'ls', '--format=json');
   if (!listed.ok) return [unreachableRuntime(listed.error.message)];
   const networks = parseJsonRows<PodmanNetwork>(listed.value);
-  if (/^4\.[0-4]\./.test(version)) return [netavarkRuntime(networks, tooOldText)];
+  if (/^4\.[0-4]\./.test(version)) return [netavarkRuntime(networks, podmanTooOldText)];
   const isTaken = networks.some(
     ({ name, driver }) => name === networkName && driver !== 'hedgerow',
   );
   if (isTaken) return [netavarkRuntime(networks, nameTakenText)];
-  const plugins = await commonVersion(host, ['1.0.0']);
+  const plugins = await commonCniVersion(host, ['1.0.0']);
   return [netavarkRuntime(networks, plugins.ok ? undefined : plugins.error.message)];
 }
 
@@ -74,20 +74,20 @@ function netavarkRuntime(
       (subnets ?? []).flatMap(({ subnet }) => parseRanges(subnet, `the Podman network ${name}`)),
     ),
     obstacle,
-    stored: existing && describe(existing),
-    networks: networks.filter((each) => !others.includes(each)).map(describe),
+    stored: existing && toStoredNetwork(existing),
+    networks: networks.filter((each) => !others.includes(each)).map(toStoredNetwork),
     async create(host, network) {
       const driver = installDriver(host);
       if (!driver.ok) return driver;
       return existing ? ok(undefined) : createNetwork(host, network);
     },
-    ...(existing?.labels?.[ownLabel] && {
+    ...(existing?.labels?.[createdByUpLabel] && {
       remove: (host: Host) => host.exec('podman', 'network', 'rm', networkName),
     }),
   };
 }
 
-function describe(network: PodmanNetwork): StoredNetwork {
+function toStoredNetwork(network: PodmanNetwork): StoredNetwork {
   const { name, options, internal = false, network_interface: bridge = '' } = network;
   const { pools = 'default', fallback = '', type = 'ptp', mtu = '0' } = options ?? {};
   const namesIn = (list: string): readonly string[] => list.split(/[+,\s]/);
@@ -106,7 +106,7 @@ function installDriver(host: Host): Result<void> {
   const isPackaged = host.exists('/usr/lib/netavark/hedgerow');
   const driver = isPackaged
     ? {}
-    : link(host, '/usr/local/lib/netavark/hedgerow', host.programPath('hedgerow'));
+    : symlinkIfMissing(host, '/usr/local/lib/netavark/hedgerow', host.programPath('hedgerow'));
   return writeOwnFiles(host, { ...pluginLink(host), ...driver });
 }
 
@@ -114,6 +114,6 @@ function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Result<u
   const names = pools.map(({ name }) => name).join('+');
   const options = ['--driver=hedgerow', '--opt=masquerade=false', `--opt=pools=${names}`];
   if (mtu !== undefined) options.push(`--opt=mtu=${mtu}`);
-  const label = `--label=${ownLabel}=true`;
+  const label = `--label=${createdByUpLabel}=true`;
   return host.exec('podman', 'network', 'create', ...options, label, networkName);
 }

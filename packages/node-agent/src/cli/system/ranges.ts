@@ -75,14 +75,14 @@ function asCidr(text: string): string {
  * The prefixes that `up` tries for its default pool. The later ones serve hosts that route all of 10.0.0.0/8. Docker's
  * own pools begin at 172.17.0.0.
  */
-const candidates = [
+const defaultPoolCandidates = [
   ...Array.from({ length: 10 }, (_, at) => `10.${244 + at}.0.0/16`),
   ...['172.16.0.0/16', '172.30.0.0/16', '100.96.0.0/16', '198.18.0.0/16'],
 ];
 
-/** Chooses the default pool: the first of `candidates` that overlaps none of the ranges. Code: `usage`. */
+/** Chooses the default pool: the first of `defaultPoolCandidates` that overlaps none of the ranges. Code: `usage`. */
 export function chooseFreePool(used: readonly UsedRange[]): Result<string> {
-  const free = candidates.find(
+  const free = defaultPoolCandidates.find(
     (cidr) => !used.some(({ prefix }) => overlaps(prefix, prefixOf(cidr))),
   );
   if (free !== undefined) return ok(free);

@@ -9,7 +9,7 @@ import type { UsedRange } from './ranges.ts';
 export const networkName = 'hedgerow';
 
 /** Marks the Docker and Podman networks that `down` may remove. */
-export const ownLabel = 'hedgerow.up';
+export const createdByUpLabel = 'hedgerow.up';
 
 /** How a network connects a container to the host. An `mtu` of 0 is the kernel's default. */
 type NetworkLink =

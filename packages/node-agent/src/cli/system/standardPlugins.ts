@@ -20,7 +20,7 @@ export function findPlugin(host: Host, name: string): string | undefined {
  * Returns the first CNI version in `wanted` that all standard plugins support. The message of a refusal is worded for
  * `Runtime.obstacle`. Code: `install`.
  */
-export async function commonVersion(
+export async function commonCniVersion(
   host: Host,
   wanted: readonly string[],
 ): Promise<Result<string>> {

@@ -1,6 +1,6 @@
 /** The paragraph on drains in `hedgerow status`. */
 import type { DrainedMember, DrainReport } from '../../contract/drains.ts';
-import { addressCount, nameOrId, plural } from '../../support/text.ts';
+import { addressCountText, nameOrId, plural } from '../../support/text.ts';
 import { table } from './terminal.ts';
 
 const maxRows = 10;
@@ -14,15 +14,15 @@ export function drainsText(report: DrainReport | undefined, self: string): reado
   ].sort((a, b) => Number(b.host.member === self) - Number(a.host.member === self));
   const rows = all
     .slice(0, maxRows)
-    .map(({ host, why }) => [nameOrId(host), why, remainingText(host)]);
+    .map(({ host, why }) => [nameOrId(host), why, remainingHandoverText(host)]);
   const more = all.length - rows.length;
   const moreLine = more > 0 ? `\n  and ${more} more: hedgerow status --json lists all` : '';
   return [`drains\n${table(rows)}${moreLine}`];
 }
 
-function remainingText({ owned, guards }: DrainedMember): string {
+function remainingHandoverText({ owned, guards }: DrainedMember): string {
   const remaining = [
-    ...(owned > 0 ? [`owns ${addressCount(owned)}`] : []),
+    ...(owned > 0 ? [`owns ${addressCountText(owned)}`] : []),
     ...(guards > 0 ? [`guards ${plural(guards, 'host')}`] : []),
   ];
   return remaining.length > 0 ? `still ${remaining.join(' and ')}` : 'has handed over everything';

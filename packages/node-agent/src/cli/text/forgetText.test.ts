@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { ForgetReport } from '../../contract/departures.ts';
 import type { MemberReport } from '../../contract/members.ts';
-import { timeText } from '../../support/text.ts';
+import { roundedDurationText } from '../../support/text.ts';
 import {
   alreadyForgottenPlanText,
   forceForgetPlanText,
   forgetPlanText,
   forgottenText,
-  replacementText,
+  replacementHostAdvice,
 } from './forgetText.ts';
 
 const report: ForgetReport = {
@@ -101,14 +101,9 @@ test('the result of a forget names the heir, if it is known', () => {
 });
 
 test('durations are rounded to seconds, minutes or hours', () => {
-  expect([300, 90_000, 120_000, 7_100_000, 7_200_000, 86_400_000].map(timeText)).toEqual([
-    '0 s',
-    '90 s',
-    '2 min',
-    '118 min',
-    '2 h',
-    '24 h',
-  ]);
+  expect([300, 90_000, 120_000, 7_100_000, 7_200_000, 86_400_000].map(roundedDurationText)).toEqual(
+    ['0 s', '90 s', '2 min', '118 min', '2 h', '24 h'],
+  );
 });
 
 test.each([
@@ -129,6 +124,6 @@ test.each([
       connected: each.name !== self,
       isGone: gone.includes(each.name),
     }));
-    expect(replacementText(members as MemberReport[], self)).toContain(expected);
+    expect(replacementHostAdvice(members as MemberReport[], self)).toContain(expected);
   },
 );

@@ -2,12 +2,12 @@
 import type { ForgetReport } from '../../contract/departures.ts';
 import type { MemberReport, NamedMember } from '../../contract/members.ts';
 import {
-  addressCount,
+  addressCountText,
   formatList,
   nameOrId,
   plural,
+  roundedDurationText,
   shortId,
-  timeText,
 } from '../../support/text.ts';
 import { isFounder } from '../roster.ts';
 
@@ -19,8 +19,8 @@ export function forgetPlanText(
 ): string {
   const keepsDurable = report.keepsDurable === true && !releaseDurable;
   return [
-    `Forget ${memberLabel(report)}: ${confirmationText('it', now)} ${stillRunningWarning(report) ?? contactText(report)}`,
-    `A remaining host takes over ${ownedText([report])}. ${reuseText('Those that it may have used', [report], now)}`,
+    `Forget ${memberLabel(report)}: ${powerOffConfirmationText('it', now)} ${stillRunningWarning(report) ?? lastContactText(report)}`,
+    `A remaining host takes over ${ownedText([report])}. ${addressReuseText('Those that it may have used', [report], now)}`,
     ...durableLines(report, keepsDurable),
     `${riskText([report])} Power it off first.`,
   ].join('\n');
@@ -34,9 +34,9 @@ export function forceForgetPlanText(
 ): string {
   const isSingleMember = reports.length === 1;
   return [
-    `Force-forget ${reports.map(memberLabel).join(', ')}: ${confirmationText(isSingleMember ? 'it' : 'each', now)}`,
+    `Force-forget ${reports.map(memberLabel).join(', ')}: ${powerOffConfirmationText(isSingleMember ? 'it' : 'each', now)}`,
     ...reports.flatMap((each) => stillRunningWarning(each) ?? []),
-    `This host takes over ${ownedText(reports)}. ${reuseText('ALL of them', reports, now)}`,
+    `This host takes over ${ownedText(reports)}. ${addressReuseText('ALL of them', reports, now)}`,
     ...reports.flatMap((each) => durableLines(each, false)),
     `${riskText(reports)} Check on ${isSingleMember ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
     ...(isSingleMember
@@ -51,7 +51,7 @@ export function forceForgetPlanText(
 export function alreadyForgottenPlanText(report: ForgetReport): string {
   const warning = stillRunningWarning(report);
   return [
-    `${memberLabel(report)} has already left or been forgotten: ${confirmationText('it', true)}`,
+    `${memberLabel(report)} has already left or been forgotten: ${powerOffConfirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
     immediateReuseText('Its addresses'),
     riskText([report]),
@@ -66,7 +66,7 @@ export function forgottenText(report: ForgetReport): string {
 }
 
 /** Says on which host `up` prints a token. The founder comes first, because only its tokens admit operators. */
-export function replacementText(members: readonly MemberReport[], self: string): string {
+export function replacementHostAdvice(members: readonly MemberReport[], self: string): string {
   const operators = members.filter(
     ({ member, role, isGone, connected }) =>
       role === 'operator' && !isGone && (connected || member === self),
@@ -80,7 +80,7 @@ export function replacementText(members: readonly MemberReport[], self: string):
 }
 
 /** The result of `--now` for a member that was forgotten earlier. */
-export function confirmedText(report: ForgetReport): string {
+export function holdDownEndedText(report: ForgetReport): string {
   return `${memberLabel(report)} is forgotten, and its addresses can be reused.`;
 }
 
@@ -89,7 +89,7 @@ export function memberLabel({ name, member }: NamedMember): string {
   return name === '' ? shortId(member) : `${name} (${shortId(member)})`;
 }
 
-function confirmationText(subject: string, now: boolean): string {
+function powerOffConfirmationText(subject: string, now: boolean): string {
   const disk = now ? ', and that its disk will never boot again' : '';
   return `you confirm that ${subject} is permanently off${disk}.`;
 }
@@ -99,16 +99,16 @@ function stillRunningWarning(report: ForgetReport): string | undefined {
   const { triedMs, answers, isRevoked } = report;
   const name = nameOrId(report);
   if (triedMs !== undefined)
-    return `${name} IS STILL RUNNING: it is revoked, but tried to connect ${timeText(triedMs)} ago.`;
+    return `${name} IS STILL RUNNING: it is revoked, but tried to connect ${roundedDurationText(triedMs)} ago.`;
   if (answers !== undefined) return `${name} SEEMS TO BE RUNNING: ${answers}`;
   return isRevoked
     ? `${name} is revoked, so its silence does not prove that it is off.`
     : undefined;
 }
 
-function contactText({ lastHeardMs }: ForgetReport): string {
+function lastContactText({ lastHeardMs }: ForgetReport): string {
   if (lastHeardMs === null) return 'This host has no record of contact with it.';
-  return `It last answered ${timeText(lastHeardMs)} ago.`;
+  return `It last answered ${roundedDurationText(lastHeardMs)} ago.`;
 }
 
 function ownedText(reports: readonly ForgetReport[]): string {
@@ -116,15 +116,15 @@ function ownedText(reports: readonly ForgetReport[]): string {
   for (const { pool, size } of reports.flatMap(({ owned }) => owned))
     sizes.set(pool, (sizes.get(pool) ?? 0) + size);
   if (sizes.size === 0) return 'any addresses (none are known here)';
-  return formatList([...sizes].map(([pool, size]) => `${addressCount(size)} of pool ${pool}`));
+  return formatList([...sizes].map(([pool, size]) => `${addressCountText(size)} of pool ${pool}`));
 }
 
 /** Says when the addresses are allocated again. `subject` names those that get a hold-down. */
-function reuseText(subject: string, reports: readonly ForgetReport[], now: boolean): string {
+function addressReuseText(subject: string, reports: readonly ForgetReport[], now: boolean): string {
   if (now) return immediateReuseText('They');
-  const time = timeText(Math.max(...reports.map(({ restMs }) => restMs)));
+  const time = roundedDurationText(Math.max(...reports.map(({ restMs }) => restMs)));
   const holdDown = `${subject} stay unused for ${time}.`;
-  const membersWithPins = reports.filter(hasPins).map(nameOrId);
+  const membersWithPins = reports.filter(hasPinnedBlocks).map(nameOrId);
   if (membersWithPins.length === 0) return holdDown;
   return `${holdDown} Those that ${membersWithPins.join(' or ')} would use after booting alone stay unused until you free them: "hedgerow status" will list them.`;
 }
@@ -153,6 +153,6 @@ function riskText(reports: readonly ForgetReport[]): string {
   return `Risk: This cannot be undone. If ${names} still runs or boots again, two containers can get the same address.`;
 }
 
-function hasPins({ pinnedBlocks = 0 }: ForgetReport): boolean {
+function hasPinnedBlocks({ pinnedBlocks = 0 }: ForgetReport): boolean {
   return pinnedBlocks > 0;
 }

@@ -6,8 +6,8 @@ import { nextCommand, riskOf, warningText } from '@hedgerow/core/internal/diagno
 import { type Notice, noticesOf } from '../../contract/notices.ts';
 import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
 import { explainWaiting, waitingText } from '../../wording/conditions.ts';
-import { furtherStepsHint, harmlessSteps } from '../../wording/outageSteps.ts';
-import { isRoutine } from '../leaveProgress.ts';
+import { furtherStepsHint, safeStepsIfCutOff } from '../../wording/outageSteps.ts';
+import { isRoutineWait } from '../leaveProgress.ts';
 import { colourByTone, type Tone } from './terminal.ts';
 
 /** The most alarms to list for one code and, without `--verbose`, the most waiting entries for one cause. */
@@ -43,7 +43,7 @@ export function healthText(
 /** Omits the grants by which a leaving node hands its space to connected members. */
 function withoutRoutineEntries(status: Status): Status {
   if (status.state !== 'leaving') return status;
-  return { ...status, waiting: status.waiting.filter((each) => !isRoutine(each)) };
+  return { ...status, waiting: status.waiting.filter((each) => !isRoutineWait(each)) };
 }
 
 function verboseParagraphs({ waiting, recovery = [] }: Status): readonly Paragraph[] {
@@ -71,7 +71,7 @@ function nextStepLines(
   { alarms, recovery = [] }: Status,
   causes: Status['waiting'],
 ): readonly string[] {
-  const harmless = harmlessSteps(recovery);
+  const harmless = safeStepsIfCutOff(recovery);
   if (harmless !== undefined) return [...recoveryLines(harmless), `  ${furtherStepsHint}`];
   // Add no general advice to a recovery plan or an alarm, which have their own steps.
   if (recovery.length > 0 || alarms.length > 0) return recoveryLines(recovery);

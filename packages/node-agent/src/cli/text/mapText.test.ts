@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { mapReport } from '../../agent/status/mapReport.ts';
 import { badgesOf } from '../../api/map/badges.ts';
 import type { BlockUse, NodeReport } from '../../contract/status.ts';
-import { mapLine, mapText } from './mapText.ts';
+import { mapText, singleLineMap } from './mapText.ts';
 
 function piece(prefix: string, owner: string, disputed = false): Ownership {
   return { pool: 'default', prefix, owner, version: 2, record: '', disputed };
@@ -114,7 +114,7 @@ describe('the map', () => {
     const plain = coloured.replaceAll(/\u001b\[[\d;]*m/g, '');
     expect(plain).toBe(mapText(half, { colour: false }));
     const [pool] = half.pools;
-    expect(pool && plain.includes(mapLine(half, pool, { colour: false }))).toBe(true);
+    expect(pool && plain.includes(singleLineMap(half, pool, { colour: false }))).toBe(true);
   });
 
   test('caps address counts at the largest safe JSON integer', () => {

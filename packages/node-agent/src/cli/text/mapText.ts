@@ -23,9 +23,9 @@ export interface MapData extends MapReport {
 }
 
 const maxRows = 4;
-const lineColumns = 64;
+const singleLineMapColumns = 64;
 /** A row has a multiple of this many cells, so that it starts at a round address. */
-const columnMultiple = 16;
+const cellsPerRowMultiple = 16;
 
 /** The legend. `!` replaces a cell's letter, and the other signs appear below it. */
 const legendEntries: Readonly<Record<string, string>> = {
@@ -45,9 +45,9 @@ export function mapText(report: MapData, screen: Screen): string {
 }
 
 /** Draws a pool on one line for live displays, with a letter for each cell's owner and without usage. */
-export function mapLine(report: MapData, pool: PoolMap, { colour }: Screen): string {
+export function singleLineMap(report: MapData, pool: PoolMap, { colour }: Screen): string {
   const badges = badgesFor(report);
-  const cells = cellsOf(pool, Math.min(blockCount(pool), lineColumns));
+  const cells = cellsOf(pool, Math.min(blockCount(pool), singleLineMapColumns));
   return cells.map((cell) => letterOf(cell, badges, colour)).join('');
 }
 
@@ -72,8 +72,8 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
   const availableWidth =
     width - (sampleAddress === undefined ? 0 : formatAddress(sampleAddress).length) - 4;
   const columns = Math.max(
-    columnMultiple,
-    Math.floor(availableWidth / columnMultiple) * columnMultiple,
+    cellsPerRowMultiple,
+    Math.floor(availableWidth / cellsPerRowMultiple) * cellsPerRowMultiple,
   );
   const maxCells = 2 ** Math.floor(Math.log2(columns * maxRows));
   const cells = cellsOf(pool, Math.min(blockCount(pool), maxCells), report.nodes);
@@ -189,7 +189,7 @@ interface Cell {
 }
 
 /** A piece or block with its range of addresses. `end` is exclusive. */
-interface Ranged<T> {
+interface WithAddressRange<T> {
   readonly start: bigint;
   readonly end: bigint;
   readonly item: T;
@@ -215,7 +215,7 @@ function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []
 
 function sortedByRange<T extends { readonly prefix: string }>(
   all: readonly T[],
-): readonly Ranged<T>[] {
+): readonly WithAddressRange<T>[] {
   return all
     .map((item) => {
       const prefix: Prefix = prefixOf(item.prefix);
@@ -226,8 +226,8 @@ function sortedByRange<T extends { readonly prefix: string }>(
 
 /** Returns a function that lists the items overlapping a range. Call it in ascending order: it makes a single pass. */
 function createRangeScanner<T>(
-  all: readonly Ranged<T>[],
-): (start: bigint, end: bigint) => readonly Ranged<T>[] {
+  all: readonly WithAddressRange<T>[],
+): (start: bigint, end: bigint) => readonly WithAddressRange<T>[] {
   let from = 0;
   return (start, end) => {
     while ((all[from]?.end ?? start + 1n) <= start) from += 1;
@@ -238,7 +238,7 @@ function createRangeScanner<T>(
 }
 
 function ownerOf(
-  pieces: readonly Ranged<MapPiece>[],
+  pieces: readonly WithAddressRange<MapPiece>[],
   from: bigint,
   to: bigint,
 ): Pick<Cell, 'owner' | 'disputed'> {
@@ -251,7 +251,9 @@ function ownerOf(
   return { owner: largest?.[0], disputed: pieces.some(({ item }) => item.disputed) };
 }
 
-function cellUsage(blocks: readonly Ranged<BlockUse>[]): Omit<Cell, 'owner' | 'disputed'> {
+function cellUsage(
+  blocks: readonly WithAddressRange<BlockUse>[],
+): Omit<Cell, 'owner' | 'disputed'> {
   const committed = blocks.filter(({ item }) => item.use === 'committed');
   const open = committed.filter(({ item }) => item.used <= item.usable);
   return {

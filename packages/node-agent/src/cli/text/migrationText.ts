@@ -3,7 +3,7 @@ import type { MigratingMember, MigrationReport } from '../../contract/migrations
 import { formatCount, formatList, nameOrId } from '../../support/text.ts';
 import { table } from './terminal.ts';
 
-const stages: Readonly<Record<MigratingMember['stage'], string>> = {
+const stageTexts: Readonly<Record<MigratingMember['stage'], string>> = {
   none: 'not imported',
   importing: 'import not finished',
   imported: 'imported',
@@ -24,7 +24,7 @@ export function migrationText(report: MigrationReport): string {
   const isOpen = state === 'open';
   const rows = members
     .filter(({ held }) => isOpen || held.length > 0)
-    .map((each) => rowOf(each, isOpen));
+    .map((each) => memberRow(each, isOpen));
   return [
     `migration of pool ${pool}  ${state}: ${fenced} fenced on this host`,
     ...(isOpen ? [`  The old allocator may still use ${formatList(range)}.`] : []),
@@ -33,11 +33,11 @@ export function migrationText(report: MigrationReport): string {
   ].join('\n');
 }
 
-function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
+function memberRow(member: MigratingMember, isOpen: boolean): readonly string[] {
   const { stage, isConfirmed, isGone, own, heldByHost } = member;
   const held = heldByContainers(member);
   const facts = [
-    ...(isGone ? ['left or forgotten'] : isOpen ? [stages[stage]] : []),
+    ...(isGone ? ['left or forgotten'] : isOpen ? [stageTexts[stage]] : []),
     ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
     ...(own.length === 0 ? [] : [`allocates in ${formatList(own)}`]),
     ...(held.length === 0 ? [] : [`old containers hold ${formatList(held)}`]),

@@ -1,13 +1,13 @@
 /** The table of members in `hedgerow status`, with departed and unreachable ones first. */
 import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
 import { hostAddress } from '../../support/outage.ts';
-import { plural, shortId, timeText } from '../../support/text.ts';
+import { plural, roundedDurationText, shortId } from '../../support/text.ts';
 import { colourByTone, type Screen, tableWithHeader } from './terminal.ts';
 
 /** The most members that `hedgerow status` lists. `member ls` lists all. */
 const maxRows = 20;
 
-const order = ['gone', 'silent', 'here', 'connected', 'apart'];
+const stateOrder = ['gone', 'silent', 'here', 'connected', 'apart'];
 
 type PeerView = Pick<Status, 'peers' | 'member' | 'name'>;
 
@@ -18,7 +18,7 @@ export function nodesText(
   { colour }: Screen,
 ): string {
   const all = nodes ?? nodesFromStatus(status);
-  const sorted = [...all].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+  const sorted = [...all].sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state));
   const rows = sorted.slice(0, maxRows).map((node) => {
     const peer = status.peers.find((each) => each.member === node.member);
     const { version = '', upMs } = node.told ?? {};
@@ -29,7 +29,7 @@ export function nodesText(
       node.zone,
       usageText(node),
       version,
-      upMs === undefined ? '' : timeText(upMs),
+      upMs === undefined ? '' : roundedDurationText(upMs),
       shortId(node.member),
     ];
   });
@@ -37,7 +37,7 @@ export function nodesText(
   const titles = ['', 'STATE', 'ADDRESS', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
   const moreLine = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
-  return `${plural(all.length, 'host')}${totalText(all)}\n${tableWithHeader(titles, rows)}${moreLine}`;
+  return `${plural(all.length, 'host')}${totalUsageText(all)}\n${tableWithHeader(titles, rows)}${moreLine}`;
 }
 
 /** Builds the rows from the status alone, for an older agent that reports only which peers are connected. */
@@ -51,7 +51,7 @@ function nodesFromStatus({ peers, member, name }: PeerView): readonly NodeReport
   return [{ ...emptyFields, member, name, state: 'here' }, ...others];
 }
 
-function totalText(nodes: readonly NodeReport[]): string {
+function totalUsageText(nodes: readonly NodeReport[]): string {
   const reporting = nodes.filter((node) => node.told !== undefined);
   if (!reporting.some(totalUsage)) return '';
   const used = reporting.reduce((sum, node) => sum + (totalUsage(node)?.used ?? 0), 0);
@@ -66,7 +66,9 @@ function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: 
     return colourByTone('revoked: forget it once it is off', 'bad', colour);
   }
   const contactText =
-    lastContactMs === null ? 'no contact yet' : `last contact ${timeText(lastContactMs)} ago`;
+    lastContactMs === null
+      ? 'no contact yet'
+      : `last contact ${roundedDurationText(lastContactMs)} ago`;
   switch (state) {
     case 'here':
       return 'this host';
@@ -89,7 +91,7 @@ function countdownText(peer: PeerStatus | undefined): string {
   if (peer?.forgetInMs === undefined) return '';
   return peer.forgetInMs === 0
     ? '; due to be forgotten'
-    : `; will be forgotten in ${timeText(peer.forgetInMs)}`;
+    : `; will be forgotten in ${roundedDurationText(peer.forgetInMs)}`;
 }
 
 /** A node's allocated addresses and the capacity of its open blocks, over all pools: `24 of 61`. */

@@ -6,7 +6,10 @@ import { plural } from '../../support/text.ts';
 const maxReportedBlocks = 1024;
 
 /** The note for a pool in which no connected node has reserve. Undefined if one has, or any report is incomplete. */
-export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
+export function scatteredFreeSpaceText(
+  pool: string,
+  nodes: readonly NodeReport[] = [],
+): string | undefined {
   const reachable = nodes.filter(({ state }) => state === 'here' || state === 'connected');
   const usages = reachable.flatMap(({ told }): readonly PoolUse[] => {
     const blocks =
@@ -24,8 +27,9 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
   if (usages.every(({ blocks }) => blocks.length > 0 && blocks.every(({ usable }) => usable === 0)))
     return undefined;
   // Print no note while an owner reports no blocks, as a starting node does until its register is confirmed.
-  if (reachable.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
-  const isPartial = nodes.some((node) => !reachable.includes(node) && owns(node, pool));
+  if (reachable.some((node) => ownsSpaceInPool(node, pool) && !reportsBlocks(node, pool)))
+    return undefined;
+  const isPartial = nodes.some((node) => !reachable.includes(node) && ownsSpaceInPool(node, pool));
   const subject = isPartial ? 'no connected host' : 'no host';
   const free = usages.filter((each) => each.free > 0);
   const count = free.reduce((sum, each) => sum + each.free, 0);
@@ -34,7 +38,7 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
   return `  ${subject} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
 }
 
-function owns({ owned }: NodeReport, name: string): boolean {
+function ownsSpaceInPool({ owned }: NodeReport, name: string): boolean {
   return owned.some(({ pool, addresses }) => pool === name && addresses > 0);
 }
 
@@ -46,7 +50,10 @@ function reportsBlocks({ told }: NodeReport, name: string): boolean {
 export const smallPoolSize = 4000;
 
 /** How many free addresses of a small pool this node cannot get, because containers on other nodes use their blocks. */
-export function strandedText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
+export function strandedAddressesText(
+  pool: string,
+  nodes: readonly NodeReport[] = [],
+): string | undefined {
   const blocksOf = ({ told }: NodeReport): PoolUse['blocks'] =>
     told?.pools.find((each) => each.pool === pool)?.blocks ?? [];
   if (nodes.flatMap(blocksOf).reduce((sum, { usable }) => sum + usable, 0) >= smallPoolSize)

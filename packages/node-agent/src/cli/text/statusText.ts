@@ -16,20 +16,20 @@ import type {
   TunnelStatus,
 } from '../../contract/status.ts';
 import {
-  addressCount,
+  addressCountText,
   formatCount,
   formatList,
   nameOrId,
   plural,
+  roundedDurationText,
   shortId,
-  timeText,
 } from '../../support/text.ts';
 import { pinsText } from '../../wording/pins.ts';
 import { drainsText } from './drainsText.ts';
 import { awaitsConfirmDisk, healthText } from './healthText.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
-import { scatteredText, strandedText } from './scattered.ts';
+import { scatteredFreeSpaceText, strandedAddressesText } from './scattered.ts';
 import { colourByTone, type Screen, type Tone, table } from './terminal.ts';
 
 /**
@@ -37,7 +37,7 @@ import { colourByTone, type Screen, type Tone, table } from './terminal.ts';
  */
 const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;
 
-const tones: Readonly<Record<Status['state'], Tone>> = {
+const toneByState: Readonly<Record<Status['state'], Tone>> = {
   ready: 'good',
   isolated: 'doubtful',
   joining: 'doubtful',
@@ -56,17 +56,17 @@ export function statusText(
 ): string {
   const { colour } = screen;
   const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
-  const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
+  const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : toneByState[status.state];
   const { draining = [], deleted = [] } = status.drains ?? {};
   const isDraining = [...draining, ...deleted].some(({ member }) => member === status.member);
   return [
     `${status.name}  ${colourByTone(status.state, tone, colour)}${isDraining ? ', draining' : ''}`,
     ...containersText(status),
     ...healthText(status, colour, isVerbose),
-    selfText(status),
+    ownNodeText(status),
     ...status.pools.map((pool) => poolText(pool, status, isVerbose)),
     ...sharedNamesText(status),
-    ...offlineText(status, isVerbose),
+    ...offlineBlocksText(status, isVerbose),
     ...pinsText(status.pins ?? []),
     ...(status.migrations ?? []).map(migrationText),
     ...drainsText(status.drains, status.member),
@@ -101,7 +101,7 @@ function fullPoolsText(waiting: Status['waiting']): readonly string[] {
   ];
 }
 
-function selfText({
+function ownNodeText({
   member,
   cluster,
   network,
@@ -118,7 +118,7 @@ function selfText({
     ['zone', zone],
     ['listens', listen.join(', ')],
     ['tunnel', tunnel ? tunnelText(tunnel) : ''],
-    ['agent', `version ${version}, up ${timeText(upMs)}`],
+    ['agent', `version ${version}, up ${roundedDurationText(upMs)}`],
   ];
   return table(rows.filter(([, value]) => value !== ''));
 }
@@ -155,15 +155,16 @@ function poolText(pool: PoolStatus, status: StatusWithNodes, isVerbose: boolean)
   const freeText = `, ${pool.free.committed} free, ${formatCount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
   const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
   const usageText = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : freeText}`;
-  const rows = isVerbose ? rowsOf(pool.holdings) : plainRowsOf(pool.holdings);
+  const rows = isVerbose ? holdingRows(pool.holdings) : briefHoldingRows(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${isVerbose ? blocks : 'on this host'}: ${usageText}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
-  return [...lines, ...notesOf(pool, status, isVerbose).filter((note) => note !== undefined)].join(
-    '\n',
-  );
+  return [
+    ...lines,
+    ...poolNotes(pool, status, isVerbose).filter((note) => note !== undefined),
+  ].join('\n');
 }
 
-function notesOf(
+function poolNotes(
   pool: PoolStatus,
   { nodes, pins = [] }: StatusWithNodes,
   isVerbose: boolean,
@@ -181,32 +182,42 @@ function notesOf(
     const moveNote = '  this space moves to a host there once it is unused and one is reachable';
     return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moveNote, holdDown];
   }
-  return [holdDown, isVerbose ? scatteredText(name, nodes) : undefined, strandedText(name, nodes)];
+  return [
+    holdDown,
+    isVerbose ? scatteredFreeSpaceText(name, nodes) : undefined,
+    strandedAddressesText(name, nodes),
+  ];
 }
 
 /**
  * Returns one table row for each holding. If the holdings of one kind (open, in hold-down or reserve) exceed `maxRows`,
  * a single row summarizes them.
  */
-function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
+function holdingRows(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
   const summarized = (['committed', 'resting', 'reserve'] as const)
     .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
     .filter(({ use, all }) => all.length > maxRows[use]);
   const listedSingly = holdings.filter((each) => !summarized.some(({ use }) => use === each.use));
-  return [...listedSingly.map(rowOf), ...summarized.map(({ use, all }) => summaryOf(use, all))];
+  return [
+    ...listedSingly.map(holdingRow),
+    ...summarized.map(({ use, all }) => holdingsSummaryRow(use, all)),
+  ];
 }
 
 /** The rows without the reserve, which the pool's title counts, and without the protocol's name for each use. */
-function plainRowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
+function briefHoldingRows(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
   const rows = (use: HoldingStatus['use'], note = ''): readonly (readonly string[])[] =>
-    rowsOf(holdings.filter((each) => each.use === use)).map(([what = '', , detail]) => [
+    holdingRows(holdings.filter((each) => each.use === use)).map(([what = '', , detail]) => [
       what,
       `${detail}${note}`,
     ]);
   return [...rows('committed'), ...rows('resting', ' of a forgotten host')];
 }
 
-function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): readonly string[] {
+function holdingsSummaryRow(
+  use: HoldingStatus['use'],
+  all: readonly HoldingStatus[],
+): readonly string[] {
   if (use === 'committed') {
     const closed = all.filter((each) => each.closed).length;
     const inUse = `${all.filter(({ used }) => used > 0).length} of them in use`;
@@ -224,10 +235,10 @@ function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): re
 }
 
 /** One holding's row. `usable` can be less than `size` because of network, gateway and excluded addresses. */
-function rowOf(holding: HoldingStatus): readonly string[] {
+function holdingRow(holding: HoldingStatus): readonly string[] {
   const { prefix, use, used, size, usable = size, closed } = holding;
   if (use !== 'committed')
-    return [prefix, use === 'resting' ? 'hold-down' : use, addressCount(size)];
+    return [prefix, use === 'resting' ? 'hold-down' : use, addressCountText(size)];
   if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
   if (usable === 0) return [prefix, use, `${used} in use; no automatic allocation`];
   return [prefix, use, `${used}${used > usable ? '' : ` of ${usable}`} in use`];
@@ -256,7 +267,7 @@ function holdDownEndText(
     return 'they stay unused while that host may boot again, or its containers may still run';
   if (leftMs === 0)
     return 'the first are usable once this host has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses while too few hosts answer';
-  const end = `the first are usable in ${timeText(leftMs)} at the earliest`;
+  const end = `the first are usable in ${roundedDurationText(leftMs)} at the earliest`;
   if (holdDownCommands === undefined) return end;
   if (holdDownCommands.every((each) => pins.some(({ command }) => command === each)))
     return `${end}. To reuse them now, see "addresses of forgotten hosts" below`;
@@ -264,16 +275,19 @@ function holdDownEndText(
 }
 
 /** The most offline blocks to list for one pool. */
-const maxListed = 4;
+const maxListedOfflineBlocks = 4;
 
 /** The paragraph on offline blocks. Empty without `--offline-blocks`. */
-function offlineText(status: StatusWithNodes, isVerbose: boolean): readonly string[] {
+function offlineBlocksText(status: StatusWithNodes, isVerbose: boolean): readonly string[] {
   const { offline, pools } = status;
   if (offline === undefined) return [];
   const rows = pools.map(({ name }) => {
     const prefixes = offline.blocks.filter(({ pool }) => pool === name).map(({ prefix }) => prefix);
-    const more = prefixes.length > maxListed ? [`and ${prefixes.length - maxListed} more`] : [];
-    const list = [...prefixes.slice(0, maxListed), ...more].join(', ');
+    const more =
+      prefixes.length > maxListedOfflineBlocks
+        ? [`and ${prefixes.length - maxListedOfflineBlocks} more`]
+        : [];
+    const list = [...prefixes.slice(0, maxListedOfflineBlocks), ...more].join(', ');
     const target = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
     return isVerbose ? [name, `${prefixes.length} ${target}`, list] : [name, list || 'none'];
   });
@@ -282,8 +296,10 @@ function offlineText(status: StatusWithNodes, isVerbose: boolean): readonly stri
     return [`${title}  not usable until you confirm this disk\n${table(rows)}`];
   const { pinAwaits = [] } = offline;
   const effect = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
-  const waitText = `\n  ${effect} once this host gets a confirmation from ${formatList(pinAwaits, maxListed)}${pinAdvice(status, pinAwaits)}`;
-  const validity = offline.pinned?.length ? pinnedText(offline, isVerbose) : validityText(offline);
+  const waitText = `\n  ${effect} once this host gets a confirmation from ${formatList(pinAwaits, maxListedOfflineBlocks)}${pinAdvice(status, pinAwaits)}`;
+  const validity = offline.pinned?.length
+    ? pinnedBlocksText(offline, isVerbose)
+    : offlineValidityText(offline);
   return [`${title}  ${validity}\n${table(rows)}${pinAwaits.length > 0 ? waitText : ''}`];
 }
 
@@ -297,16 +313,19 @@ function pinAdvice(
   const isOlder = ({ told }: NodeReport): boolean =>
     told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
   const absent = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
-  if (absent.length > 0) return `: start Hedgerow on ${formatList(absent, maxListed)}`;
+  if (absent.length > 0) return `: start Hedgerow on ${formatList(absent, maxListedOfflineBlocks)}`;
   const outdatedHosts = awaitedAmong(nodes.filter(isOlder));
   return outdatedHosts.length > 0
-    ? `: upgrade Hedgerow on ${formatList(outdatedHosts, maxListed)}`
+    ? `: upgrade Hedgerow on ${formatList(outdatedHosts, maxListedOfflineBlocks)}`
     : '';
 }
 
 const startedAloneText = 'this host started alone and can use them';
 
-function pinnedText({ state, blocks, pinned = [] }: OfflineStatus, isVerbose: boolean): string {
+function pinnedBlocksText(
+  { state, blocks, pinned = [] }: OfflineStatus,
+  isVerbose: boolean,
+): string {
   const use = state === 'in-use' ? startedAloneText : 'usable after a reboot';
   const isPartial = pinned.length < blocks.length;
   if (!isVerbose) return `${isPartial ? 'some of these: ' : ''}${use}, with no time limit`;
@@ -314,7 +333,7 @@ function pinnedText({ state, blocks, pinned = [] }: OfflineStatus, isVerbose: bo
   return `${countPrefix}pinned: ${use}, with no time limit`;
 }
 
-function validityText({ state, until }: OfflineStatus): string {
+function offlineValidityText({ state, until }: OfflineStatus): string {
   switch (state) {
     case 'standby':
       return `usable after a reboot until ${until}`;

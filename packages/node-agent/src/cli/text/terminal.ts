@@ -17,14 +17,14 @@ export function colourByIndex(text: string, index: number | undefined, colour: b
   return `\u001b[30;48;5;${palette[index % palette.length]}m${text}\u001b[0m`;
 }
 
-const tones = { good: 32, doubtful: 33, bad: 31, quiet: 2 } as const;
+const ansiCodeByTone = { good: 32, doubtful: 33, bad: 31, quiet: 2 } as const;
 
 /** The severity that a text's colour conveys. */
-export type Tone = keyof typeof tones;
+export type Tone = keyof typeof ansiCodeByTone;
 
 /** Colours text by its severity, if `colour` is set. */
 export function colourByTone(text: string, tone: Tone | undefined, colour: boolean): string {
-  return colour && tone !== undefined ? `\u001b[${tones[tone]}m${text}\u001b[0m` : text;
+  return colour && tone !== undefined ? `\u001b[${ansiCodeByTone[tone]}m${text}\u001b[0m` : text;
 }
 
 /** Columns padded to one width each; the last one is not padded. */
@@ -61,7 +61,7 @@ function visibleLength(text: string): number {
 }
 
 /** Formats an event as one line, in local time: `12:00:01 warn  birch is unreachable`. */
-export function entryText({
+export function eventLineText({
   time,
   level,
   message,

@@ -4,7 +4,7 @@
  */
 /// <reference lib="es2024.collection" />
 import { type NameRecord, noProject, type Project, projectsByAddress } from './names.ts';
-import type { SentCopy } from './sentCopies.ts';
+import type { SentServiceCopy } from './sentCopies.ts';
 
 /** A project has this name, or had it recently. */
 export interface NameClaim {
@@ -25,7 +25,7 @@ export interface MemberNames {
   readonly records: readonly NameRecord[];
   readonly projects: readonly Project[] | undefined;
   /** Undefined until the member has reported them, which 0.5.0 never does. */
-  readonly copies?: readonly SentCopy[] | undefined;
+  readonly copies?: readonly SentServiceCopy[] | undefined;
   /** How often the member has sent its names since this agent's start. */
   readonly replies?: number;
 }
@@ -56,7 +56,7 @@ export const claimTtlMs: Readonly<Record<'least' | 'withClients' | 'remembered',
 const maxClaims = 20_000;
 
 /** Another member's end of a claim counts only if it is this much later, so that delays in transit never add up. */
-const toleranceMs = 60_000;
+const claimEndToleranceMs = 60_000;
 
 /** What this host knows of the members at one moment. */
 export interface MemberFacts {
@@ -104,7 +104,7 @@ export function resolveClaims(
     const former = nameClaims.findLast((claim) => claim !== served && claim.wasServed);
     if (served && former) reassigned.set(name, [former, served]);
     for (const claim of nameClaims)
-      if (nameClaims.length > 1 || mayCollide(claim))
+      if (nameClaims.length > 1 || mayCollideAcrossProjects(claim))
         claims.push(claim === served ? { ...claim, wasServed: true } : claim);
   }
   claims.sort((a, b) => ageMs(a, snapshot) - ageMs(b, snapshot));
@@ -176,7 +176,8 @@ function mergeClaims(
 ): NameClaim {
   const other = renewClaim(received, snapshot);
   if (own === undefined) return other;
-  const isLater = (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + toleranceMs;
+  const isLater =
+    (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + claimEndToleranceMs;
   const longerLivedClaim = other.goneAt === undefined || isLater ? other : own;
   return {
     ...longerLivedClaim,
@@ -202,7 +203,7 @@ function isClaimActive(claim: NameClaim, snapshot: MemberSnapshot): boolean {
  * False for the many names that are not worth remembering: those of containers outside Compose, those that contain
  * their project, and container ids.
  */
-function mayCollide({ name, project }: NameClaim): boolean {
+function mayCollideAcrossProjects({ name, project }: NameClaim): boolean {
   if (project === noProject || /^[0-9a-f]{12}$/.test(name)) return false;
   const isContainerName = /[-_](\d+|[0-9a-f]{12})$/.test(name) && name.startsWith(project);
   return !isContainerName && !name.endsWith(`.${project}`);

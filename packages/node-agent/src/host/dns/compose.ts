@@ -27,7 +27,7 @@ export function serviceOf(labels: Labels): {
  * Returns a container's project, and its names with `SERVICE.PROJECT` added. That name requires the service among
  * `names`, because a container of `compose run` has the labels too, and so has one whose image Compose built.
  */
-export function withProject(
+export function projectAndNamesOf(
   labels: Labels,
   names: readonly string[],
 ): { readonly project: string; readonly names: readonly string[] } {

@@ -5,9 +5,14 @@
  */
 /// <reference lib="es2024.collection" />
 import type { MemberFacts } from './claims.ts';
-import { type Holder, memberCopy, type PresenceFacts, type ServiceCopy } from './copyState.ts';
+import {
+  type CopyStateFacts,
+  type Holder,
+  type ServiceCopy,
+  serviceCopyOnMember,
+} from './copyState.ts';
 import { type NameRecord, noProject, projectsByAddress } from './names.ts';
-import { maxSentCopies, type SentCopy, type Service } from './sentCopies.ts';
+import { maxSentCopies, type SentServiceCopy, type Service } from './sentCopies.ts';
 
 /** The copies of one name of a project. */
 export interface ServiceCopies extends Service {
@@ -20,16 +25,16 @@ export interface ServiceCopies extends Service {
 export type MemberRecords = ReadonlyMap<string, readonly NameRecord[]>;
 
 /** What a host needs to choose among copies. */
-export interface CopyFacts extends PresenceFacts {
+export interface CopyFacts extends CopyStateFacts {
   /** The records that this host has served so far. */
   readonly servedBefore: MemberRecords;
-  /** The result of the previous `chooseCopies`. */
+  /** The result of the previous `chooseServiceCopies`. */
   readonly copiesBefore: readonly ServiceCopies[];
 }
 
 /** Chooses a copy for each stateful name on several members. */
-export function chooseCopies(facts: CopyFacts): readonly ServiceCopies[] {
-  const holders = Map.groupBy(holdersIn(facts), ({ name }) => name);
+export function chooseServiceCopies(facts: CopyFacts): readonly ServiceCopies[] {
+  const holders = Map.groupBy(listNameHolders(facts), ({ name }) => name);
   const sent = [...facts.byMember.values()].flatMap(({ copies = [] }) => copies);
   const shared = [...holders.values()]
     .filter((all) => all.some(({ member }) => member !== all[0]?.member))
@@ -38,12 +43,12 @@ export function chooseCopies(facts: CopyFacts): readonly ServiceCopies[] {
   const services = new Map([...facts.copiesBefore, ...sent, ...shared].map(toMapEntry));
   const before = new Map(facts.copiesBefore.map(toMapEntry));
   const reported = Map.groupBy(sent, keyOf);
-  const servedBy = servedMembers(facts.servedBefore, [...services.values()]);
+  const servedBy = servedMembersByName(facts.servedBefore, [...services.values()]);
   return [...services].flatMap(([key, { name, project }]): ServiceCopies[] => {
     const serviceHolders = (holders.get(name) ?? []).filter(
       (each) => (each.project ?? project) === project,
     );
-    if (areReplicas(serviceHolders, facts)) return [];
+    if (areStatelessReplicas(serviceHolders, facts)) return [];
     const previous = before.get(key);
     const copies = copiesOf(
       { name, project },
@@ -52,26 +57,34 @@ export function chooseCopies(facts: CopyFacts): readonly ServiceCopies[] {
       reported.get(key) ?? [],
       facts,
     );
-    if (copies.length < 2 && !copies.some(isAwaited)) return [];
-    const chosen = chooseMember(copies, servedBy.get(name) ?? [], previous?.chosen, facts.self);
+    if (copies.length < 2 && !copies.some(isStoppedButKeepsClients)) return [];
+    const chosen = chooseServingMember(
+      copies,
+      servedBy.get(name) ?? [],
+      previous?.chosen,
+      facts.self,
+    );
     return chosen === undefined ? [] : [{ name, project, copies, chosen }];
   });
 }
 
 /** Lists this member's copies, and those of the same services that do not run. */
-export function copiesToSend(all: readonly ServiceCopies[], self: string): readonly SentCopy[] {
+export function copiesToSend(
+  all: readonly ServiceCopies[],
+  self: string,
+): readonly SentServiceCopy[] {
   return all
     .filter(({ copies }) => copies.some(({ member }) => member === self))
     .flatMap(({ name, project, copies }) =>
       copies
-        .filter((copy) => copy.member === self || isAwaited(copy))
+        .filter((copy) => copy.member === self || isStoppedButKeepsClients(copy))
         .map(({ member, container, runtime }) => ({ name, project, member, container, runtime })),
     )
     .slice(0, maxSentCopies);
 }
 
 /** True for a copy that does not run, and keeps its clients. */
-function isAwaited({ state, firstSeenIn }: ServiceCopy): boolean {
+function isStoppedButKeepsClients({ state, firstSeenIn }: ServiceCopy): boolean {
   return state !== 'running' && firstSeenIn === undefined;
 }
 
@@ -83,7 +96,7 @@ function toMapEntry<T extends Service>(service: T): [string, T] {
   return [keyOf(service), service];
 }
 
-function holdersIn({ byMember }: MemberFacts): readonly Holder[] {
+function listNameHolders({ byMember }: MemberFacts): readonly Holder[] {
   return [...byMember].flatMap(([member, { records, projects }]) => {
     const projectOf = projectsByAddress(projects ?? []);
     const stateful = new Set(projects?.flatMap((each) => each.stateful ?? []));
@@ -98,7 +111,7 @@ function holdersIn({ byMember }: MemberFacts): readonly Holder[] {
 }
 
 /** Maps the name of each of these services to the members whose records this host has served for it. */
-function servedMembers(
+function servedMembersByName(
   served: MemberRecords,
   services: readonly Service[],
 ): ReadonlyMap<string, readonly string[]> {
@@ -109,7 +122,7 @@ function servedMembers(
 }
 
 /** True if a service runs on several members without state. One stateful copy suffices, because 0.4.0 reports no volumes. */
-function areReplicas(holders: readonly Holder[], { isReachable }: MemberFacts): boolean {
+function areStatelessReplicas(holders: readonly Holder[], { isReachable }: MemberFacts): boolean {
   const reachable = holders.map(({ member }) => member).filter((member) => isReachable(member));
   const isStateless = holders.every((each) => each.project !== undefined && !each.isStateful);
   return isStateless && new Set(reachable).size > 1;
@@ -120,8 +133,8 @@ function copiesOf(
   service: Service,
   holders: readonly Holder[],
   previous: ServiceCopies | undefined,
-  reported: readonly SentCopy[],
-  facts: PresenceFacts,
+  reported: readonly SentServiceCopy[],
+  facts: CopyStateFacts,
 ): readonly ServiceCopy[] {
   const known = previous?.copies ?? [];
   const members = new Set([...holders, ...known, ...reported].map(({ member }) => member));
@@ -132,7 +145,7 @@ function copiesOf(
       before: known.find(isOnMember),
       reported: reported.find(isOnMember),
     };
-    return memberCopy(member, service, evidence, facts) ?? [];
+    return serviceCopyOnMember(member, service, evidence, facts) ?? [];
   });
 }
 
@@ -140,14 +153,14 @@ function copiesOf(
  * Chooses this host's copy if it runs, or else the one that its clients have used. A host that has yet to choose does
  * not guess that a running copy has the right data while another is stopped.
  */
-function chooseMember(
+function chooseServingMember(
   copies: readonly ServiceCopy[],
   served: readonly string[],
   chosenBefore: string | undefined,
   self: string,
 ): string | undefined {
   const running = copies.filter(({ state }) => state === 'running').map(({ member }) => member);
-  const awaited = copies.filter(isAwaited).map(({ member }) => member);
+  const awaited = copies.filter(isStoppedButKeepsClients).map(({ member }) => member);
   if (running.includes(self)) return self;
   const candidates = [...running, ...awaited];
   const used =

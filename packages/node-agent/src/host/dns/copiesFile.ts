@@ -4,7 +4,7 @@ import { removeDurably, writeDurably } from '../../support/disk.ts';
 import { textOrEmpty } from '../../support/files.ts';
 import type { ServiceCopies } from './copies.ts';
 
-const copy = z.object({
+const serviceCopySchema = z.object({
   member: z.string(),
   container: z.string(),
   runtime: z.enum(['docker', 'podman']).optional(),
@@ -13,7 +13,12 @@ const copy = z.object({
   bootingSince: z.number().optional(),
 });
 const copiesSchema = z.array(
-  z.object({ name: z.string(), project: z.string(), copies: z.array(copy), chosen: z.string() }),
+  z.object({
+    name: z.string(),
+    project: z.string(),
+    copies: z.array(serviceCopySchema),
+    chosen: z.string(),
+  }),
 );
 
 function copiesPath(stateDir: string): string {

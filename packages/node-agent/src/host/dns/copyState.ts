@@ -1,6 +1,6 @@
 /** Decides whether one member's copy of a stateful service runs, is stopped or was removed. It is pure. */
 import type { MemberFacts, MemberNames } from './claims.ts';
-import type { Container, SentCopy, Service } from './sentCopies.ts';
+import type { Container, SentServiceCopy, Service } from './sentCopies.ts';
 
 /** One member's copy of a service. */
 export interface ServiceCopy extends Container {
@@ -33,7 +33,7 @@ export interface OwnContainers {
 }
 
 /** What a host needs to tell the state of a copy. */
-export interface PresenceFacts extends MemberFacts {
+export interface CopyStateFacts extends MemberFacts {
   readonly self: string;
   readonly own: OwnContainers;
 }
@@ -43,22 +43,22 @@ interface CopyEvidence {
   readonly holder: Holder | undefined;
   readonly before: ServiceCopy | undefined;
   /** The copy as any member has reported it. */
-  readonly reported: SentCopy | undefined;
+  readonly reported: SentServiceCopy | undefined;
 }
 
 /** After a boot, 0.5.0 lists no container until Docker runs. Its copies count as stopped for this long. */
 export const bootGraceMs = 300_000;
 
 /** Returns a member's copy of a service, or undefined if it has none. */
-export function memberCopy(
+export function serviceCopyOnMember(
   member: string,
   service: Service,
   evidence: CopyEvidence,
-  facts: PresenceFacts,
+  facts: CopyStateFacts,
 ): ServiceCopy | undefined {
   const names = facts.byMember.get(member);
   if (names === undefined) return undefined;
-  if (member === facts.self) return ownCopy(service, names, evidence, facts);
+  if (member === facts.self) return ownServiceCopy(service, names, evidence, facts);
   const { holder, before, reported } = evidence;
   const selfReported = names.copies?.find(
     (each) =>
@@ -89,11 +89,11 @@ export function memberCopy(
   return bootingSince === undefined ? undefined : { ...copy, state: 'stopped', bootingSince };
 }
 
-function ownCopy(
+function ownServiceCopy(
   service: Service,
   names: MemberNames,
   { holder, before }: CopyEvidence,
-  { self, own }: PresenceFacts,
+  { self, own }: CopyStateFacts,
 ): ServiceCopy | undefined {
   const stopped = (): Container | undefined =>
     own.findStopped(service, before) ?? (isListedAsStopped(names, service) ? before : undefined);

@@ -27,7 +27,7 @@ export interface DockerContainer {
 }
 
 /** The content of the file. The driver of 0.3.0 writes no `details`. */
-export interface DockerFile {
+export interface DockerNamesFile {
   readonly names: DockerNames;
   readonly details:
     | {
@@ -65,12 +65,12 @@ export function endpointAddress(key: string): string {
 }
 
 /** Returns the text of the file. The names are at its top level, where the agent of 0.3.0 reads them. */
-export function dockerFileText({ names, details }: DockerFile): string {
+export function dockerNamesFileText({ names, details }: DockerNamesFile): string {
   return JSON.stringify({ ...names, details });
 }
 
 /** Reads what the Docker driver wrote. A missing or malformed file yields no containers. */
-export function readDockerFile(runDir: string): DockerFile {
+export function readDockerNamesFile(runDir: string): DockerNamesFile {
   try {
     const { details, ...names } = JSON.parse(textOrEmpty(dockerNamesPath(runDir)));
     return { names, details };
@@ -81,5 +81,5 @@ export function readDockerFile(runDir: string): DockerFile {
 
 /** Reads only the container names from the Docker driver's file. */
 export function readDockerNames(runDir: string): DockerNames {
-  return readDockerFile(runDir).names;
+  return readDockerNamesFile(runDir).names;
 }

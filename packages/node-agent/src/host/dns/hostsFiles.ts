@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } fro
 import { basename, dirname, join } from 'node:path';
 import { dnsDomain, dnsHostsPath, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { listDirectory, textOrEmpty } from '../../support/files.ts';
-import { groupByName, type NameList, type NameRecord, probeRecord } from './names.ts';
+import { type AddressesByName, groupByName, type NameRecord, probeRecord } from './names.ts';
 
 /** Replaces a file in one step, unless it has this text. dnsmasq ignores the temporary file, whose name begins with a dot. */
 export function replaceFile(path: string, text: string): void {
@@ -43,7 +43,7 @@ export function writeHosts(
 }
 
 /** Reads the names that an earlier start of the agent wrote for a member. */
-export function readHosts(runDir: string, member: string): NameList {
+export function readHosts(runDir: string, member: string): AddressesByName {
   const lines = textOrEmpty(join(dnsHostsPath(runDir), member)).split('\n');
   return groupByName(
     lines.map((line) => {

@@ -3,7 +3,7 @@ import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { familyOf } from '../../support/addresses.ts';
 
 /** This maps each name, without the domain, to its addresses. */
-export type NameList = ReadonlyMap<string, readonly string[]>;
+export type AddressesByName = ReadonlyMap<string, readonly string[]>;
 
 /** This pairs a name with one of its addresses. */
 export type NameRecord = readonly [name: string, address: string];
@@ -54,7 +54,7 @@ export function isDnsName(name: string): boolean {
 }
 
 /** Converts a display name. Nomad's `namespace/job/group@region` becomes `group.job.namespace`. */
-export function fromDisplayName(pod: string): string {
+export function displayNameToDnsName(pod: string): string {
   return pod
     .replace(/@[^@/]*$/, '')
     .split('/')
@@ -63,7 +63,7 @@ export function fromDisplayName(pod: string): string {
 }
 
 /** Groups records by name, and omits invalid names and the addresses beyond the limit. */
-export function groupByName(records: readonly NameRecord[]): NameList {
+export function groupByName(records: readonly NameRecord[]): AddressesByName {
   const list = new Map<string, readonly string[]>();
   for (const [name, address] of records) if (isDnsName(name)) addRecord(list, name, address);
   return list;
@@ -82,7 +82,7 @@ function addRecord(list: Map<string, readonly string[]>, name: string, address: 
 }
 
 /** Lists one record for each address of each name. */
-export function recordsOf(list: NameList): readonly NameRecord[] {
+export function recordsOf(list: AddressesByName): readonly NameRecord[] {
   return [...list].flatMap(([name, addresses]) =>
     addresses.map((address): NameRecord => [name, address]),
   );
@@ -98,7 +98,7 @@ export function truncateToBytes<T>(entries: readonly T[], maxBytes: number): rea
 }
 
 /** Truncates a member's list of DNS names to the count and size in `dnsLimits`, of which `usedBytes` are taken. */
-export function truncateToLimits(list: NameList, usedBytes = 0): NameList {
+export function truncateToLimits(list: AddressesByName, usedBytes = 0): AddressesByName {
   return new Map(
     truncateToBytes([...list].slice(0, dnsLimits.names), dnsLimits.listBytes - usedBytes),
   );

@@ -7,13 +7,13 @@ import type { DockerContainer } from './dockerFile.ts';
 import { noProject } from './names.ts';
 
 /** A container that a name in our domain leads to. */
-export interface PublishedTarget {
+export interface ClusterNameTarget {
   readonly project: string;
   readonly address: string;
 }
 
 /** `client` may get `other` when it asks for `name`, which `intended` has too. */
-export interface Ambiguity {
+export interface NameAmbiguity {
   readonly client: DockerContainer;
   readonly name: string;
   readonly intended: DockerContainer;
@@ -22,12 +22,12 @@ export interface Ambiguity {
 }
 
 /** What the agent knows beyond Docker's containers. */
-export interface DomainContext {
+export interface ClusterDnsContext {
   isInPool(address: string): boolean;
-  published(name: string): readonly PublishedTarget[];
+  published(name: string): readonly ClusterNameTarget[];
 }
 
-interface Holder {
+interface NameHolder {
   readonly name: string;
   readonly network: string;
   readonly container: DockerContainer;
@@ -45,14 +45,14 @@ function isRunning(container: DockerContainer): boolean {
 /** Checks each running container that is on one of our networks, or searches our domain. */
 export function findAmbiguities(
   containers: readonly DockerContainer[],
-  { isInPool, published }: DomainContext,
-): readonly Ambiguity[] {
-  const byName = [...Map.groupBy(containers.flatMap(holdersOf), ({ name }) => name)];
+  { isInPool, published }: ClusterDnsContext,
+): readonly NameAmbiguity[] {
+  const byName = [...Map.groupBy(containers.flatMap(nameHoldersOf), ({ name }) => name)];
   const contested = byName.filter(
     ([, holders]) => new Set(holders.map(({ container }) => container.project)).size > 1,
   );
   return containers.filter(isRunning).flatMap((client) =>
-    (client.searchesDomain ? byName : contested).flatMap(([name, holders]): Ambiguity[] => {
+    (client.searchesDomain ? byName : contested).flatMap(([name, holders]): NameAmbiguity[] => {
       const visible = holders
         .filter(({ network }) => client.networks.some((each) => each.name === network))
         .map(({ container }) => container);
@@ -63,7 +63,7 @@ export function findAmbiguities(
         return [{ client, name, intended, other: 'domain' }];
       const other = visible.find((each) => each.project !== intended.project && isRunning(each));
       if (other === undefined || client.links.includes(name)) return [];
-      return mayCall(client, intended, containers, isInPool)
+      return mayCallByPlainName(client, intended, containers, isInPool)
         ? [{ client, name, intended, other }]
         : [];
     }),
@@ -71,7 +71,7 @@ export function findAmbiguities(
 }
 
 /** Docker resolves no names on its default network, `bridge`. */
-function holdersOf(container: DockerContainer): readonly Holder[] {
+function nameHoldersOf(container: DockerContainer): readonly NameHolder[] {
   return container.networks
     .filter((network) => network.name !== 'bridge')
     .flatMap(({ name: network, names }) =>
@@ -80,7 +80,7 @@ function holdersOf(container: DockerContainer): readonly Holder[] {
 }
 
 function resolvesElsewhere(
-  published: readonly PublishedTarget[],
+  published: readonly ClusterNameTarget[],
   intended: DockerContainer,
 ): boolean {
   if (!isRunning(intended)) return published.some(({ project }) => project !== intended.project);
@@ -92,11 +92,11 @@ function resolvesElsewhere(
  * True if a client on one of our networks may call `intended` by a plain name. Within a project, a service does not call
  * those that depend on it. It calls other projects that way only if it has no network but ours.
  */
-function mayCall(
+function mayCallByPlainName(
   client: DockerContainer,
   intended: DockerContainer,
   containers: readonly DockerContainer[],
-  isInPool: DomainContext['isInPool'],
+  isInPool: ClusterDnsContext['isInPool'],
 ): boolean {
   const addresses = addressesOf(client);
   if (!addresses.some(isInPool)) return false;

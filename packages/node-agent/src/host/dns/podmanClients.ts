@@ -6,7 +6,7 @@
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import { noProject } from './names.ts';
-import type { DomainContext } from './plainNames.ts';
+import type { ClusterDnsContext } from './plainNames.ts';
 
 /** One address of a container on our networks that may be Podman's. */
 export interface AttachedContainer {
@@ -17,7 +17,7 @@ export interface AttachedContainer {
 }
 
 /** A container on a network of Podman's own. */
-interface Neighbour {
+interface NeighbourContainer {
   readonly container: string;
   /** Its addresses on our networks. */
   readonly addresses: readonly string[];
@@ -26,11 +26,11 @@ interface Neighbour {
 /** A container that is on our network and on one of Podman's, and searches our domain. */
 export interface PodmanClient extends AttachedContainer {
   /** The other containers on its own networks, by each of their names. */
-  readonly neighbours: ReadonlyMap<string, Neighbour>;
+  readonly neighbours: ReadonlyMap<string, NeighbourContainer>;
 }
 
 /** The running containers of one network, each as its name followed by its aliases. */
-type Network = readonly (readonly string[])[];
+type NetworkContainerNames = readonly (readonly string[])[];
 
 /** The most names to remember for one client, beside which any number of containers may come and go. */
 const maxRememberedNames = 1_000;
@@ -48,7 +48,7 @@ export function readPodmanClients(
     if (client === undefined) return [];
     const visible = networks.filter((all) => all.some(([name]) => name === client.name)).flat();
     const known = previous.find(({ id }) => id === client.id);
-    if (known === undefined && (visible.length === 0 || !searchesDomain(root, client.id)))
+    if (known === undefined && (visible.length === 0 || !hasOurSearchDomain(root, client.id)))
       return [];
     const neighbours = new Map([...(known?.neighbours ?? [])].slice(-maxRememberedNames));
     for (const names of visible) {
@@ -62,7 +62,7 @@ export function readPodmanClients(
 }
 
 /** After the line with the gateways, each line is `ID IPV4 IPV6 NAME,ALIAS,...`. An address may be empty. */
-function aardvarkNetworks(root: string): readonly Network[] {
+function aardvarkNetworks(root: string): readonly NetworkContainerNames[] {
   const folder = `${root}/networks/aardvark-dns`;
   return listDirectory(folder).map((network) =>
     readLines(`${folder}/${network}`)
@@ -72,14 +72,14 @@ function aardvarkNetworks(root: string): readonly Network[] {
 }
 
 /** Podman's CNI backend has a hosts file for each network. */
-function dnsnameNetworks(root: string): readonly Network[] {
+function dnsnameNetworks(root: string): readonly NetworkContainerNames[] {
   const folder = `${root}/cni/dnsname`;
   return listDirectory(folder).map((network) =>
     readLines(`${folder}/${network}/addnhosts`).map((line) => line.trim().split(/\s+/).slice(1)),
   );
 }
 
-function searchesDomain(root: string, id: string): boolean {
+function hasOurSearchDomain(root: string, id: string): boolean {
   return listDirectory(`${root}/storage`)
     .flatMap((folder) => readLines(`${root}/storage/${folder}/${id}/userdata/resolv.conf`))
     .some((line) => line.startsWith('search') && line.split(/\s+/).includes(dnsDomain));
@@ -90,7 +90,7 @@ function readLines(path: string): readonly string[] {
 }
 
 /** In `client`, `name` means `container`, but our domain has it for a container of another project. */
-export interface Fallback {
+export interface RiskyNameFallback {
   readonly name: string;
   readonly client: string;
   readonly container: string;
@@ -99,8 +99,8 @@ export interface Fallback {
 /** Lists the names of the clients' neighbours that lead elsewhere in our domain. It is pure. */
 export function findFallbackNames(
   clients: readonly PodmanClient[],
-  published: DomainContext['published'],
-): readonly Fallback[] {
+  published: ClusterDnsContext['published'],
+): readonly RiskyNameFallback[] {
   return clients.flatMap((client) =>
     [...client.neighbours].flatMap(([name, { container, addresses }]) => {
       const targets = published(name);

@@ -19,7 +19,7 @@ export interface Container {
 }
 
 /** A member has a copy of a service that has run together with another. */
-export interface SentCopy extends Service, Omit<Container, 'id'> {
+export interface SentServiceCopy extends Service, Omit<Container, 'id'> {
   readonly member: string;
 }
 

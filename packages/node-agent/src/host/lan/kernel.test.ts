@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { type Entry, parseArp, parseNeighbours } from './kernel.ts';
+import { type NeighbourEntry, parseArp, parseNeighbours } from './kernel.ts';
 
-const short = ({ text, device, mac, state }: Entry): string => `${text} ${device} ${mac} ${state}`;
+const short = ({ text, device, mac, state }: NeighbourEntry): string =>
+  `${text} ${device} ${mac} ${state}`;
 
 it('reads /proc/net/arp without failed, incomplete and proxy entries', () => {
   const text = `IP address       HW type     Flags       HW address            Mask     Device

@@ -5,7 +5,7 @@ import { type Address, formatAddress, parseAddress } from '@hedgerow/core/addres
 import { runIp } from '../network/index.ts';
 
 /** An address on one interface of this host. */
-export interface Target {
+export interface NeighbourTarget {
   /** The address in canonical notation. */
   readonly text: string;
   readonly address: Address;
@@ -13,16 +13,19 @@ export interface Target {
 }
 
 /** An entry of the kernel's neighbour table. Entries without a MAC address (FAILED, INCOMPLETE) are left out. */
-export interface Entry extends Target {
+export interface NeighbourEntry extends NeighbourTarget {
   readonly mac: string;
   /** `reachable`: the machine answered. `static`: an administrator wrote the entry. `cached`: it may be out of date. */
   readonly state: 'reachable' | 'cached' | 'static';
 }
 
 /** Flags in /proc/net/arp: ATF_COM, and ATF_COM with ATF_PERM. The file does not say which entries are reachable. */
-const arpStates: Readonly<Record<string, Entry['state']>> = { '0x2': 'cached', '0x6': 'static' };
+const arpStates: Readonly<Record<string, NeighbourEntry['state']>> = {
+  '0x2': 'cached',
+  '0x6': 'static',
+};
 
-const ipStates: Readonly<Record<string, Entry['state']>> = {
+const ipNeighbourStates: Readonly<Record<string, NeighbourEntry['state']>> = {
   REACHABLE: 'reachable',
   STALE: 'cached',
   DELAY: 'cached',
@@ -31,14 +34,14 @@ const ipStates: Readonly<Record<string, Entry['state']>> = {
 };
 
 /** Parses /proc/net/arp. */
-export function parseArp(text: string): readonly Entry[] {
+export function parseArp(text: string): readonly NeighbourEntry[] {
   return text.split('\n').flatMap((line) => {
     const [address, , flags = '', mac, , device] = line.split(/\s+/);
     return entryOf(address, device, mac, arpStates[flags]);
   });
 }
 
-interface Row {
+interface NeighbourRow {
   readonly dst?: string;
   readonly dev?: string;
   readonly lladdr?: string;
@@ -46,10 +49,10 @@ interface Row {
 }
 
 /** Parses the output of `ip -json neighbour show`. Throws if it is not JSON. */
-export function parseNeighbours(json: string): readonly Entry[] {
-  const rows: readonly Row[] = json.trim() === '' ? [] : JSON.parse(json);
+export function parseNeighbours(json: string): readonly NeighbourEntry[] {
+  const rows: readonly NeighbourRow[] = json.trim() === '' ? [] : JSON.parse(json);
   return rows.flatMap(({ dst, dev, lladdr, state }) =>
-    entryOf(dst, dev, lladdr, ipStates[state?.[0] ?? '']),
+    entryOf(dst, dev, lladdr, ipNeighbourStates[state?.[0] ?? '']),
   );
 }
 
@@ -57,33 +60,33 @@ function entryOf(
   text = '',
   device = '',
   mac = '',
-  state: Entry['state'] | undefined = undefined,
-): readonly Entry[] {
+  state: NeighbourEntry['state'] | undefined = undefined,
+): readonly NeighbourEntry[] {
   if (state === undefined || mac === '') return [];
   const address = parseAddress(text);
   return address.ok ? [{ ...targetOf(address.value, device), mac, state }] : [];
 }
 
 /** Pairs an address with an interface of this host. */
-export function targetOf(address: Address, device: string): Target {
+export function targetOf(address: Address, device: string): NeighbourTarget {
   return { text: formatAddress(address), address, device };
 }
 
 /** Identifies an entry of the neighbour table, in which one address can have an entry for each interface. */
-export function keyOf({ text, device }: Target): string {
+export function keyOf({ text, device }: NeighbourTarget): string {
   return `${text} ${device}`;
 }
 
 /** The operations on the kernel's neighbour table that the search for foreign machines needs. */
-export interface Kernel {
+export interface NeighbourTable {
   /** Reads the IPv4 neighbour table as text, without starting a process. */
   arp(): string;
   /** Reads the neighbour table of both address families, with the state of each entry. */
-  table(): Promise<readonly Entry[]>;
+  table(): Promise<readonly NeighbourEntry[]>;
   /** Makes the kernel probe these existing neighbour entries again immediately. False if that is not permitted. */
-  reconfirm(targets: readonly Target[]): Promise<boolean>;
+  reconfirm(targets: readonly NeighbourTarget[]): Promise<boolean>;
   /** Makes the kernel resolve these addresses by ARP or NDP. It confirms an existing entry only some seconds later. */
-  resolve(targets: readonly Target[]): void;
+  resolve(targets: readonly NeighbourTarget[]): void;
 }
 
 /** The port of the discard service (RFC 863), to which probes are sent. */
@@ -94,7 +97,7 @@ export const discardPort = 9;
 const maxDatagramsPerSocket = 64;
 
 /** Accesses the neighbour table in the network namespace of this process. */
-export const hostKernel: Kernel = {
+export const hostNeighbourTable: NeighbourTable = {
   arp: () => readFileSync('/proc/self/net/arp', 'utf8'),
   async table() {
     const { status, stdout, stderr } = await runIp(['-json', 'neighbour', 'show'], '');
@@ -113,13 +116,13 @@ export const hostKernel: Kernel = {
     for (const family of [4, 6] as const) {
       const all = targets.filter(({ address }) => address.family === family);
       for (let at = 0; at < all.length; at += maxDatagramsPerSocket)
-        send(family, all.slice(at, at + maxDatagramsPerSocket));
+        sendEmptyDatagrams(family, all.slice(at, at + maxDatagramsPerSocket));
     }
   },
 };
 
 /** Sends one empty datagram to each target, with a TTL of 1 so that no router forwards it. */
-function send(family: 4 | 6, targets: readonly Target[]): void {
+function sendEmptyDatagrams(family: 4 | 6, targets: readonly NeighbourTarget[]): void {
   const socket = createSocket(`udp${family}`).unref();
   let remaining = targets.length;
   socket.once('error', () => socket.close());

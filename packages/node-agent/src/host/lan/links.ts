@@ -2,18 +2,18 @@
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { type HostNetwork, isPodBridge, type LocalNetwork } from '../network/index.ts';
-import { type Entry, keyOf, type Target, targetOf } from './kernel.ts';
+import { keyOf, type NeighbourEntry, type NeighbourTarget, targetOf } from './kernel.ts';
 
 /** The part of a pool that one interface of this host reaches directly. */
-export interface Link {
+export interface PoolLink {
   readonly pool: string;
   readonly device: string;
   readonly prefix: Prefix;
   /** Addresses spread evenly over `prefix`. A real machine answers for few of them, and a proxy for all. */
-  readonly sampleTargets: readonly Target[];
+  readonly sampleTargets: readonly NeighbourTarget[];
 }
 
-const sampleCount = 8n;
+const proxySampleCount = 8n;
 /**
  * A MAC address counts as an ARP proxy if it answers for this many of a link's `sampleTargets`. It need not answer for all,
  * because real machines may answer first for some.
@@ -21,7 +21,10 @@ const sampleCount = 8n;
 const minProxyAnswers = 3;
 
 /** The links that the pools share with other machines. Bridges that serve only this host's containers do not count. */
-export function sharedLinks(pools: readonly Pool[], localNetwork: LocalNetwork): readonly Link[] {
+export function sharedLinks(
+  pools: readonly Pool[],
+  localNetwork: LocalNetwork,
+): readonly PoolLink[] {
   return pools.flatMap((pool) => {
     const poolPrefix = prefixOf(pool.prefix);
     return localNetwork.networks
@@ -50,11 +53,11 @@ function pickSampleTargets(
   prefix: Prefix,
   device: string,
   localNetwork: LocalNetwork,
-): readonly Target[] {
+): readonly NeighbourTarget[] {
   const size = sizeOf(prefix);
   const offsets = Array.from(
-    { length: Number(sampleCount) },
-    (_, at) => (size * BigInt(2 * at + 1)) / (2n * sampleCount),
+    { length: Number(proxySampleCount) },
+    (_, at) => (size * BigInt(2 * at + 1)) / (2n * proxySampleCount),
   );
   return [...new Set(offsets)]
     .filter((offset) => offset > 0n && offset < size - 1n)
@@ -64,7 +67,10 @@ function pickSampleTargets(
 }
 
 /** Finds the link that is on the target's interface and contains the target's address. */
-export function findLink(links: readonly Link[], { address, device }: Target): Link | undefined {
+export function findLink(
+  links: readonly PoolLink[],
+  { address, device }: NeighbourTarget,
+): PoolLink | undefined {
   return links.find((link) => link.device === device && contains(link.prefix, address));
 }
 
@@ -80,8 +86,8 @@ export interface ArpProxy {
  * so there is none if one of the sample addresses in `link.sampleTargets` got no answer.
  */
 export function findArpProxies(
-  link: Link,
-  entries: ReadonlyMap<string, Entry>,
+  link: PoolLink,
+  entries: ReadonlyMap<string, NeighbourEntry>,
 ): readonly ArpProxy[] {
   const macs = link.sampleTargets.flatMap((sample) => entries.get(keyOf(sample))?.mac ?? []);
   if (macs.length < link.sampleTargets.length) return [];

@@ -6,10 +6,10 @@
  */
 import { parseAddress } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { type Target, targetOf } from './kernel.ts';
+import { type NeighbourTarget, targetOf } from './kernel.ts';
 
 /** A machine that uses an address of this node. Times are wall-clock milliseconds. */
-export interface Machine extends Target {
+export interface Machine extends NeighbourTarget {
   readonly pool: string;
   readonly mac: string;
   /** When the machine last answered; 0 for a static entry of the neighbour table. */

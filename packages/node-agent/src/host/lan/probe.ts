@@ -8,17 +8,17 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runIp } from '../network/index.ts';
-import { discardPort, hostKernel, keyOf, type Target } from './kernel.ts';
-import { findArpProxies, findLink, type Link } from './links.ts';
+import { discardPort, hostNeighbourTable, keyOf, type NeighbourTarget } from './kernel.ts';
+import { findArpProxies, findLink, type PoolLink } from './links.ts';
 import { maxProbes } from './survey.ts';
 
 /** An address on the link of `device`, or behind the host `via` on that link. */
-export interface ProbeTarget extends Target {
+export interface ProbeTarget extends NeighbourTarget {
   readonly via?: string;
 }
 
 /** The number of datagrams for each target, one per second. The kernel gives up on a neighbour after 3 s. */
-const attempts = 4;
+const datagramsPerTarget = 4;
 /** The socket errors which mean that the address is unreachable, and not that the probe failed. */
 const unreachableCodes: ReadonlySet<string> = new Set([
   'EHOSTUNREACH',
@@ -46,15 +46,16 @@ export async function filterCorrectlyRouted(
 /** The addresses that answer. Takes 4 s for each 256 targets. Rejects if this host cannot send, or cannot read its neighbour table. */
 export async function probe(
   targets: readonly ProbeTarget[],
-  links: readonly Link[],
+  links: readonly PoolLink[],
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const answered: string[] = [];
   for (let at = 0; at < targets.length; at += maxProbes) {
     const batch = targets.slice(at, at + maxProbes);
     const onLink = batch.filter(({ via }) => via === undefined);
-    const readResolved = onLink.length === 0 ? undefined : await beginResolving(onLink, links);
-    answered.push(...(await send(batch, signal)), ...((await readResolved?.()) ?? []));
+    const readResolved =
+      onLink.length === 0 ? undefined : await beginNeighbourProbes(onLink, links);
+    answered.push(...(await sendUdpProbes(batch, signal)), ...((await readResolved?.()) ?? []));
   }
   return answered;
 }
@@ -63,21 +64,23 @@ export async function probe(
  * Makes the kernel probe its cached entries again. Returns a function that lists the targets that have answered since,
  * ignoring ARP proxies.
  */
-async function beginResolving(
-  targets: readonly Target[],
-  links: readonly Link[],
+async function beginNeighbourProbes(
+  targets: readonly NeighbourTarget[],
+  links: readonly PoolLink[],
 ): Promise<() => Promise<readonly string[]>> {
   const keys = new Set(targets.map(keyOf));
-  const cached = (await hostKernel.table()).filter(
+  const cached = (await hostNeighbourTable.table()).filter(
     (entry) => keys.has(keyOf(entry)) && entry.state !== 'static',
   );
-  const isFresh = cached.length === 0 || (await hostKernel.reconfirm(cached));
+  const isFresh = cached.length === 0 || (await hostNeighbourTable.reconfirm(cached));
   const usedLinks = links.filter((link) => targets.some((target) => findLink([link], target)));
-  hostKernel.resolve(
+  hostNeighbourTable.resolve(
     await filterCorrectlyRouted(usedLinks.flatMap(({ sampleTargets }) => sampleTargets)),
   );
   return async () => {
-    const entries = new Map((await hostKernel.table()).map((entry) => [keyOf(entry), entry]));
+    const entries = new Map(
+      (await hostNeighbourTable.table()).map((entry) => [keyOf(entry), entry]),
+    );
     const proxies = new Set(
       usedLinks.flatMap((link) => findArpProxies(link, entries)).map(({ mac }) => mac),
     );
@@ -89,7 +92,10 @@ async function beginResolving(
 }
 
 /** Sends UDP probes to the targets. Each has its own socket, because only a connected socket receives ICMP errors. */
-async function send(targets: readonly ProbeTarget[], signal: AbortSignal): Promise<Set<string>> {
+async function sendUdpProbes(
+  targets: readonly ProbeTarget[],
+  signal: AbortSignal,
+): Promise<Set<string>> {
   const answered = new Set<string>();
   const sockets = new Map<Socket, (error: NodeJS.ErrnoException | null) => void>();
   let failure: Error | undefined;
@@ -107,7 +113,7 @@ async function send(targets: readonly ProbeTarget[], signal: AbortSignal): Promi
       await once(socket, 'connect');
       socket.setTTL(via === undefined ? 1 : 2);
     }
-    for (let count = 0; count < attempts && failure === undefined; count++) {
+    for (let count = 0; count < datagramsPerTarget && failure === undefined; count++) {
       for (const [socket, onResult] of sockets) socket.send('', onResult);
       await sleep(1_000, undefined, { signal });
     }

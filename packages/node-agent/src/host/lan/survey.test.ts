@@ -2,10 +2,10 @@ import { must } from '@hedgerow/core';
 import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
-import { type Entry, type Kernel, targetOf } from './kernel.ts';
+import { type NeighbourEntry, type NeighbourTable, targetOf } from './kernel.ts';
 import { sharedLinks } from './links.ts';
 import { formatMachines, type Machine, parseMachines, retentionMs } from './machines.ts';
-import { type AddressUsage, createSurvey, type Findings, maxProbes } from './survey.ts';
+import { type AddressUsage, createSurvey, type LanFindings, maxProbes } from './survey.ts';
 
 const [printer, container, router] = [
   '00:1b:a9:00:00:01',
@@ -19,13 +19,13 @@ function fakeLan() {
   const lan = {
     answers: new Map<string, string>(),
     proxy: undefined as string | undefined,
-    table: new Map<string, Pick<Entry, 'mac' | 'state'>>(),
+    table: new Map<string, Pick<NeighbourEntry, 'mac' | 'state'>>(),
     mayReconfirm: true,
     processes: 0,
     resolved: [] as string[],
   };
   const answerOf = (text: string): string | undefined => lan.answers.get(text) ?? lan.proxy;
-  const kernel: Kernel = {
+  const kernel: NeighbourTable = {
     arp: () =>
       [...lan.table]
         .filter(([text]) => !text.includes(':'))
@@ -77,7 +77,7 @@ function host({
   const standings = new Map<string, AddressUsage>();
   const macs = new Map<string, readonly string[]>();
   let nowMs = 1e12;
-  let findings: Findings = { machines: [], proxies: [] };
+  let findings: LanFindings = { machines: [], proxies: [] };
   const survey = createSurvey(
     {
       kernel,

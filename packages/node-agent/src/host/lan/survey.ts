@@ -7,8 +7,15 @@
  * The exception is the first round on a node that has never allocated, which trusts cached entries.
  */
 import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
-import { type Entry, type Kernel, keyOf, parseArp, type Target, targetOf } from './kernel.ts';
-import { type ArpProxy, findArpProxies, findLink, type Link } from './links.ts';
+import {
+  keyOf,
+  type NeighbourEntry,
+  type NeighbourTable,
+  type NeighbourTarget,
+  parseArp,
+  targetOf,
+} from './kernel.ts';
+import { type ArpProxy, findArpProxies, findLink, type PoolLink } from './links.ts';
 import {
   confirmDelayMs,
   isMachineGone,
@@ -25,16 +32,16 @@ import {
 export type AddressUsage = 'free' | 'allocated' | 'other';
 
 /** The foreign machines and ARP proxies that were found on this host's networks. */
-export interface Findings {
+export interface LanFindings {
   /** The foreign machines, in address order. */
   readonly machines: readonly Machine[];
   readonly proxies: readonly ArpProxy[];
 }
 
 /** What the search for foreign machines needs from the agent and the host. */
-export interface SurveyPorts {
-  readonly kernel: Kernel;
-  links(): readonly Link[];
+export interface SurveyDependencies {
+  readonly kernel: NeighbourTable;
+  links(): readonly PoolLink[];
   /** Returns a function that tells whether an address is free or allocated here. It is valid until the next `await`. */
   usageLookup(): (pool: string, address: Address) => AddressUsage;
   /** The MAC addresses of the container that has this address. Undefined if they cannot be determined. */
@@ -43,7 +50,7 @@ export interface SurveyPorts {
   nowMs(): number;
   sleep(ms: number): Promise<void>;
   /** Receives the findings at the end of each round that has read the neighbour table. */
-  onFindings(findings: Findings): void;
+  onFindings(findings: LanFindings): void;
 }
 
 /** Searches this host's networks for foreign machines that use this node's addresses. */
@@ -68,7 +75,7 @@ const fullScanIntervalMs = 10_000;
 /** The most addresses to probe at once. Each takes one of the neighbour table's 1,024 default entries. */
 export const maxProbes = 256;
 
-interface Probe extends Target {
+interface Probe extends NeighbourTarget {
   readonly pool: string;
   /** The MAC address in the neighbour table, if it differs from those of the container that holds this IP address. */
   readonly foreignMac?: string;
@@ -88,7 +95,7 @@ interface PendingProbe extends Probe {
  * can trust cached neighbour entries.
  */
 export function createSurvey(
-  ports: SurveyPorts,
+  ports: SurveyDependencies,
   remembered: readonly Machine[],
   isUnused: boolean,
 ): Survey {
@@ -96,12 +103,12 @@ export function createSurvey(
 }
 
 class HostSurvey implements Survey {
-  readonly #ports: SurveyPorts;
+  readonly #ports: SurveyDependencies;
   /** The known foreign machines, by address. */
   readonly #machines: Map<string, Machine>;
   readonly #probedAtMs = new Map<string, number>();
   /** The neighbour table as last read. This map and the next three are indexed by `keyOf`. */
-  #entries: ReadonlyMap<string, Entry> = new Map();
+  #entries: ReadonlyMap<string, NeighbourEntry> = new Map();
   readonly #pendingProbes = new Map<string, PendingProbe>();
   readonly #probeQueue = new Map<string, Probe>();
   /**
@@ -114,7 +121,7 @@ class HostSurvey implements Survey {
   #fullScanAtMs = Number.NEGATIVE_INFINITY;
   #isUnused: boolean;
 
-  constructor(ports: SurveyPorts, remembered: readonly Machine[], isUnused: boolean) {
+  constructor(ports: SurveyDependencies, remembered: readonly Machine[], isUnused: boolean) {
     this.#ports = ports;
     this.#machines = new Map(remembered.map((each) => [each.text, each]));
     this.#isUnused = isUnused;
@@ -138,9 +145,9 @@ class HostSurvey implements Survey {
   async scan(isFull: boolean): Promise<void> {
     if (!(await this.#read(isFull))) return;
     if (this.#isUnused) this.#trustCachedEntries();
-    const questions = [...(await this.#suspectProbes()), ...this.#recheckProbes()];
-    const probes = this.#dequeueProbes(questions.length);
-    await this.#sendProbes([...questions, ...probes], this.#proxyTestTargets(probes));
+    const followUpProbes = [...(await this.#suspectProbes()), ...this.#recheckProbes()];
+    const probes = this.#dequeueProbes(followUpProbes.length);
+    await this.#sendProbes([...followUpProbes, ...probes], this.#proxyTestTargets(probes));
     if (this.#pendingProbes.size > 0) {
       this.#setEntries(await this.#ports.kernel.table());
       this.#evaluateAnswers();
@@ -154,20 +161,20 @@ class HostSurvey implements Survey {
     const hasFamily = (family: number): boolean =>
       links().some(({ prefix }) => prefix.family === family);
     const arp = hasFamily(4) ? kernel.arp() : '';
-    const isFull = isForced || Math.abs(nowMs() - this.#fullScanAtMs) >= fullScanIntervalMs;
+    const isFullScan = isForced || Math.abs(nowMs() - this.#fullScanAtMs) >= fullScanIntervalMs;
     const isUnconfirmed = [...this.#machines.values()].some((each) => each.confirmFromMs);
     const isBusy = this.#pendingProbes.size + this.#probeQueue.size > 0 || isUnconfirmed;
-    if (!isFull && !isBusy && arp === this.#arp) return false;
+    if (!isFullScan && !isBusy && arp === this.#arp) return false;
     this.#arp = arp;
-    if (isFull) this.#fullScanAtMs = nowMs();
+    if (isFullScan) this.#fullScanAtMs = nowMs();
     const ipv6Entries = [...this.#entries.values()].filter(({ address }) => address.family === 6);
     this.#setEntries(
-      isFull && hasFamily(6) ? await kernel.table() : [...parseArp(arp), ...ipv6Entries],
+      isFullScan && hasFamily(6) ? await kernel.table() : [...parseArp(arp), ...ipv6Entries],
     );
     return true;
   }
 
-  #setEntries(all: readonly Entry[]): void {
+  #setEntries(all: readonly NeighbourEntry[]): void {
     const links = this.#ports.links();
     const inPools = all.filter((entry) => findLink(links, entry) !== undefined);
     this.#entries = new Map(inPools.map((entry) => [keyOf(entry), entry]));
@@ -180,7 +187,10 @@ class HostSurvey implements Survey {
   }
 
   /** Returns the neighbour entries for addresses of this node, except those of ARP proxies. */
-  #ownEntries(): readonly (Entry & { readonly pool: string; readonly usage: AddressUsage })[] {
+  #ownEntries(): readonly (NeighbourEntry & {
+    readonly pool: string;
+    readonly usage: AddressUsage;
+  })[] {
     const [links, usageOf] = [this.#ports.links(), this.#ports.usageLookup()];
     const proxies = this.#proxies();
     return [...this.#entries.values()].flatMap((entry) => {
@@ -251,12 +261,12 @@ class HostSurvey implements Survey {
    * Chooses the addresses with which to test links for an ARP proxy. A link is tested when it is probed, or when one
    * MAC address has answered for two addresses, but at most every 10 minutes.
    */
-  #proxyTestTargets(probes: readonly Probe[]): readonly Target[] {
+  #proxyTestTargets(probes: readonly Probe[]): readonly NeighbourTarget[] {
     const nowMs = this.#ports.nowMs();
     return this.#ports.links().flatMap((link) => {
       const key = `${link.pool} ${link.device}`;
       if (Math.abs(nowMs - (this.#proxyTestAtMs.get(key) ?? 0)) < 600_000) return [];
-      const isOnLink = (target: Target): boolean => findLink([link], target) !== undefined;
+      const isOnLink = (target: NeighbourTarget): boolean => findLink([link], target) !== undefined;
       const macs = [...this.#machines.values()].filter(isOnLink).map(({ mac }) => mac);
       const isProxy = findArpProxies(link, this.#entries).length > 0;
       if (!isProxy && new Set(macs).size === macs.length && !probes.some(isOnLink)) return [];
@@ -265,10 +275,13 @@ class HostSurvey implements Survey {
     });
   }
 
-  async #sendProbes(questions: readonly Probe[], proxyTests: readonly Target[]): Promise<void> {
+  async #sendProbes(
+    questions: readonly Probe[],
+    proxyTests: readonly NeighbourTarget[],
+  ): Promise<void> {
     if (questions.length + proxyTests.length === 0) return;
     const { kernel, nowMs, sleep } = this.#ports;
-    const isCached = (target: Target): boolean =>
+    const isCached = (target: NeighbourTarget): boolean =>
       (this.#entries.get(keyOf(target))?.state ?? 'static') !== 'static';
     const cached = questions.filter(isCached);
     const isFresh = cached.length === 0 || (await kernel.reconfirm(cached));
@@ -320,7 +333,11 @@ class HostSurvey implements Survey {
   }
 }
 
-function toMachine({ text, address, device, mac }: Entry, pool: string, seenAtMs: number): Machine {
+function toMachine(
+  { text, address, device, mac }: NeighbourEntry,
+  pool: string,
+  seenAtMs: number,
+): Machine {
   return { text, address, device, pool, mac, seenAtMs };
 }
 

@@ -22,7 +22,7 @@ import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { runInTurns, type Steps } from '../../support/turns.ts';
 
 /** A claim, and the path of the namespace for which it was made. */
-export interface NamedClaim {
+export interface ClaimWithNetns {
   readonly attachment: Attachment;
   readonly claim: string;
   /** The path of the network namespace, or '' if the ADD named none. */
@@ -41,21 +41,21 @@ interface CachedAttachment {
    * The directory's modification time. Undefined if it was so recent that a further change could have the same time.
    */
   readonly changedMs: number | undefined;
-  readonly claims: readonly NamedClaim[];
+  readonly claims: readonly ClaimWithNetns[];
 }
 
 /** The coarsest resolution of file times that must be expected. */
 const mtimeResolutionMs = 1_000;
 
 /** Lists all claims but the durable ones. Calls may overlap. */
-export type ClaimList = () => Promise<readonly NamedClaim[]>;
+export type ClaimLister = () => Promise<readonly ClaimWithNetns[]>;
 
 /** Returns a function that lists this node's claims, and caches what it has read between calls. */
-export function createClaimList(files: Files, place: RunPlace): ClaimList {
+export function createClaimLister(files: Files, place: RunPlace): ClaimLister {
   let cache = new Map<string, CachedAttachment>();
-  function* list(): Steps<readonly NamedClaim[]> {
+  function* list(): Steps<readonly ClaimWithNetns[]> {
     const next = new Map<string, CachedAttachment>();
-    const claims: NamedClaim[] = [];
+    const claims: ClaimWithNetns[] = [];
     for (const network of namesIn(files, attachmentsPath(place))) {
       if (network === durableNetwork) continue;
       for (const name of namesIn(files, networkPath(place, network))) {

@@ -34,15 +34,15 @@ import {
 } from '@hedgerow/core/claims';
 import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
-import type { ClaimList, NamedClaim } from './claimList.ts';
+import type { ClaimLister, ClaimWithNetns } from './claimList.ts';
 import { type CheckContext, classifyNamespace } from './classifyNamespace.ts';
-import { liveAddressPaths } from './liveAddresses.ts';
+import { netnsPathByLiveAddress } from './liveAddresses.ts';
 import { type NamespaceObservation, readObservations, writeObservations } from './observations.ts';
 import {
-  findSuperseded,
-  hasSuccessor,
+  findSupersededClaims,
+  hasSuccessorContainer,
   indexByInode,
-  markDoubtful,
+  markObservationDoubtful,
   type SameInodeClaims,
 } from './successors.ts';
 import type { InspectionFailure, LeakCollector, Namespaces } from './types.ts';
@@ -52,11 +52,11 @@ export interface CollectorOptions {
   readonly files: Files;
   readonly place: RunPlace;
   readonly namespaces: Namespaces;
-  readonly claims: ClaimList;
+  readonly claims: ClaimLister;
   /** Returns a monotonic time in milliseconds. */
   readonly nowMs: () => number;
-  /** Lists the addresses in the machine's other network namespaces. Default: `liveAddressPaths`. */
-  readonly addresses?: typeof liveAddressPaths;
+  /** Lists the addresses in the machine's other network namespaces. Default: `netnsPathByLiveAddress`. */
+  readonly addresses?: typeof netnsPathByLiveAddress;
 }
 
 /**
@@ -87,7 +87,7 @@ export function createCollector(options: CollectorOptions): LeakCollector {
 }
 
 /** What is known about a claim whose namespace is missing from its path. */
-interface Absence {
+interface NamespaceAbsence {
   readonly sinceMs: number;
   /**
    * True if a check since `sinceMs` found the namespace unused. It has then ended, even if its inode is in use again.
@@ -98,8 +98,8 @@ interface Absence {
 }
 
 /** A claim whose namespace is no longer at its path. */
-interface EndedClaim {
-  readonly entry: NamedClaim;
+interface ClaimWithoutNamespace {
+  readonly entry: ClaimWithNetns;
   readonly why: string;
   /** True if another namespace is at that path now. */
   readonly isReplaced: boolean;
@@ -108,14 +108,14 @@ interface EndedClaim {
 /** The claims in one leak check, grouped by whether their namespace is still at its path. */
 interface ClassifiedClaims {
   /** The claims that have a namespace at their path. Some may also be in `replaced`. */
-  readonly seen: readonly NamedClaim[];
-  readonly gone: readonly NamedClaim[];
-  readonly replaced: ReadonlySet<NamedClaim>;
+  readonly seen: readonly ClaimWithNetns[];
+  readonly gone: readonly ClaimWithNetns[];
+  readonly replaced: ReadonlySet<ClaimWithNetns>;
 }
 
 /** What the current leak check has found. */
-interface CheckState {
-  readonly findSameInode: (entry: NamedClaim) => SameInodeClaims;
+interface LeakCheckState {
+  readonly findSameInode: (entry: ClaimWithNetns) => SameInodeClaims;
   readonly usedInodes: ReadonlySet<string> | InspectionFailure;
   readonly whyStillLive: LivenessCheck;
   readonly isDryRun: boolean;
@@ -126,7 +126,7 @@ class Collector {
   /** Where each claim's namespace was last observed. The first leak check loads it from the run directory. */
   #observations: Map<string, NamespaceObservation> | undefined;
   /** Claims whose namespace is missing. */
-  #absences: Map<string, Absence> = new Map();
+  #absences: Map<string, NamespaceAbsence> = new Map();
 
   constructor(options: CollectorOptions) {
     this.#options = options;
@@ -134,8 +134,8 @@ class Collector {
 
   /** Runs one leak check, which releases nothing with `isDryRun`. Appends its results to `reports`, if given. */
   async check(isDryRun: boolean, reports: LeakReport[] | undefined): Promise<void> {
-    const { namespaces, files, place, nowMs, addresses = liveAddressPaths } = this.#options;
-    const reportAs = (entry: NamedClaim, state: LeakReport['state'], reason: string): void => {
+    const { namespaces, files, place, nowMs, addresses = netnsPathByLiveAddress } = this.#options;
+    const reportAs = (entry: ClaimWithNetns, state: LeakReport['state'], reason: string): void => {
       reports?.push(leakReport(files, place, entry, state, reason));
     };
     const claims = await this.#options.claims();
@@ -172,16 +172,16 @@ class Collector {
 
   /** Checks whether each claim's network namespace is still at its path, and stores where each namespace was seen. */
   async #classifyClaims(
-    claims: readonly NamedClaim[],
-    onUnknown: (entry: NamedClaim, reason: string) => void,
+    claims: readonly ClaimWithNetns[],
+    onUnknown: (entry: ClaimWithNetns, reason: string) => void,
   ): Promise<ClassifiedClaims> {
     const { namespaces, files, place } = this.#options;
     const known = this.#observations ?? (await readObservations(files, place));
     const context: CheckContext = { namespaces, directories: new Map() };
     const observations = new Map<string, NamespaceObservation>();
-    const seen: NamedClaim[] = [];
-    const gone: NamedClaim[] = [];
-    const replaced = new Set<NamedClaim>();
+    const seen: ClaimWithNetns[] = [];
+    const gone: ClaimWithNetns[] = [];
+    const replaced = new Set<ClaimWithNetns>();
     await eachInTurns(claims, (entry) => {
       if (entry.sight !== undefined && !known.has(entry.claim))
         known.set(entry.claim, { ...entry.sight, isDoubtful: false });
@@ -194,9 +194,9 @@ class Collector {
       if (verdict.kind === 'gone') gone.push(entry);
       if (verdict.kind === 'replaced') replaced.add(entry);
     });
-    await eachInTurns(await findSuperseded(seen), (entry) => {
+    await eachInTurns(await findSupersededClaims(seen), (entry) => {
       replaced.add(entry);
-      markDoubtful(entry, observations, known);
+      markObservationDoubtful(entry, observations, known);
     });
     this.#observations = observations;
     await writeObservations(files, place, observations, known);
@@ -204,10 +204,10 @@ class Collector {
   }
 
   async #recordAbsences(
-    absent: readonly NamedClaim[],
-    { findSameInode, usedInodes }: CheckState,
+    absent: readonly ClaimWithNetns[],
+    { findSameInode, usedInodes }: LeakCheckState,
   ): Promise<void> {
-    const absences = new Map<string, Absence>();
+    const absences = new Map<string, NamespaceAbsence>();
     const nowMs = this.#options.nowMs();
     await eachInTurns(absent, (entry) => {
       const { sinceMs, hasEnded, sameInodeClaims } = this.#absences.get(entry.claim) ?? {
@@ -221,24 +221,24 @@ class Collector {
     this.#absences = absences;
   }
 
-  #inodeOf({ claim }: NamedClaim): string {
+  #inodeOf({ claim }: ClaimWithNetns): string {
     return this.#observations?.get(claim)?.inode ?? '';
   }
 
-  #absenceOf({ claim }: NamedClaim): Absence {
-    return this.#absences.get(claim) as Absence;
+  #absenceOf({ claim }: ClaimWithNetns): NamespaceAbsence {
+    return this.#absences.get(claim) as NamespaceAbsence;
   }
 
   async #freeUnused(
-    ended: EndedClaim,
-    { findSameInode, usedInodes, isDryRun, whyStillLive }: CheckState,
+    ended: ClaimWithoutNamespace,
+    { findSameInode, usedInodes, isDryRun, whyStillLive }: LeakCheckState,
   ): Promise<LeakReport> {
     const { files, place } = this.#options;
     const { entry, why, isReplaced } = ended;
     const reportAs = (state: LeakReport['state'], reason: string): LeakReport =>
       leakReport(files, place, entry, state, reason);
     const { hasEnded, sameInodeClaims } = this.#absenceOf(entry);
-    const isEnded = hasEnded || hasSuccessor(entry, sameInodeClaims, findSameInode(entry));
+    const isEnded = hasEnded || hasSuccessorContainer(entry, sameInodeClaims, findSameInode(entry));
     if (!isEnded && 'problem' in usedInodes) return reportAs('kept', usedInodes.problem);
     if (!isEnded) return reportAs('kept', `${why}, but its namespace is still in use`);
     const report = reportAs(isDryRun ? 'due' : 'freed', why);
@@ -251,7 +251,10 @@ class Collector {
   }
 
   /** Releases one claim, synchronously. Returns the reason if it did not. */
-  #freeOne({ entry: { attachment, claim, netns }, isReplaced }: EndedClaim): string | undefined {
+  #freeOne({
+    entry: { attachment, claim, netns },
+    isReplaced,
+  }: ClaimWithoutNamespace): string | undefined {
     const { files, place, namespaces } = this.#options;
     const read = files.readlink(recordPath(place, attachment, claim));
     const record = typeof read === 'string' ? undefined : parseRecord(read.target);
@@ -280,7 +283,7 @@ function pendingReleaseText(leftMs: number): string {
 function leakReport(
   files: Files,
   place: RunPlace,
-  { attachment, claim, netns, pod }: NamedClaim,
+  { attachment, claim, netns, pod }: ClaimWithNetns,
   state: LeakReport['state'],
   reason: string,
 ): LeakReport {
@@ -306,8 +309,8 @@ function leakReport(
 type LivenessCheck = (address: string | undefined) => Promise<string | undefined>;
 
 /** Creates a check for whether any namespace has an address. It inspects the machine only once, at the first call. */
-function createLivenessCheck(readAddresses: typeof liveAddressPaths): LivenessCheck {
-  let found: ReturnType<typeof liveAddressPaths> | undefined;
+function createLivenessCheck(readAddresses: typeof netnsPathByLiveAddress): LivenessCheck {
+  let found: ReturnType<typeof netnsPathByLiveAddress> | undefined;
   return async (address) => {
     if (address === undefined) return undefined;
     found ??= readAddresses();

@@ -1,11 +1,11 @@
-export { type ClaimList, createClaimList } from './claimList.ts';
+export { type ClaimLister, createClaimLister } from './claimList.ts';
 export { namespaceState } from './classifyNamespace.ts';
 export { createCollector } from './collector.ts';
 export {
   type AddressScan,
   addressesOfHost,
   describeNamespace,
-  liveAddressPaths,
+  netnsPathByLiveAddress,
   scanAddresses,
 } from './liveAddresses.ts';
 export { machineNamespaces } from './namespaces.ts';

@@ -9,13 +9,13 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { eachInTurns } from '../../support/turns.ts';
 import {
-  hasOwnRoot,
+  hasOwnRootFileSystem,
   inodeOrProblem,
   machineNamespaces,
   mountedNamespaces,
   namespaceOf,
   namespacesOfProcesses,
-  netStatOf,
+  netStatInodeOf,
   type ProcessNamespaces,
 } from './namespaces.ts';
 import { addressesOfProcess } from './netFiles.ts';
@@ -60,8 +60,8 @@ export async function scanAddresses(): Promise<AddressScan> {
   try {
     const processes = await namespacesOfProcesses();
     const paths = await namespacePaths(processes, progress);
-    const readInodes = await readProcesses(processes, paths, progress);
-    await readPaths(
+    const readInodes = await readNamespacesViaProcesses(processes, paths, progress);
+    await readNamespacesViaPaths(
       [...paths].filter(([inode]) => !readInodes.has(inode)),
       progress,
     );
@@ -76,7 +76,7 @@ export async function scanAddresses(): Promise<AddressScan> {
 }
 
 /** Maps each live address to its namespace's path, or to ''. Refuses with `blind` if a namespace could not be read. */
-export async function liveAddressPaths(): Promise<Result<ReadonlyMap<string, string>>> {
+export async function netnsPathByLiveAddress(): Promise<Result<ReadonlyMap<string, string>>> {
   const { addresses, unseen } = await scanAddresses();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
   return ok(new Map(addresses.map(({ text, path = '' }) => [text, path])));
@@ -122,9 +122,9 @@ async function namespacePaths(
     const mounts = await mountedNamespaces(pid);
     const isKnown = (inode: string): boolean =>
       paths.has(inode) || (root !== '' && pidsByInode.has(inode));
-    // Skip the call of `hasOwnRoot`, which reads both mount tables again, in the usual case that all mounts are known.
+    // Skip the call of `hasOwnRootFileSystem`, which reads both mount tables again, in the usual case that all mounts are known.
     if (mounts.every(({ inode }) => isKnown(inode))) continue;
-    const ignoresRun = root !== '' && !(await hasOwnRoot());
+    const ignoresRun = root !== '' && !(await hasOwnRootFileSystem());
     await eachInTurns(mounts, ({ inode, path }) => {
       if (isKnown(inode)) return;
       // Skip the mounts of process 1 under /run, unless this agent is in a container. Under systemd the agent shares
@@ -143,15 +143,15 @@ async function namespacePaths(
 }
 
 /** Reads each namespace through one of its processes. Returns the inodes that need no further reading. */
-async function readProcesses(
+async function readNamespacesViaProcesses(
   { pidsByInode, unreadablePids, ownInode = '' }: ProcessNamespaces,
   paths: ReadonlyMap<string, string>,
   progress: ScanProgress,
 ): Promise<ReadonlySet<string>> {
   const readInodes = new Set([ownInode]);
-  const stats = new Set([netStatOf('self')]);
+  const stats = new Set([netStatInodeOf('self')]);
   const readOne = (pid: string, inode: string | undefined): void => {
-    const stat = unreadablePids.length === 0 ? undefined : netStatOf(pid);
+    const stat = unreadablePids.length === 0 ? undefined : netStatInodeOf(pid);
     if (inode === undefined ? stat !== undefined && stats.has(stat) : readInodes.has(inode)) return;
     const texts = addressesOfProcess(pid);
     // Discard the result if the process has ended or changed its namespace meanwhile.
@@ -169,7 +169,7 @@ async function readProcesses(
   return readInodes;
 }
 
-async function readPaths(
+async function readNamespacesViaPaths(
   all: readonly (readonly [string, string])[],
   progress: ScanProgress,
 ): Promise<void> {

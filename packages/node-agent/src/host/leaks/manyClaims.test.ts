@@ -2,7 +2,7 @@ import { onlyInterface } from '@hedgerow/core/claims';
 import { expect, test } from 'vitest';
 import { CountedFiles } from '../../support/testTurns.ts';
 import { stepsPerTurn } from '../../support/turns.ts';
-import { createClaimList } from './claimList.ts';
+import { createClaimLister } from './claimList.ts';
 import { createCollector, minCheckGapMs } from './collector.ts';
 import { readObservation } from './observations.ts';
 import { TestMachine } from './testMachine.ts';
@@ -22,7 +22,7 @@ function halfGone(count: number): TestMachine {
 async function costOfRelease(count: number) {
   const machine = halfGone(count);
   const counted = new CountedFiles(machine.files);
-  const list = createClaimList(counted.files, machine.place);
+  const list = createClaimLister(counted.files, machine.place);
   let reads = 0;
   const get = (target: object, key: string | symbol): unknown => {
     reads += 1;
@@ -100,7 +100,7 @@ test("the namespace that the leak collector recorded for a claim can be read by 
   machine.fill(3);
   const { files, place } = machine;
   await machine.collector().release();
-  for (const { claim, netns } of await createClaimList(files, place)())
+  for (const { claim, netns } of await createClaimLister(files, place)())
     expect(readObservation(files, place, claim)).toMatchObject({ inode: machine.names.get(netns) });
   expect(readObservation(files, place, 'f'.repeat(20))).toBeUndefined();
 });

@@ -104,11 +104,11 @@ async function hiddenNamespaceProblem({
 }: ProcessNamespaces): Promise<string | undefined> {
   if (unreadablePids.length === 0) return undefined;
   const known = new Set<number | undefined>();
-  await eachInTurns(pidsByInode.values(), (pids) => known.add(netStatOf(pids.at(-1) ?? '')));
+  await eachInTurns(pidsByInode.values(), (pids) => known.add(netStatInodeOf(pids.at(-1) ?? '')));
   let unknown: string | undefined;
   await eachInTurns(unreadablePids, (pid) => {
     if (unknown !== undefined) return;
-    const statInode = netStatOf(pid);
+    const statInode = netStatInodeOf(pid);
     if (statInode === undefined ? existsSync(`/proc/${pid}`) : !known.has(statInode)) unknown = pid;
   });
   if (unknown === undefined) return undefined;
@@ -116,7 +116,7 @@ async function hiddenNamespaceProblem({
 }
 
 /** The inode of /proc/PID/net/stat, which is the same for all processes of one network namespace. */
-export function netStatOf(pid: string): number | undefined {
+export function netStatInodeOf(pid: string): number | undefined {
   try {
     return statSync(`/proc/${pid}/net/stat`).ino;
   } catch {
@@ -145,7 +145,7 @@ export async function mountedNamespaces(pid = 'self'): Promise<readonly Namespac
 }
 
 /** True if this process has another root file system than process 1, as in a container. */
-export async function hasOwnRoot(): Promise<boolean> {
+export async function hasOwnRootFileSystem(): Promise<boolean> {
   const [ownRoot, initRoot] = await Promise.all(
     ['self', '1'].map(async (pid) => {
       const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8').catch(() => '');

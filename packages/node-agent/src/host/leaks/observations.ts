@@ -10,11 +10,11 @@ export interface NamespaceObservation {
   /** Identifies the directory in which the namespace was mounted. */
   readonly directory: string;
   readonly inode: string;
-  /** True if the observed namespace may be that of a later container at the same path. `markDoubtful` sets it. */
+  /** True if the observed namespace may be that of a later container at the same path. `markObservationDoubtful` sets it. */
   readonly isDoubtful: boolean;
 }
 
-const maxBytes = 16 * 1024 * 1024;
+const maxFileBytes = 16 * 1024 * 1024;
 
 /** Reads where each claim's namespace was last observed, by claim id. Empty if nothing is stored. */
 export async function readObservations(
@@ -22,7 +22,7 @@ export async function readObservations(
   place: RunPlace,
 ): Promise<Map<string, NamespaceObservation>> {
   const observations = new Map<string, NamespaceObservation>();
-  await eachInTurns(readAll(files, place).split('\n'), (line) => {
+  await eachInTurns(readObservationsText(files, place).split('\n'), (line) => {
     const found = parseLine(line);
     if (found !== undefined) observations.set(...found);
   });
@@ -35,13 +35,13 @@ export function readObservation(
   place: RunPlace,
   claim: string,
 ): NamespaceObservation | undefined {
-  const text = `\n${readAll(files, place)}\n`;
+  const text = `\n${readObservationsText(files, place)}\n`;
   const at = text.indexOf(`\n${claim} `) + 1;
   return at === 0 ? undefined : parseLine(text.slice(at, text.indexOf('\n', at)))?.[1];
 }
 
-function readAll(files: Files, place: RunPlace): string {
-  const read = files.readText(observationsPath(place), maxBytes);
+function readObservationsText(files: Files, place: RunPlace): string {
+  const read = files.readText(observationsPath(place), maxFileBytes);
   return typeof read === 'string' ? '' : read.text;
 }
 
@@ -61,7 +61,7 @@ export async function writeObservations(
 ): Promise<void> {
   let isSame = observations.size === before.size;
   await eachInTurns(isSame ? observations : [], ([claim, observation]) => {
-    isSame &&= areSame(observation, before.get(claim));
+    isSame &&= areSameObservation(observation, before.get(claim));
   });
   if (isSame) return;
   const lines: string[] = [];
@@ -71,7 +71,7 @@ export async function writeObservations(
   files.writeText(observationsPath(place), lines.join(''));
 }
 
-function areSame(
+function areSameObservation(
   { directory, inode, isDoubtful }: NamespaceObservation,
   other: NamespaceObservation | undefined,
 ): boolean {

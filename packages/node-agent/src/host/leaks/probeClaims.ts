@@ -38,11 +38,11 @@ export function releaseProbe(files: Files, place: RunPlace, id: string): void {
 export async function releaseKilledProbes(files: Files, place: RunPlace): Promise<void> {
   const listed = listAttachments(files, place, probeNetwork);
   for (const { attachment } of typeof listed === 'string' ? [] : listed)
-    if (await hasEnded(attachment)) detach(files, place, attachment);
+    if (await hasProbeEnded(attachment)) detach(files, place, attachment);
 }
 
 /** True if the probe's socket refuses a connection. No other error proves that the probe's process has ended. */
-function hasEnded({ containerId }: Attachment): Promise<boolean> {
+function hasProbeEnded({ containerId }: Attachment): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(probeSocket(containerId), () => {
       socket.destroy();

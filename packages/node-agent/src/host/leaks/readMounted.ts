@@ -9,7 +9,11 @@ import type { InspectionFailure } from './types.ts';
 /** The addresses of one namespace, or why they are unknown. */
 export type NamespaceReading = readonly string[] | InspectionFailure;
 
-const limits = { timeout: 5_000, killSignal: 'SIGKILL', maxBuffer: 64 * 1024 * 1024 } as const;
+const subprocessLimits = {
+  timeout: 5_000,
+  killSignal: 'SIGKILL',
+  maxBuffer: 64 * 1024 * 1024,
+} as const;
 /** The most namespace paths to pass to one process, which keeps its command line well below the kernel's limit. */
 const pathsPerCall = 1_000;
 
@@ -63,7 +67,7 @@ async function readViaNetlink(paths: readonly string[]): Promise<readonly Namesp
 async function netlinkLines(verb: string, paths: readonly string[]): Promise<readonly string[]> {
   if (bundledPluginPath === undefined) return [];
   const { error, stdout } = await runProgram(bundledPluginPath, [verb, ...paths], {
-    ...limits,
+    ...subprocessLimits,
     env: {},
   });
   return error === null ? stdout.split('\n').slice(0, -1) : [];
@@ -72,7 +76,7 @@ async function netlinkLines(verb: string, paths: readonly string[]): Promise<rea
 /** Reads a namespace's addresses with `nsenter`. Returns `denied` if this process may not enter any namespace. */
 async function readViaNsenter(path: string): Promise<readonly string[] | 'denied' | undefined> {
   const files = ['fib_trie', 'if_inet6'].map((name) => `/proc/self/net/${name}`).filter(existsSync);
-  const options = { ...limits, env: { ...process.env, LC_ALL: 'C' } };
+  const options = { ...subprocessLimits, env: { ...process.env, LC_ALL: 'C' } };
   const { error, stdout } = await runProgram('nsenter', [`-n${path}`, 'cat', ...files], options);
   if (error === null) return [...parseFibTrie(stdout), ...parseIfInet6(stdout)];
   return /not permitted|spawn nsenter/.test(String(error)) ? 'denied' : undefined;

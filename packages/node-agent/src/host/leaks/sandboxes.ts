@@ -68,7 +68,7 @@ export async function addressesInSandboxes(
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
   const context: CheckContext = { namespaces: machineNamespaces, directories: new Map() };
-  const isUnnamed = await createUnnamedCheck();
+  const isUnnamed = await createUnnamedNetnsCheck();
   const mayExist = ({ path, inode, directory }: StoredSandbox): boolean => {
     const kind =
       path && classifyNamespace(context, path, { inode, directory, isDoubtful: false }).kind;
@@ -92,7 +92,7 @@ export async function addressesInSandboxes(
  * Returns a test for whether an inode is that of a namespace that lost its name, but that processes keep alive. An
  * inode that is mounted under another name belongs to a later namespace.
  */
-async function createUnnamedCheck(): Promise<(inode: string) => boolean> {
+async function createUnnamedNetnsCheck(): Promise<(inode: string) => boolean> {
   const used = await machineNamespaces.inUse();
   if ('problem' in used) return () => true;
   const named = new Set((await mountedNamespaces()).map(({ inode }) => inode));

@@ -4,7 +4,7 @@
 
 import { onlyInterface } from '@hedgerow/core/claims';
 import { eachInTurns } from '../../support/turns.ts';
-import type { NamedClaim } from './claimList.ts';
+import type { ClaimWithNetns } from './claimList.ts';
 import type { NamespaceObservation } from './observations.ts';
 
 /** The claims that share an interface name and a namespace inode, each with its container id. */
@@ -17,10 +17,10 @@ const noClaims: SameInodeClaims = new Map();
  * same interface name and namespace inode as a given claim.
  */
 export async function indexByInode(
-  present: readonly NamedClaim[],
-  inodeOf: (entry: NamedClaim) => string,
-): Promise<(entry: NamedClaim) => SameInodeClaims> {
-  const keyOf = (entry: NamedClaim): string => `${inodeOf(entry)} ${entry.attachment.ifname}`;
+  present: readonly ClaimWithNetns[],
+  inodeOf: (entry: ClaimWithNetns) => string,
+): Promise<(entry: ClaimWithNetns) => SameInodeClaims> {
+  const keyOf = (entry: ClaimWithNetns): string => `${inodeOf(entry)} ${entry.attachment.ifname}`;
   const index = new Map<string, Map<string, string>>();
   await eachInTurns(present, (entry) => {
     // Skip this placeholder name: it stands for no real interface, and many attachments of one namespace may have it.
@@ -35,8 +35,8 @@ export async function indexByInode(
  * True if, in both leak checks, another container had a claim with the interface name and namespace inode of `missingClaim`.
  * One check is not enough, because an ADD that is under way may yet fail on the existing interface.
  */
-export function hasSuccessor(
-  missingClaim: NamedClaim,
+export function hasSuccessorContainer(
+  missingClaim: ClaimWithNetns,
   first: SameInodeClaims,
   current: SameInodeClaims,
 ): boolean {
@@ -52,11 +52,11 @@ export function hasSuccessor(
  * This finds namespaces that were replaced before they were ever observed. Example: a container starts in `web` and is
  * killed without a DEL, directly followed by `ip netns del web; ip netns add web`.
  */
-export async function findSuperseded(
-  claims: readonly NamedClaim[],
-): Promise<ReadonlySet<NamedClaim>> {
-  const latest = new Map<string, NamedClaim>();
-  const earlier: NamedClaim[] = [];
+export async function findSupersededClaims(
+  claims: readonly ClaimWithNetns[],
+): Promise<ReadonlySet<ClaimWithNetns>> {
+  const latest = new Map<string, ClaimWithNetns>();
+  const earlier: ClaimWithNetns[] = [];
   await eachInTurns(claims, (entry) => {
     if (entry.attachment.ifname === onlyInterface) return;
     const key = keyOf(entry);
@@ -65,20 +65,20 @@ export async function findSuperseded(
     if (isLater) latest.set(key, entry);
     if (other !== undefined) earlier.push(isLater ? other : entry);
   });
-  const superseded = new Set<NamedClaim>();
+  const superseded = new Set<ClaimWithNetns>();
   await eachInTurns(earlier, (entry) => {
     if (isSuperseded(entry, latest.get(keyOf(entry)))) superseded.add(entry);
   });
   return superseded;
 }
 
-function keyOf({ netns, attachment }: NamedClaim): string {
+function keyOf({ netns, attachment }: ClaimWithNetns): string {
   return `${attachment.ifname} ${netns}`;
 }
 
 function isSuperseded(
-  { attachment, createdAtMs }: NamedClaim,
-  latest: NamedClaim | undefined,
+  { attachment, createdAtMs }: ClaimWithNetns,
+  latest: ClaimWithNetns | undefined,
 ): boolean {
   if (latest === undefined || latest.createdAtMs <= createdAtMs) return false;
   return latest.attachment.containerId !== attachment.containerId;
@@ -88,8 +88,8 @@ function isSuperseded(
  * Marks the observation of a claim's namespace as doubtful if a later container has the same path and interface name,
  * because it may show that container's namespace. An earlier observation stays certain.
  */
-export function markDoubtful(
-  { claim }: NamedClaim,
+export function markObservationDoubtful(
+  { claim }: ClaimWithNetns,
   observations: Map<string, NamespaceObservation>,
   before: ReadonlyMap<string, NamespaceObservation>,
 ): void {

@@ -16,7 +16,7 @@ import {
   type RunPlace,
   runPlace,
 } from '@hedgerow/core/claims';
-import { createClaimList } from './claimList.ts';
+import { createClaimLister } from './claimList.ts';
 import { createCollector } from './collector.ts';
 import type { LeakCollector, Namespaces } from './types.ts';
 
@@ -85,7 +85,7 @@ export class TestMachine {
       this.addressError === undefined
         ? ok(new Map([...this.liveAddresses].map((text) => [text, ''])))
         : refuse('blind', this.addressError);
-    const claims = createClaimList(files, place);
+    const claims = createClaimLister(files, place);
     return createCollector({
       files,
       place,

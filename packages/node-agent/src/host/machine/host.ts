@@ -11,7 +11,7 @@ import { type Interfaces, readInterfaces } from './interfaces.ts';
 export const maxAnnouncedAddresses = 16;
 
 /** Refuses a process that may not list its host's addresses, which both the agent and libp2p do. Code: `interfaces`. */
-export function checkInterfaces(): Result<void> {
+export function checkCanListInterfaces(): Result<void> {
   try {
     networkInterfaces();
     return ok(undefined);
@@ -23,7 +23,7 @@ export function checkInterfaces(): Result<void> {
   }
 }
 
-const tunnelName = /^hedgerow[0-9a-f]{6}$/;
+const tunnelNamePattern = /^hedgerow[0-9a-f]{6}$/;
 
 /**
  * The addresses at which other hosts could reach this one, best first: those of the interface with the default route,
@@ -42,7 +42,7 @@ export function hostAddresses(
     const external = addresses.filter(
       ({ address, internal }) => !internal && !isLinkLocal(address),
     );
-    if (tunnelName.test(name)) return [];
+    if (tunnelNamePattern.test(name)) return [];
     if (external.length === 0 || (!isUplink && interfaces.isForContainers(name))) return [];
     return external.map(({ address }) => {
       const parsed = must(parseAddress(address.replace(/%.*$/, '')));

@@ -18,10 +18,10 @@ export interface Interfaces {
 }
 
 /** Interface names that container and VM software uses, and that never name a link between hosts. */
-const containerNames =
+const containerDevicePattern =
   /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|hedgerow[0-9a-f]{6}w?$|hedgerow-dns$|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
 /** The names of bridge ports that lead to containers or VMs. */
-const guestPorts = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
+const guestPortPattern = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
 
 /** Flags of an address in /proc/net/if_inet6: temporary, duplicate, deprecated. */
 const transientFlags = 0x01 | 0x08 | 0x20;
@@ -45,7 +45,7 @@ export function readInterfaces(root = '/'): Interfaces {
   const folderOf = (name: string): string => join(root, 'sys/class/net', name);
   return {
     isUplink: (name) => uplinks.has(name),
-    isForContainers: (name) => containerNames.test(name) || isGuestBridge(folderOf(name)),
+    isForContainers: (name) => containerDevicePattern.test(name) || isGuestBridge(folderOf(name)),
     hasHardware: (name) => hasHardware(folderOf(name)),
     isTransient: (address) =>
       validAddresses([address]).some(({ family, value }) => family === 6 && transient.has(value)),
@@ -59,7 +59,7 @@ export function outerInterfaces(
   const { isUplink, hasHardware } = readInterfaces();
   return networks
     .map(({ device }) => device)
-    .filter((name) => isUplink(name) || (!containerNames.test(name) && hasHardware(name)));
+    .filter((name) => isUplink(name) || (!containerDevicePattern.test(name) && hasHardware(name)));
 }
 
 /** The interfaces that have a default route in a routing table of /proc. `columns` gives the table's column numbers. */
@@ -78,7 +78,7 @@ function uplinksOf(
 /** True for a bridge that has no port to a network outside this host. */
 function isGuestBridge(folder: string): boolean {
   if (!existsSync(join(folder, 'bridge'))) return false;
-  return listDirectory(join(folder, 'brif')).every((port) => guestPorts.test(port));
+  return listDirectory(join(folder, 'brif')).every((port) => guestPortPattern.test(port));
 }
 
 /** True for a physical interface, and for a VLAN, bond or bridge on top of one. */

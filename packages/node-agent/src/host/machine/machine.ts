@@ -4,27 +4,29 @@ import { join } from 'node:path';
 import type { MachineIds } from '../../contract/agent.ts';
 import { listDirectory, textOrEmpty } from '../../support/files.ts';
 
-const machineFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
+const machineIdFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
 
 /** The directories in which Linux lists the ACPI device VMGENCTR, which provides the VM generation id. */
-const deviceFolders = ['sys/bus/acpi/devices', 'sys/bus/platform/devices'];
+const acpiDeviceFolders = ['sys/bus/acpi/devices', 'sys/bus/platform/devices'];
 /** The files in which some kernels expose the VM generation id. Mainline Linux 6.18 has the driver, but no file. */
-const generationFiles = ['vm_gen_counter/generation_id', 'generation_id'];
+const vmGenerationIdFiles = ['vm_gen_counter/generation_id', 'generation_id'];
 
 /** Reads the ids that identify this machine from the file system at `root`. */
 export function readMachineIds(root = '/'): MachineIds {
-  const machine = firstValidId(machineFiles.map((path) => join(root, path)));
-  const generation = firstValidId(generationPaths(root));
+  const machine = firstValidId(machineIdFiles.map((path) => join(root, path)));
+  const generation = firstValidId(vmGenerationIdPaths(root));
   return {
     ...(machine === undefined ? {} : { machine }),
     ...(generation === undefined ? {} : { generation }),
   };
 }
 
-function generationPaths(root: string): readonly string[] {
-  return deviceFolders.flatMap((folder) => {
+function vmGenerationIdPaths(root: string): readonly string[] {
+  return acpiDeviceFolders.flatMap((folder) => {
     const devices = listDirectory(join(root, folder)).filter((name) => name.startsWith('VMGENCTR'));
-    return devices.flatMap((name) => generationFiles.map((file) => join(root, folder, name, file)));
+    return devices.flatMap((name) =>
+      vmGenerationIdFiles.map((file) => join(root, folder, name, file)),
+    );
   });
 }
 

@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { type Cidr, formatPrefix, parseAddress } from '@hedgerow/core/address';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { announcedInPool, ownPoolAddresses } from './poolAddresses.ts';
+import { announcedAddressesInPool, ownPoolAddresses } from './poolAddresses.ts';
 
 const address = (text: string) => must(parseAddress(text));
 
@@ -11,7 +11,7 @@ const alone = { networks: [], addresses: [], routers: [] };
 
 /** The part of a member's announcement that other nodes accept. */
 function keptFor(pool: Pool, inPools: readonly Cidr[]): readonly Cidr[] {
-  return announcedInPool(pool, { nodeAddresses: [], inPools }).map(formatPrefix);
+  return announcedAddressesInPool(pool, { nodeAddresses: [], inPools }).map(formatPrefix);
 }
 
 test('a host announces its addresses inside pools as prefixes, and other nodes withhold them', () => {

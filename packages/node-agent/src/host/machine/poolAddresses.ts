@@ -33,7 +33,7 @@ export function ownPoolAddresses(
  * Returns the host addresses that a member announces inside a pool. They are capped at half of the pool, so that a
  * Byzantine member cannot make the others withhold all of it.
  */
-export function announcedInPool(
+export function announcedAddressesInPool(
   pool: Pick<Pool, 'prefix'>,
   { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
 ): readonly Prefix[] {

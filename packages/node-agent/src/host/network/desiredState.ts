@@ -7,8 +7,8 @@ import { withEncryption } from './firewall/encryption.ts';
 import { desiredForwarding } from './firewall/forwarding.ts';
 import { containerBridges, withIsolation } from './firewall/isolation.ts';
 import { masqueradeTable } from './firewall/masquerade.ts';
-import { sourceTables } from './firewall/preserveSources.ts';
-import { segmentClamp } from './firewall/segmentClamp.ts';
+import { preserveSourceTables } from './firewall/preserveSources.ts';
+import { mssClampRules } from './firewall/segmentClamp.ts';
 import { withTransitRules } from './firewall/transit.ts';
 import { noRules } from './kernel/sections.ts';
 import { routeModeOf } from './modes/all.ts';
@@ -31,9 +31,9 @@ export function desiredState(inputs: KernelInputs): KernelState {
     ...routeModeOf(options).desired(inputs),
     ...forwarding,
     bridges: containerBridges(inputs),
-    ...(forwarding.firewall && { clamp: segmentClamp(mssClampedPools) }),
+    ...(forwarding.firewall && { clamp: mssClampRules(mssClampedPools) }),
     tables: [
-      ...(preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource)),
+      ...(preserveSource === undefined ? [] : preserveSourceTables(network, pools, preserveSource)),
       ...(forwarding.firewall && hasIpv6
         ? [masqueradeTable(network, forwarding.firewall.sources)]
         : []),
@@ -59,7 +59,7 @@ export function unmanagedState(network: string, pools: Pools): KernelState {
 export function emptyState(network: string, pools: Pools): KernelState {
   return {
     ...unmanagedState(network, pools),
-    tables: [masqueradeTable(network, []), ...sourceTables(network, pools, 'off')],
+    tables: [masqueradeTable(network, []), ...preserveSourceTables(network, pools, 'off')],
     dns: noRules,
     poolFilter: noRules,
     clamp: noRules,

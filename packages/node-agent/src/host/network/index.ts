@@ -1,28 +1,28 @@
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
-export { readClosedBridges, watchClosedBridges } from './firewall/closedBridges.ts';
-export { dnsPort, dnsRules, unloadableRule } from './firewall/dnsRules.ts';
-export { OwnForwarding } from './firewall/ownForwarding.ts';
-export { awaitingDocker } from './firewall/sysctls.ts';
+export { readBridgeRestrictions, watchBridgeRestrictions } from './firewall/closedBridges.ts';
+export { dnsPort, dnsRules, unloadableDnsRulePattern } from './firewall/dnsRules.ts';
+export { AgentEnabledForwarding } from './firewall/ownForwarding.ts';
+export { awaitingDockerMessage } from './firewall/sysctls.ts';
 export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.ts';
 export { type KernelAccess, realKernel } from './kernel/access.ts';
 export { nftArguments } from './kernel/nftables.ts';
 export type { RouteProblem } from './kernel/repair.ts';
 export { runIp } from './kernel/runIp.ts';
-export { tableWith } from './kernel/sections.ts';
+export { tableFromSections } from './kernel/sections.ts';
 export { KernelLoop } from './loop.ts';
 export { defaultUpMode, routeModeOf } from './modes/all.ts';
 export { kernelDifferences, publishedState, publishState } from './published.ts';
 export {
   applyState,
   clearKernel,
-  type Difference,
   differencesFrom,
-  type Failures,
+  type FailuresByPart,
+  type KernelDifference,
+  type KernelPartName,
   type Outcome,
-  type PartName,
   repairedParts,
 } from './reconcile.ts';
-export { isBlockBridge } from './routes/blockBridge.ts';
+export { isBridgeOfOpenBlock } from './routes/blockBridge.ts';
 export { bridgeName, withDriverBridges } from './routes/bridges.ts';
 export { filterRoutable, isPodBridge, routeProblems } from './routes/desired.ts';
 export { poolRouteTable, type Route } from './routes/kernel.ts';
@@ -39,10 +39,10 @@ export {
   hostNetworks,
   hostRoutes,
 } from './routes/networks.ts';
-export { createNextHops } from './routes/nextHop.ts';
+export { createNextHopTracker } from './routes/nextHop.ts';
 export { orphanedRouteWarnings } from './routes/orphanedRoutes.ts';
 export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
 export { createPresenceSockets } from './routes/presence.ts';
-export { isTakeover } from './routes/takeover.ts';
+export { isInFirstMigration } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
-export { tunnelDevice, tunnelRouteBuilder } from './tunnel/device.ts';
+export { tunnelDeviceName, tunnelRouteBuilder } from './tunnel/device.ts';

@@ -4,7 +4,13 @@
  */
 import type { KernelAccess } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
-import { applyState, type Outcome, type Part, type PartName, partsInScope } from './reconcile.ts';
+import {
+  applyState,
+  type KernelPart,
+  type KernelPartName,
+  type Outcome,
+  partsInScope,
+} from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
 interface LoopOptions {
@@ -14,7 +20,7 @@ interface LoopOptions {
   /** Subscribes to kernel events: `onChange` is called whenever the kernel may have changed. */
   watch(onChange: (scope?: ChangeScope) => void): { stop(): void };
   /** Called within a round, after each part that it has compared and tried to repair. */
-  onPart?(name: PartName): void;
+  onPart?(name: KernelPartName): void;
   /** Receives the outcome of each round. Returns true to ask for another round soon. */
   onRound(state: KernelState, outcome: Outcome): boolean;
   /** Called if `desired` or `onRound` fails. */
@@ -28,18 +34,21 @@ const updateDelayMs = 20;
 /** The delay after a kernel event, in which the other program can finish its changes. */
 const eventDelayMs = 100;
 /** The least time between two rounds for kernel events. It bounds both the cost of a burst and the time to repair. */
-const eventGapMs = 1_000;
+const minEventRoundGapMs = 1_000;
 /** Each consecutive retry waits this much longer. */
-const retryStepMs = 250;
+const retryDelayIncrementMs = 250;
 
 /** Keeps the kernel in the desired state, in rounds that compare and repair it. The first round starts immediately. */
 export class KernelLoop {
   readonly #options: LoopOptions;
   readonly #watcher: { stop(): void };
   /** For each part of the kernel state: when it last matched the desired state, and with which inputs. */
-  readonly #verified = new Map<PartName, { readonly inputs: string; readonly atMs: number }>();
+  readonly #verified = new Map<
+    KernelPartName,
+    { readonly inputs: string; readonly atMs: number }
+  >();
   /** The parts of the kernel state that events may have changed, and that no round has read since. */
-  readonly #dirtyParts = new Set<PartName>();
+  readonly #dirtyParts = new Set<KernelPartName>();
   #waiters: (() => void)[] = [];
   #running: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -79,7 +88,10 @@ export class KernelLoop {
 
   #onEvent(scope: ChangeScope | undefined): void {
     for (const name of partsInScope(scope)) this.#dirtyParts.add(name);
-    const delayMs = Math.max(eventDelayMs, this.#lastEventMs + eventGapMs - performance.now());
+    const delayMs = Math.max(
+      eventDelayMs,
+      this.#lastEventMs + minEventRoundGapMs - performance.now(),
+    );
     this.#eventTimer ??= setTimeout(() => {
       this.#eventTimer = undefined;
       this.#lastEventMs = performance.now();
@@ -120,17 +132,17 @@ export class KernelLoop {
       (part) => this.#claimIfDue(part, state),
       onPart,
     );
-    const failed = Object.keys(outcome.failures) as PartName[];
+    const failed = Object.keys(outcome.failures) as KernelPartName[];
     for (const name of failed) this.#verified.delete(name);
     this.#retries = onRound(state, outcome) || failed.length > 0 ? this.#retries + 1 : 0;
-    if (this.#retries > 0) this.#schedule(retryStepMs * this.#retries);
+    if (this.#retries > 0) this.#schedule(retryDelayIncrementMs * this.#retries);
   }
 
   /**
    * True if this part of the kernel state must be read now. It marks the part as verified before the read, so that an
    * event during the read makes it due again.
    */
-  #claimIfDue(part: Part, state: KernelState): boolean {
+  #claimIfDue(part: KernelPart, state: KernelState): boolean {
     if (part.idleRounds === 0) return true;
     const inputs = JSON.stringify([state.pools, part.inputs(state)]);
     const last = this.#verified.get(part.name);

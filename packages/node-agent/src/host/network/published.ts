@@ -7,13 +7,13 @@ import { readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { textOrEmpty } from '../../support/files.ts';
 import { version } from '../../support/version.ts';
-import { type Difference, differencesFrom, type Failures } from './reconcile.ts';
+import { differencesFrom, type FailuresByPart, type KernelDifference } from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
 /** The desired kernel state as the run directory stores it, with what the agent could not write to the kernel. */
 interface PublishedState {
   readonly state: KernelState;
-  readonly failures: Failures;
+  readonly failures: FailuresByPart;
 }
 
 function stateFilePath(runDir: string): string {
@@ -60,7 +60,7 @@ export function publishedState(runDir: string): PublishedState | undefined {
  */
 export async function kernelDifferences(
   runDir: string,
-): Promise<readonly Difference[] | undefined> {
+): Promise<readonly KernelDifference[] | undefined> {
   const published = publishedState(runDir);
   if (published === undefined) return undefined;
   const differences = await differencesFrom(published.state);

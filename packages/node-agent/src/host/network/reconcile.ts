@@ -5,8 +5,8 @@ import type { Pool } from '@hedgerow/core/pool';
 import { emptyState } from './desiredState.ts';
 import { planFirewalld } from './firewall/firewalld/plan.ts';
 import { planFirewall } from './firewall/iptables/plan.ts';
-import type { OwnForwarding } from './firewall/ownForwarding.ts';
-import { IncompleteFilter, planPacketFilter, sectionsOf } from './firewall/packetFilter.ts';
+import type { AgentEnabledForwarding } from './firewall/ownForwarding.ts';
+import { IncompleteFilterError, planPacketFilter, sectionsOf } from './firewall/packetFilter.ts';
 import { planSysctls } from './firewall/sysctls.ts';
 import { type KernelAccess, realKernel } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
@@ -17,13 +17,13 @@ import { planRoutes } from './routes/routes.ts';
 import type { KernelState } from './state.ts';
 import { wireguardDeviceName } from './tunnel/carrier.ts';
 import { planExposedDevicesDown } from './tunnel/closing.ts';
-import { planDevice, planPeers, tunnelDevice } from './tunnel/device.ts';
+import { planDevice, planPeerEntries, tunnelDeviceName } from './tunnel/device.ts';
 import { standInRanges } from './tunnel/standIn.ts';
 import { planWireguard } from './tunnel/wireguardDevice.ts';
 import { planWireguardPeers } from './tunnel/wireguardPeers.ts';
 
 /** The parts of the kernel's network state, as messages name them. */
-export type PartName =
+export type KernelPartName =
   | 'former tunnel'
   | 'packet filter'
   | 'rules between pools'
@@ -40,8 +40,8 @@ export type PartName =
   | 'forwarding settings';
 
 /** A part of the kernel's network state that is read and written on its own. */
-export interface Part {
-  readonly name: PartName;
+export interface KernelPart {
+  readonly name: KernelPartName;
   /** The scope of the kernel events that affect this part. Events without a scope affect every part. */
   readonly scope?: ChangeScope;
   /**
@@ -59,7 +59,7 @@ export interface Part {
  * the filters come before the tunnel's port opens, blackholes before a replaced device loses its routes, the device before
  * its routes, and firewall rules before forwarding.
  */
-const parts: readonly Part[] = [
+const kernelParts: readonly KernelPart[] = [
   {
     name: 'former tunnel',
     idleRounds: Infinity,
@@ -110,7 +110,7 @@ const parts: readonly Part[] = [
     inputs: ({ tunnel }) => tunnel?.peers,
     plan: async (kernel, { network, tunnel }) =>
       tunnel?.peers
-        ? planWireguardPeers(kernel, wireguardDeviceName(tunnelDevice(network)), tunnel.peers)
+        ? planWireguardPeers(kernel, wireguardDeviceName(tunnelDeviceName(network)), tunnel.peers)
         : [],
   },
   {
@@ -118,7 +118,7 @@ const parts: readonly Part[] = [
     idleRounds: 4,
     inputs: ({ tunnel, routes }) => tunnel && routes,
     plan: async (kernel, { network, tunnel, routes }) =>
-      tunnel ? planPeers(kernel, network, routes, tunnel.device.key !== undefined) : [],
+      tunnel ? planPeerEntries(kernel, network, routes, tunnel.device.key !== undefined) : [],
   },
   {
     name: 'routes',
@@ -136,7 +136,7 @@ const parts: readonly Part[] = [
     plan: (kernel, { tables }) => planTables(kernel, tables),
   },
   ...([4, 6] as const).map(
-    (family): Part => ({
+    (family): KernelPart => ({
       name: `IPv${family} firewall rules`,
       scope: 'firewall',
       idleRounds: 4,
@@ -163,23 +163,27 @@ const parts: readonly Part[] = [
   },
 ];
 
-const deviceParts: readonly PartName[] = ['former tunnel', 'WireGuard device', 'tunnel device'];
+const deviceParts: readonly KernelPartName[] = [
+  'former tunnel',
+  'WireGuard device',
+  'tunnel device',
+];
 
 /** Returns the parts of the kernel state that an event with this scope may have changed. */
-export function partsInScope(scope: ChangeScope | undefined): readonly PartName[] {
-  return parts
+export function partsInScope(scope: ChangeScope | undefined): readonly KernelPartName[] {
+  return kernelParts
     .filter((part) => scope === undefined || part.scope === scope)
     .map(({ name }) => name);
 }
 
 /** The error for each part of the kernel state that could not be read or written. */
-export type Failures = Partial<Record<PartName, string>>;
+export type FailuresByPart = Partial<Record<KernelPartName, string>>;
 
 /** What one call of `applyState` wrote to the kernel, and what failed. */
 export interface Outcome {
   /** The number of changes to each part that had any. */
-  readonly written: Partial<Record<PartName, number>>;
-  readonly failures: Failures;
+  readonly written: Partial<Record<KernelPartName, number>>;
+  readonly failures: FailuresByPart;
   readonly refusedRoutes: RouteProblem[];
   /** Set if the packet filter has failed in a way that may leave the tunnel's port open. */
   lacksTunnelFilter?: true;
@@ -192,18 +196,18 @@ export interface Outcome {
 export async function applyState(
   state: KernelState,
   kernel: KernelAccess = realKernel,
-  isDue: (part: Part) => boolean = () => true,
-  onPart?: (name: PartName) => void,
+  isDue: (part: KernelPart) => boolean = () => true,
+  onPart?: (name: KernelPartName) => void,
 ): Promise<Outcome> {
   const outcome: Outcome = { written: {}, failures: {}, refusedRoutes: [] };
   const { written, failures, refusedRoutes } = outcome;
-  for (const part of parts) {
+  for (const part of kernelParts) {
     // After a change to a device, check even parts that are not due, because a recreated device has no peers.
     const hasNewDevice = deviceParts.some((name) => name in written);
     if (!isDue(part) && !hasNewDevice) continue;
     const fail = (error: Error): void => {
       failures[part.name] ??= error.message;
-      if (error instanceof IncompleteFilter && error.lacksTunnelFilter)
+      if (error instanceof IncompleteFilterError && error.lacksTunnelFilter)
         outcome.lacksTunnelFilter = true;
     };
     for (const { changes, apply } of (await part.plan(kernel, state).catch(fail)) ?? []) {
@@ -225,8 +229,8 @@ export function repairedParts(
   before: { readonly state: KernelState; readonly outcome: Outcome },
   state: KernelState,
   { written }: Outcome,
-): readonly PartName[] {
-  return parts
+): readonly KernelPartName[] {
+  return kernelParts
     .filter(({ name }) => written[name] && before.outcome.failures[name] === undefined)
     .filter(({ inputs }) => isDeepStrictEqual(inputs(before.state), inputs(state)))
     .map(({ name }) => name);
@@ -239,7 +243,7 @@ export function repairedParts(
 export async function clearKernel(
   network: string,
   pools: readonly Pick<Pool, 'prefix'>[],
-  forwarding?: OwnForwarding,
+  forwarding?: AgentEnabledForwarding,
 ): Promise<void> {
   const state = emptyState(network, pools);
   await forwarding?.release(state);
@@ -248,8 +252,8 @@ export async function clearKernel(
 }
 
 /** A part of the kernel that is not as desired, or cannot be read. */
-export interface Difference {
-  readonly part: PartName;
+export interface KernelDifference {
+  readonly part: KernelPartName;
   /** The changes that would bring this part of the kernel to the desired state. Empty if the part cannot be read. */
   readonly changes: readonly string[];
   readonly failure?: string | undefined;
@@ -259,9 +263,9 @@ export interface Difference {
 export async function differencesFrom(
   state: KernelState,
   kernel: KernelAccess = realKernel,
-): Promise<readonly Difference[]> {
-  const differences: Difference[] = [];
-  for (const { name: part, plan } of parts) {
+): Promise<readonly KernelDifference[]> {
+  const differences: KernelDifference[] = [];
+  for (const { name: part, plan } of kernelParts) {
     try {
       const changes = (await plan(kernel, state)).flatMap((repair) => repair.changes);
       if (changes.length > 0) differences.push({ part, changes });

@@ -7,11 +7,11 @@ import type { Fence } from '@hedgerow/core/internal/fence';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
-import type { ClosedBridge } from './firewall/closedBridges.ts';
+import type { BridgeRestriction } from './firewall/closedBridges.ts';
 import type { FirewallRule } from './firewall/iptables/chains.ts';
 import type { ScriptState } from './firewall/upScript.ts';
 import type { NftTable } from './kernel/nftables.ts';
-import type { Section } from './kernel/sections.ts';
+import type { RuleSection } from './kernel/sections.ts';
 import type { Blackholes } from './routes/blackholes.ts';
 import type { DesiredRoutes, NextHopChooser } from './routes/desired.ts';
 import type { Route } from './routes/kernel.ts';
@@ -42,7 +42,7 @@ export interface RoutingState extends DesiredRoutes {
   /** The VXLAN device and its filter. If this is absent, both are removed. */
   readonly tunnel?: {
     readonly device: TunnelSettings;
-    readonly filter: Section;
+    readonly filter: RuleSection;
     /** The peers of the WireGuard device, if the tunnel is encrypted. */
     readonly peers?: readonly WireguardPeer[];
   };
@@ -60,13 +60,13 @@ export interface KernelState extends RoutingState {
   /** The prefixes of all pools. */
   readonly pools: readonly string[];
   /** The packet filter's rules that isolate the pools. */
-  readonly poolFilter?: Section;
+  readonly poolFilter?: RuleSection;
   /** The packet filter's rules that separate isolated pools and closed Docker networks. */
-  readonly separation?: Section;
+  readonly separation?: RuleSection;
   /** The packet filter's rules that lower the segment size of TCP. */
-  readonly clamp?: Section;
+  readonly clamp?: RuleSection;
   /** The packet filter's rules that divert DNS queries. */
-  readonly dns?: Section;
+  readonly dns?: RuleSection;
   /** The nftables table with the other rules between pools. If this is absent, the kernel's table stays as it is. */
   readonly betweenPools?: NftTable;
   /** The nftables tables for source NAT. Tables that are not listed stay as they are. */
@@ -156,7 +156,7 @@ export interface KernelInputs {
   readonly hostBridges?: readonly string[];
   /** The interfaces that have a default route, or are built on a physical device. */
   readonly outerInterfaces?: readonly string[];
-  readonly closedBridges?: readonly ClosedBridge[];
+  readonly closedBridges?: readonly BridgeRestriction[];
   /** True if a pool is isolated or may have been, so that the kernel may still have rules for it. */
   readonly hasUsedIsolation?: boolean;
   /** This is true if the kernel runs without IPv6. */

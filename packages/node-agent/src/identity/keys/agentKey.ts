@@ -25,14 +25,14 @@ const pkcs8Header = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /** A new key from the system's randomness. In memory only: see `writeKey`. */
 export function createKey(): AgentKey {
-  return keyOf(generateKeyPairSync('ed25519').privateKey);
+  return agentKeyFromKeyObject(generateKeyPairSync('ed25519').privateKey);
 }
 
 /** Derives an Ed25519 key from its secret 32-byte seed. Equal seeds give equal keys. */
 export function keyFromSeed(seed: Uint8Array): AgentKey {
   if (seed.length !== seedLength)
     throw new Error(`an Ed25519 seed has 32 bytes, not ${seed.length}`);
-  return keyOf(keyObjectOf(seed));
+  return agentKeyFromKeyObject(keyObjectOf(seed));
 }
 
 /** The key's secret 32-byte seed; the inverse of `keyFromSeed`. */
@@ -42,8 +42,8 @@ export function seedOf(key: AgentKey): Uint8Array {
 
 /** Signs as this key's member, synchronously. */
 export function signerOf(key: AgentKey): Signer {
-  const object = keyObjectOf(seedOf(key));
-  return { member: key.member, sign: (bytes) => new Uint8Array(sign(null, bytes, object)) };
+  const keyObject = keyObjectOf(seedOf(key));
+  return { member: key.member, sign: (bytes) => new Uint8Array(sign(null, bytes, keyObject)) };
 }
 
 /** The key as libp2p writes it to disk: the `PrivateKey` protobuf of the peer id specification. */
@@ -71,7 +71,7 @@ function keyObjectOf(seed: Uint8Array): KeyObject {
   });
 }
 
-function keyOf(object: KeyObject): AgentKey {
+function agentKeyFromKeyObject(object: KeyObject): AgentKey {
   const { d, x } = object.export({ format: 'jwk' });
   const raw = Buffer.concat([Buffer.from(d ?? '', 'base64url'), Buffer.from(x ?? '', 'base64url')]);
   const privateKey = privateKeyFromRaw(new Uint8Array(raw));

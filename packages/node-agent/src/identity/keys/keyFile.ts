@@ -79,7 +79,7 @@ export function encryptKeyFile(path: string, key: AgentKey, passphrase: string):
 
 /** Reads the key of a node, and refuses one that others own or can read. */
 export function loadKey(path: string): Result<AgentKey, Refusal<KeyFault>> {
-  return load(path, nodeKeyAdvice);
+  return loadKeyFile(path, nodeKeyAdvice);
 }
 
 /** Reads an authority's key, which controls membership. Applies the same file checks as `loadKey`. */
@@ -87,10 +87,10 @@ export function loadAuthorityKey(
   path: string,
   passphrase?: string,
 ): Result<AgentKey, Refusal<KeyFault>> {
-  return load(path, authorityKeyAdvice, passphrase);
+  return loadKeyFile(path, authorityKeyAdvice, passphrase);
 }
 
-function load(
+function loadKeyFile(
   path: string,
   advice: KeyAdvice,
   passphrase?: string,
@@ -186,11 +186,11 @@ function checkKeyFile(
 
 /** The first line of an encrypted key file. A different encryption scheme needs a different line. */
 const magicHeader = Buffer.from('hedgerow-sealed-key/1\n');
-const lengths = { salt: 16, nonce: 12, tag: 16 } as const;
-const headLength = magicHeader.length + lengths.salt + lengths.nonce + lengths.tag;
+const fieldLengths = { salt: 16, nonce: 12, tag: 16 } as const;
+const headerLength = magicHeader.length + fieldLengths.salt + fieldLengths.nonce + fieldLengths.tag;
 
 /** The parameters of scrypt. They make each guess of the passphrase cost about 64 MB and 0.1 to 0.2 seconds. */
-const scrypt = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
+const scryptParameters = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
 
 /** True if the bytes are a key that is encrypted with a passphrase. */
 export function isEncrypted(bytes: Uint8Array): boolean {
@@ -202,8 +202,8 @@ export function isEncrypted(bytes: Uint8Array): boolean {
  * are random, so the result differs each time. Decryption fails for a modified file or a wrong passphrase.
  */
 export function encrypt(bytes: Uint8Array, passphrase: string): Uint8Array {
-  const salt = randomBytes(lengths.salt);
-  const nonce = randomBytes(lengths.nonce);
+  const salt = randomBytes(fieldLengths.salt);
+  const nonce = randomBytes(fieldLengths.nonce);
   const cipher = createCipheriv('aes-256-gcm', deriveKey(passphrase, salt), nonce).setAAD(
     magicHeader,
   );
@@ -213,16 +213,19 @@ export function encrypt(bytes: Uint8Array, passphrase: string): Uint8Array {
 
 /** Decrypts the result of `encrypt`. Undefined if the passphrase is wrong or the file was modified. */
 export function decrypt(encrypted: Uint8Array, passphrase: string): Uint8Array | undefined {
-  if (!isEncrypted(encrypted) || encrypted.length <= headLength) return undefined;
+  if (!isEncrypted(encrypted) || encrypted.length <= headerLength) return undefined;
   const rest = Buffer.from(encrypted).subarray(magicHeader.length);
-  const salt = rest.subarray(0, lengths.salt);
-  const nonce = rest.subarray(lengths.salt, lengths.salt + lengths.nonce);
-  const tag = rest.subarray(lengths.salt + lengths.nonce, headLength - magicHeader.length);
+  const salt = rest.subarray(0, fieldLengths.salt);
+  const nonce = rest.subarray(fieldLengths.salt, fieldLengths.salt + fieldLengths.nonce);
+  const tag = rest.subarray(
+    fieldLengths.salt + fieldLengths.nonce,
+    headerLength - magicHeader.length,
+  );
   const cipher = createDecipheriv('aes-256-gcm', deriveKey(passphrase, salt), nonce);
   cipher.setAAD(magicHeader).setAuthTag(tag);
   try {
     return Buffer.concat([
-      cipher.update(rest.subarray(headLength - magicHeader.length)),
+      cipher.update(rest.subarray(headerLength - magicHeader.length)),
       cipher.final(),
     ]);
   } catch {
@@ -232,5 +235,5 @@ export function decrypt(encrypted: Uint8Array, passphrase: string): Uint8Array |
 
 /** Derives the encryption key. Normalizes first, so that equivalent Unicode spellings are the same passphrase. */
 function deriveKey(passphrase: string, salt: Uint8Array): Buffer {
-  return scryptSync(passphrase.normalize('NFKC'), salt, 32, scrypt);
+  return scryptSync(passphrase.normalize('NFKC'), salt, 32, scryptParameters);
 }

@@ -16,17 +16,17 @@ export interface KeyRing {
   readonly keys: readonly Uint8Array[];
 }
 
-const tag = utf8('hedgerow/keys/1\n');
-const key = z.instanceof(Uint8Array).refine(({ length }) => length === 32);
+const signatureDomainTag = utf8('hedgerow/keys/1\n');
+const preSharedKeySchema = z.instanceof(Uint8Array).refine(({ length }) => length === 32);
 const keyRingSchema = z.tuple([
   z.int().min(1),
-  z.array(key).min(1).max(3),
+  z.array(preSharedKeySchema).min(1).max(3),
   z.string().max(64),
   z.instanceof(Uint8Array),
 ]);
 
 function signedBytes(network: NetworkId, { generation, keys }: KeyRing): Uint8Array {
-  return concat(tag, encode([network, generation, [...keys]]));
+  return concat(signatureDomainTag, encode([network, generation, [...keys]]));
 }
 
 /** Signs and encodes a key ring, for sending to other members. */

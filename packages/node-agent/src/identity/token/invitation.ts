@@ -29,7 +29,7 @@ export interface Invitation {
   readonly member?: MemberId;
 }
 
-/** A decoded invitation whose signature has not been verified yet; see `isSigned`. */
+/** A decoded invitation whose signature has not been verified yet; see `isSignedByIssuer`. */
 export interface SignedInvitation {
   readonly invitation: Invitation;
   readonly issuer: MemberId;
@@ -42,23 +42,23 @@ export const maxInvitationBytes = 1024;
 const invitationTag = utf8('hedgerow/invitation/1\n');
 const bearerTag = utf8('hedgerow/bearer/1\n');
 
-const id = z.string().max(64);
-const seconds = z
+const idSchema = z.string().max(64);
+const secondsSchema = z
   .int()
   .min(0)
   .max(2 ** 40);
 const invitationSchema = z.tuple([
   z.tuple([
     z.string().max(80),
-    id,
+    idSchema,
     z.enum(['member', 'sponsor', 'operator']),
-    seconds,
-    seconds,
+    secondsSchema,
+    secondsSchema,
     z.int().min(1).nullable(),
-    id.nullable(),
-    id.nullable(),
+    idSchema.nullable(),
+    idSchema.nullable(),
   ]),
-  id,
+  idSchema,
   z.instanceof(Uint8Array),
 ]);
 
@@ -107,7 +107,7 @@ export function decodeInvitation(bytes: Uint8Array): SignedInvitation | undefine
 }
 
 /** True if the invitation has its issuer's valid signature. It does not check that the issuer may admit members. */
-export function isSigned(
+export function isSignedByIssuer(
   { invitation, issuer, signature }: SignedInvitation,
   verify: Verify,
 ): boolean {

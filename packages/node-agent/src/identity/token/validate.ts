@@ -2,7 +2,12 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Verify } from '@hedgerow/core/crypto';
 import type { Admissions } from '@hedgerow/core/membership';
-import { decodeInvitation, type Invitation, isSigned, verifyBearerProof } from './invitation.ts';
+import {
+  decodeInvitation,
+  type Invitation,
+  isSignedByIssuer,
+  verifyBearerProof,
+} from './invitation.ts';
 
 /** The tolerated difference between the clocks of a token's issuer and the node that checks it. */
 const maxClockSkewMs = 600_000;
@@ -35,7 +40,7 @@ export function validateInvitation(
   { network, nowMs, admissions, verify }: ValidationContext,
 ): Result<Invitation> {
   const decoded = decodeInvitation(signed);
-  if (decoded === undefined || !isSigned(decoded, verify)) {
+  if (decoded === undefined || !isSignedByIssuer(decoded, verify)) {
     return refuse(
       'token-malformed',
       `The token was changed after it was signed. ${newTokenAdvice}`,
@@ -52,11 +57,11 @@ export function validateInvitation(
     );
   }
   if (admissions.isRevoked(invitation.id)) return refuseRevoked(invitation.id);
-  const isEntitled =
+  const mayUseInvitation =
     invitation.member === undefined
       ? proof !== undefined && verifyBearerProof(invitation.id, member, proof, verify)
       : invitation.member === member;
-  if (!isEntitled) return refuse('token-member', wrongBearerText(invitation, member));
+  if (!mayUseInvitation) return refuse('token-member', wrongBearerText(invitation, member));
   return checkTimes(invitation, nowMs);
 }
 

@@ -17,11 +17,12 @@ const batchSize = 8;
 export function createAlarmPoll(
   queryAlarms: (member: MemberId) => Promise<readonly NodeAlarm[] | undefined>,
 ): (status: Pick<Status, 'name' | 'peers' | 'alarms'>) => Promise<AlarmsByNode> {
-  let lastPolled = '';
+  let lastPolledMember = '';
   return async ({ name: self, peers: all, alarms: own }) => {
-    const found = new Map<string, readonly NodeAlarm[]>([[self, own]]);
+    const alarmsByNode = new Map<string, readonly NodeAlarm[]>([[self, own]]);
     const add = (name: string, alarms: readonly NodeAlarm[] | undefined): void => {
-      if (alarms !== undefined) found.set(name, [...(found.get(name) ?? []), ...alarms]);
+      if (alarms !== undefined)
+        alarmsByNode.set(name, [...(alarmsByNode.get(name) ?? []), ...alarms]);
     };
     // Skip a former member whose name a current member has. After a rejoin, the Node belongs to the new member.
     const currentNames = new Set([self, ...all.filter(isAdmitted).map(({ name }) => name)]);
@@ -33,16 +34,16 @@ export function createAlarmPoll(
     const unconnected = queryable.filter((peer) => peer.apart);
     // Poll the unconnected members in rotation, continuing after the last one polled. The status lists peers in the
     // order of their ids.
-    const afterCursor = unconnected.filter(({ member }) => member > lastPolled);
+    const afterCursor = unconnected.filter(({ member }) => member > lastPolledMember);
     const onDemandPeers = [...new Set([...afterCursor, ...unconnected])].slice(0, batchSize);
-    lastPolled = onDemandPeers.at(-1)?.member ?? '';
+    lastPolledMember = onDemandPeers.at(-1)?.member ?? '';
     const targets = [...onDemandPeers, ...queryable.filter(({ connected }) => connected)];
     for (let at = 0; at < targets.length; at += batchSize) {
       const chunk = targets.slice(at, at + batchSize);
       const answers = await Promise.all(chunk.map(({ member }) => queryAlarms(member)));
       for (const [index, { name }] of chunk.entries()) add(name, answers[index]);
     }
-    return found;
+    return alarmsByNode;
   };
 }
 

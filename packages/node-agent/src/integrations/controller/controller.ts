@@ -11,12 +11,12 @@ import type { Status } from '../../contract/status.ts';
 import { type KubernetesClient, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
 import { createAlarmPoll } from './alarms.ts';
 import {
-  createDepartures,
+  createDepartureCheck,
   type DepartureOptions,
   noNodesMessage,
   type TimerStore,
 } from './departures.ts';
-import { createReporter, type Reporter } from './events.ts';
+import { createEventReporter, type EventReporter } from './events.ts';
 import { openLease } from './lease.ts';
 import { createProblemLogger } from './logOnce.ts';
 
@@ -61,11 +61,12 @@ export async function runController(options: ControllerOptions): Promise<Result<
     failure: noNodesMessage,
     lastProgressMs: performance.now(),
   };
-  const notLive = (): string | undefined =>
+  const whyNotLive = (): string | undefined =>
     performance.now() - state.lastProgressMs > checkIntervalMs + stuckTimeoutMs
       ? 'the controller is stuck'
       : undefined;
-  const probes = health && (await serveProbes(health, { notLive, notReady: () => state.failure }));
+  const probes =
+    health && (await serveProbes(health, { notLive: whyNotLive, notReady: () => state.failure }));
   if (probes?.ok === false) return probes;
   log.info({ holder, healthPort: probes?.value.port }, 'watching Kubernetes Nodes');
   try {
@@ -83,7 +84,7 @@ async function runCheckLoop(state: ControllerState): Promise<void> {
     const nodes = state.nodes();
     return nodes && { nodes };
   };
-  const check = createDepartures(state.options, state.lease, observeNodes, () => {
+  const check = createDepartureCheck(state.options, state.lease, observeNodes, () => {
     state.lastProgressMs = performance.now();
   });
   while (!signal.aborted) {
@@ -112,16 +113,18 @@ async function runReportLoop(state: ControllerState): Promise<void> {
     const answer = await callAgent(runDir, 'GET /v1/node/alarms', { member });
     return answer.ok ? answer.value : undefined;
   });
-  let report: Reporter | undefined;
+  let report: EventReporter | undefined;
   while (!signal.aborted) {
     const [status, nodes] = [state.leaderStatus, state.nodes()];
     if (status === undefined) report = undefined;
     else if (nodes?.has(status.name)) {
-      report ??= createReporter(client, eventGapIntervals * checkIntervalMs);
-      const done = await report(await poll(status), nodes, performance.now());
+      report ??= createEventReporter(client, eventGapIntervals * checkIntervalMs);
+      const reportResult = await report(await poll(status), nodes, performance.now());
       if (signal.aborted) return;
       logProblems(
-        done.ok ? [] : [`cannot report alarms as Events: ${done.error.message} ${eventsAdvice}`],
+        reportResult.ok
+          ? []
+          : [`cannot report alarms as Events: ${reportResult.error.message} ${eventsAdvice}`],
       );
     }
     await pause(checkIntervalMs, signal);

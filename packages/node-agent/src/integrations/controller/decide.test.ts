@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 import type { NodeFacts } from '../kubernetes/index.ts';
-import { type Decision, decide, type NodeObservation } from './decide.ts';
+import { type DepartureDecision, decideDepartures, type NodeObservation } from './decide.ts';
 
 const day = 24 * 3_600_000;
 const here: NodeFacts = {
@@ -24,9 +24,15 @@ function controller(...members: readonly PeerStatus[]) {
   const nodes = new Map<string, NodeFacts>();
   for (const name of ['me', ...peers.map((each) => each.name)]) nodes.set(name, here);
   let memory = nothing;
-  const look = (elapsedMs: number, more: Partial<NodeObservation> = {}): Decision => {
+  const look = (elapsedMs: number, more: Partial<NodeObservation> = {}): DepartureDecision => {
     const status = { name: 'me', peers };
-    const decision = decide(memory, { nodes, status, elapsedMs, forgetAfterMs: day, ...more });
+    const decision = decideDepartures(memory, {
+      nodes,
+      status,
+      elapsedMs,
+      forgetAfterMs: day,
+      ...more,
+    });
     memory = decision.memory;
     return decision;
   };

@@ -4,9 +4,9 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
-  dueToForget,
+  type ClusterObservation,
+  decideForgets,
   type ForgetHistory,
-  type Observation,
   uniquelyNamedPeers,
   wasTracked,
 } from '../../agent/forgetting/policy.ts';
@@ -14,21 +14,24 @@ import type { PeerStatus } from '../../contract/status.ts';
 import type { Nodes } from '../kubernetes/index.ts';
 
 /** What the controller observed in one poll. */
-export interface NodeObservation extends Observation {
+export interface NodeObservation extends ClusterObservation {
   readonly nodes: Nodes;
   /** The members that are known to have lost their Node, even if another Node has its name. */
   readonly deleted?: ReadonlySet<MemberId> | undefined;
 }
 
 /** The members to forget, and those to order to leave. */
-export interface Decision extends ReturnType<typeof dueToForget> {
+export interface DepartureDecision extends ReturnType<typeof decideForgets> {
   readonly leave: readonly PeerStatus[];
   /** The node of this controller's own agent is to leave too. */
   readonly shouldSelfLeave: boolean;
 }
 
 /** Decides which members to forget and which must leave. Chooses none if the agent's own Node is missing. */
-export function decide(memory: ForgetHistory, observation: NodeObservation): Decision {
+export function decideDepartures(
+  memory: ForgetHistory,
+  observation: NodeObservation,
+): DepartureDecision {
   const { nodes, deleted } = observation;
   // A replaced member gets a name of its own, because the policy skips members that share one.
   const renamedPeers = observation.status.peers.map((peer) =>
@@ -39,7 +42,7 @@ export function decide(memory: ForgetHistory, observation: NodeObservation): Dec
     const problem = `no Node has this agent's name, ${status.name}: no member is forgotten, because these Nodes may belong to another cluster`;
     return { memory, forget: [], leave: [], shouldSelfLeave: false, problems: [problem] };
   }
-  const verdict = dueToForget(memory, { ...observation, status }, ({ member, name }) => {
+  const verdict = decideForgets(memory, { ...observation, status }, ({ member, name }) => {
     const node = nodes.get(name);
     if (node !== undefined) return node.isOutOfService ? 'off' : 'present';
     return deleted?.has(member) || wasTracked(memory, member) ? 'absent' : 'untracked';

@@ -7,9 +7,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Order } from '@hedgerow/core/entries';
 import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { Log } from '../../agent/index.ts';
-import { callAgent, type Encoded } from '../../api/index.ts';
+import { callAgent, type WithBase64Signature } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
-import { decide, type NodeObservation } from './decide.ts';
+import { decideDepartures, type NodeObservation } from './decide.ts';
 import { createProblemLogger } from './logOnce.ts';
 
 /** Where the timers are kept. Codes: those of the client. */
@@ -33,7 +33,7 @@ export interface DepartureOptions {
   readonly order: (
     member: MemberId,
     action: 'forget' | 'leave',
-  ) => Promise<Result<{ readonly order?: Encoded<Order> }>>;
+  ) => Promise<Result<{ readonly order?: WithBase64Signature<Order> }>>;
   readonly log: Log;
 }
 
@@ -49,7 +49,7 @@ const maxCountedIntervals = 3;
  * Returns a function that checks once, and sends the orders that are due. That returns the agent's status, unless another process
  * is in charge. `onOrder` is called before each order. Codes: `not-ready`, and those of the store and the agent.
  */
-export function createDepartures(
+export function createDepartureCheck(
   options: DepartureOptions,
   store: TimerStore,
   observeNodes: () => Pick<NodeObservation, 'nodes' | 'deleted'> | undefined,
@@ -58,7 +58,7 @@ export function createDepartures(
   const { runDir, afterMs: forgetAfterMs, checkIntervalMs, signal, log } = options;
   const [logProblems, logRefusedLeave] = [createProblemLogger(log), createProblemLogger(log)];
   const orderedAtMs = new Map<MemberId, number>();
-  let lastMs: number | undefined;
+  let lastCheckMs: number | undefined;
 
   async function check(elapsedMs: number): Promise<Result<Status | undefined>> {
     if (observeNodes() === undefined) return refuse('not-ready', noNodesMessage);
@@ -72,7 +72,7 @@ export function createDepartures(
     const observed = observeNodes();
     if (observed === undefined) return refuse('not-ready', noNodesMessage);
     if (memory.value === undefined) return ok(undefined);
-    const decided = decide(memory.value, {
+    const decided = decideDepartures(memory.value, {
       ...observed,
       status: status.value,
       elapsedMs,
@@ -90,20 +90,22 @@ export function createDepartures(
       if (!signal.aborted) await order();
     }
     // This node leaves last, because a leaving agent gives no more orders.
-    const left = decided.shouldSelfLeave
+    const selfLeaveResult = decided.shouldSelfLeave
       ? await callAgent(runDir, 'POST /v1/leave')
       : ok(undefined);
     // Only log a refused leave. Failing the check would stop the timers of deleted Nodes and the reports of alarms.
-    logRefusedLeave(left.ok ? [] : [`this node cannot leave: ${left.error.message}`]);
+    logRefusedLeave(
+      selfLeaveResult.ok ? [] : [`this node cannot leave: ${selfLeaveResult.error.message}`],
+    );
     return status;
   }
 
   return async () => {
     const nowMs = performance.now();
     const checked = await check(
-      Math.min(nowMs - (lastMs ?? nowMs), maxCountedIntervals * checkIntervalMs),
+      Math.min(nowMs - (lastCheckMs ?? nowMs), maxCountedIntervals * checkIntervalMs),
     );
-    lastMs = checked.ok && checked.value ? nowMs : undefined;
+    lastCheckMs = checked.ok && checked.value ? nowMs : undefined;
     return checked;
   };
 }
@@ -123,9 +125,9 @@ async function forget(
   if (before.ok && before.value.state === 'refused')
     log.warn({ member, name }, `not forgotten: ${before.value.message}`);
   orderedAtMs.set(member, nowMs);
-  const signed = await order(member, 'forget');
-  const body = { member, ...(signed.ok ? signed.value : {}) };
-  const started = signed.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signed;
+  const signedOrder = await order(member, 'forget');
+  const body = { member, ...(signedOrder.ok ? signedOrder.value : {}) };
+  const started = signedOrder.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signedOrder;
   if (started.ok)
     log.info({ member, name }, `forgetting ${name}: its Node was deleted, and it is unreachable`);
   else log.warn({ member, name }, `cannot forget ${name}: ${started.error.message}`);

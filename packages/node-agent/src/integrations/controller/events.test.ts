@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import { expect, it } from 'vitest';
 import type { KubernetesClient } from '../kubernetes/index.ts';
-import { createReporter } from './events.ts';
+import { createEventReporter } from './events.ts';
 
 interface Stored {
   readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
@@ -34,7 +34,7 @@ function cluster(...names: readonly string[]) {
   const facts = { machineId: '', isDraining: false, isOutOfService: false, isLeaving: false };
   const nodes = new Map(names.map((name) => [name, { ...facts, uid: `uid-${name}` }]));
   const start = () => {
-    const report = createReporter(client, minute);
+    const report = createEventReporter(client, minute);
     return (nowMs: number, codes: Readonly<Record<string, readonly string[]>>) => {
       const alarms = Object.entries(codes).map(
         ([name, all]) => [name, all.map((code) => ({ code, message: `${code} here` }))] as const,

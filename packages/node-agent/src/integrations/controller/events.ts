@@ -13,13 +13,13 @@ import type { AlarmsByNode } from './alarms.ts';
 /** The API path for Events about Nodes. Nodes have no namespace, so the API accepts their Events only in `default`. */
 const eventsPath = '/api/v1/namespaces/default/events';
 /** The label that marks an Event whose alarm is still raised. Its value is the controller's namespace. */
-const raisedLabel = 'hedgerow.dev/raised-by';
+const raisedAlarmLabel = 'hedgerow.dev/raised-by';
 const codeLabel = 'hedgerow.dev/alarm';
-const component = 'hedgerow-controller';
+const eventSourceComponent = 'hedgerow-controller';
 /** How often an unchanged warning is rewritten. Kubernetes deletes an Event an hour after its last update. */
 const refreshIntervalMs = 600_000;
 /** The most Event series (one per node and alarm code) that one report writes. The others follow in later reports. */
-const maxWrites = 20;
+const maxSeriesPerReport = 20;
 /** The most characters of an Event's message. The API accepts 1,024. */
 const maxMessageLength = 1000;
 
@@ -47,31 +47,40 @@ interface EventSeries {
  * Writes the Events that are due for the nodes in `alarms`. `nowMs` is monotonic. Codes: those of the Kubernetes
  * client.
  */
-export type Reporter = (alarms: AlarmsByNode, nodes: Nodes, nowMs: number) => Promise<Result<void>>;
+export type EventReporter = (
+  alarms: AlarmsByNode,
+  nodes: Nodes,
+  nowMs: number,
+) => Promise<Result<void>>;
 
 /**
  * Creates a reporter for one term as the active controller. It writes the Events of one node and alarm code at most
  * once in `minIntervalMs`, however often the alarm flaps.
  */
-export function createReporter(client: KubernetesClient, minIntervalMs: number): Reporter {
+export function createEventReporter(
+  client: KubernetesClient,
+  minIntervalMs: number,
+): EventReporter {
   let seriesByKey: Map<string, EventSeries> | undefined;
   return async (alarms, nodes, nowMs) => {
     const read = seriesByKey === undefined ? await readRaisedWarnings(client) : ok(seriesByKey);
     if (!read.ok) return read;
     seriesByKey = read.value;
     for (const [key, { node }] of seriesByKey) if (!nodes.has(node)) seriesByKey.delete(key);
-    const wanted = messagesOf(alarms, nodes, seriesByKey);
+    const wantedMessages = messagesBySeries(alarms, nodes, seriesByKey);
     const due = [...seriesByKey.values()].filter((series) => {
-      const message = wanted.get(series);
+      const message = wantedMessages.get(series);
       if (!alarms.has(series.node)) return false;
       if (message !== series.message) return nowMs - series.writtenMs >= minIntervalMs;
       return message !== undefined && nowMs - series.writtenMs >= refreshIntervalMs;
     });
-    for (const series of due.sort((a, b) => a.writtenMs - b.writtenMs).slice(0, maxWrites)) {
-      const message = wanted.get(series);
+    for (const series of due
+      .sort((a, b) => a.writtenMs - b.writtenMs)
+      .slice(0, maxSeriesPerReport)) {
+      const message = wantedMessages.get(series);
       // Record the time even if the write fails, so that one rejected Event does not block the others.
       series.writtenMs = nowMs;
-      const written = await write(client, series, nodes.get(series.node)?.uid, message);
+      const written = await writeAlarmEvent(client, series, nodes.get(series.node)?.uid, message);
       if (!written.ok) return written;
       series.message = message;
     }
@@ -84,7 +93,7 @@ const neverWrittenMs = Number.MIN_SAFE_INTEGER;
 async function readRaisedWarnings(
   client: KubernetesClient,
 ): Promise<Result<Map<string, EventSeries>>> {
-  const selector = encodeURIComponent(`${raisedLabel}=${client.namespace}`);
+  const selector = encodeURIComponent(`${raisedAlarmLabel}=${client.namespace}`);
   const path = `${eventsPath}?labelSelector=${selector}`;
   const list = await client.request<{ readonly items?: readonly EventObject[] }>('GET', path);
   if (!list.ok) return list;
@@ -98,7 +107,7 @@ async function readRaisedWarnings(
 }
 
 /** Returns the Event message for each node and alarm code that is raised. Adds new such series to `seriesByKey`. */
-function messagesOf(
+function messagesBySeries(
   alarms: AlarmsByNode,
   nodes: Nodes,
   seriesByKey: Map<string, EventSeries>,
@@ -131,7 +140,7 @@ function codeOf({ code }: NodeAlarm): string {
 }
 
 /** The titles of the problems that the manager finds. No agent raises them. */
-const managerTitles: ReadonlyMap<string, string> = new Map([
+const managerProblemTitles: ReadonlyMap<string, string> = new Map([
   ['node-deleted', 'A deleted Node still owns addresses'],
   ['node-unstarted', 'A Node was deleted while it joined'],
   ['no-quorum', 'This node has lost its quorum'],
@@ -145,7 +154,7 @@ const managerTitles: ReadonlyMap<string, string> = new Map([
 ]);
 
 function titleOf(code: string): string | undefined {
-  return managerTitles.get(code) ?? adviceFor('alarm', code)?.title;
+  return managerProblemTitles.get(code) ?? adviceFor('alarm', code)?.title;
 }
 
 /** The reason under which Kubernetes shows a code. */
@@ -163,7 +172,7 @@ export function describeAlarm(alarm: NodeAlarm): {
 }
 
 function warningText(code: string, alarms: readonly NodeAlarm[]): string {
-  const title = managerTitles.get(code);
+  const title = managerProblemTitles.get(code);
   if (title === undefined) return alarmSummary(code, alarms, maxMessageLength);
   return `${title}: ${printable(alarms[0]?.message)}. See docs/reference/kubernetes.md`;
 }
@@ -172,7 +181,7 @@ function warningText(code: string, alarms: readonly NodeAlarm[]): string {
  * Writes the warning Event for one node and alarm code. Without a message, it writes an Event that the alarm has
  * cleared, and then removes the label that marks the warning as raised.
  */
-async function write(
+async function writeAlarmEvent(
   client: KubernetesClient,
   { node, code }: EventSeries,
   uid: string | undefined,
@@ -183,11 +192,16 @@ async function write(
   const involvedObject = { apiVersion: 'v1', kind: 'Node', name: node, uid };
   const labels = { [codeLabel]: code };
   if (message !== undefined) {
-    const raisedLabels = { ...labels, [raisedLabel]: client.namespace };
-    return record(client, name, raisedLabels, { involvedObject, type: 'Warning', reason, message });
+    const raisedLabels = { ...labels, [raisedAlarmLabel]: client.namespace };
+    return createOrCountEvent(client, name, raisedLabels, {
+      involvedObject,
+      type: 'Warning',
+      reason,
+      message,
+    });
   }
   const title = titleOf(code);
-  const cleared = await record(client, `${name}-cleared`, labels, {
+  const cleared = await createOrCountEvent(client, `${name}-cleared`, labels, {
     involvedObject,
     type: 'Normal',
     reason: 'HedgerowAlarmCleared',
@@ -202,7 +216,7 @@ async function write(
 }
 
 /** Creates the Event, or counts one more occurrence of it. */
-async function record(
+async function createOrCountEvent(
   client: KubernetesClient,
   name: string,
   labels: Readonly<Record<string, string>>,
@@ -218,8 +232,8 @@ async function record(
     kind: 'Event',
     metadata: { ...before.metadata, name, labels },
     ...fields,
-    source: { component },
-    reportingComponent: component,
+    source: { component: eventSourceComponent },
+    reportingComponent: eventSourceComponent,
     count: (before.count ?? 0) + 1,
     firstTimestamp: before.firstTimestamp ?? now,
     lastTimestamp: now,

@@ -61,7 +61,7 @@ export function openLease(
       };
       // Pad the time to microseconds, as the Kubernetes API requires.
       const now = new Date().toISOString().replace('Z', '000Z');
-      const isNew = spec.holderIdentity !== holder;
+      const isNewHolder = spec.holderIdentity !== holder;
       const written = await client.request('PUT', path, {
         ...rest,
         metadata: { ...metadata, annotations },
@@ -69,9 +69,9 @@ export function openLease(
           ...spec,
           holderIdentity: holder,
           leaseDurationSeconds: Math.ceil(durationMs / 1000),
-          acquireTime: isNew ? now : spec.acquireTime,
+          acquireTime: isNewHolder ? now : spec.acquireTime,
           renewTime: now,
-          leaseTransitions: (spec.leaseTransitions ?? 0) + (isNew ? 1 : 0),
+          leaseTransitions: (spec.leaseTransitions ?? 0) + (isNewHolder ? 1 : 0),
         },
       });
       if (written.ok) return ok(true);

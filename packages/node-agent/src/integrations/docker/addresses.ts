@@ -20,7 +20,7 @@ import { blockAvailability } from '../restart/retry.ts';
 import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
-import { retryNote } from './refused.ts';
+import { temporaryRefusalSuffix } from './refused.ts';
 import { objectField, type RequestBody, stringField } from './requestBody.ts';
 import type { Reservations } from './reservations.ts';
 
@@ -42,10 +42,13 @@ const macOption = 'com.docker.network.endpoint.macaddress';
 const nameOption = 'com.docker.network.endpoint.name';
 
 /** The response to Docker's `RequestAddress`, or a refusal. */
-type Answer = Result<{ readonly Address: string; readonly Data: object }>;
+type AddressResponse = Result<{ readonly Address: string; readonly Data: object }>;
 
 /** Allocates an address for a container, reserves a gateway or auxiliary address, or returns the pool's gateway. */
-export async function requestAddress(state: DriverState, body: RequestBody): Promise<Answer> {
+export async function requestAddress(
+  state: DriverState,
+  body: RequestBody,
+): Promise<AddressResponse> {
   const idText = stringField(body, 'PoolID');
   if (idText === '') return refuseTemporarily(state, 'no-content', lostBodyMessage);
   const id = parsePoolId(idText);
@@ -74,7 +77,7 @@ const noMacMessage =
   'with --config-only on each host, then the Swarm network with --config-from';
 
 /** Returns the pool's own gateway. It needs no reservation, because no container is ever allocated it. */
-function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer {
+function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): AddressResponse {
   const pools = allocator.pools();
   if (!pools.ok) return pools;
   const gateway = pools.value.find(({ name }) => name === pool)?.gateway;
@@ -89,7 +92,7 @@ function reserveAddress(
   { allocator, reservations }: DriverState,
   id: PoolId,
   address: Address,
-): Answer {
+): AddressResponse {
   const { prefix, network } = id;
   const text = formatAddress(address);
   if (!contains(prefix, address)) {
@@ -110,7 +113,7 @@ async function allocateAddress(
   id: PoolId,
   options: RequestBody,
   address: Address | undefined,
-): Promise<Answer> {
+): Promise<AddressResponse> {
   const [mac, name] = [stringField(options, macOption), stringField(options, nameOption)];
   const requested = address && formatAddress(address);
   const reserved = state.reservations.all();
@@ -123,8 +126,8 @@ async function allocateAddress(
   const stickyName = stickyNameOf(id, name, mac);
   const startedAtMs = performance.now();
   const stableMac = mac.startsWith(generatedMacPrefix) ? undefined : mac;
-  const isUnknown = name === '' && requested === undefined;
-  const previousName = isUnknown
+  const isAnonymousRequest = name === '' && requested === undefined;
+  const previousName = isAnonymousRequest
     ? await state.unnamedContainers.nameFor(id, stableMac)
     : withoutTaskId(name);
   const allocated = await allocateInSubnet(state, id, {
@@ -136,7 +139,7 @@ async function allocateAddress(
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),
   });
-  if (isUnknown)
+  if (isAnonymousRequest)
     state.unnamedContainers.noteAnswer(allocated.ok ? allocated.value[0]?.address : undefined);
   recordAddTiming(state.allocator.runDir, {
     isGiven: allocated.ok,
@@ -144,7 +147,7 @@ async function allocateAddress(
   });
   if (!allocated.ok) {
     const { code, message } = allocated.error;
-    return isTemporary(state, code) ? refuseTemporarily(state, code, message) : allocated;
+    return isTemporaryRefusal(state, code) ? refuseTemporarily(state, code, message) : allocated;
   }
   return ok({ Address: `${allocated.value[0]?.address}/${id.prefix.length}`, Data: {} });
 }
@@ -202,7 +205,7 @@ function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachmen
 }
 
 /** True for a refusal that may clear without any change to the container. */
-function isTemporary({ allocator }: DriverState, code: string): boolean {
+function isTemporaryRefusal({ allocator }: DriverState, code: string): boolean {
   if (['not-started', 'silent', 'no-space', 'io'].includes(code)) return true;
   // These two codes are temporary while the node starts, because some of its pools and blocks are not open yet.
   return (
@@ -210,9 +213,9 @@ function isTemporary({ allocator }: DriverState, code: string): boolean {
   );
 }
 
-function refuseTemporarily(state: DriverState, code: string, message: string): Answer {
+function refuseTemporarily(state: DriverState, code: string, message: string): AddressResponse {
   state.onRefused();
-  return refuse(code, `${message} (${retryNote})`);
+  return refuse(code, `${message} (${temporaryRefusalSuffix})`);
 }
 
 /** How long an allocation waits for the agent, because a machine's first containers may start before the agent does. */
@@ -231,7 +234,7 @@ async function allocateWithAgent(
   const wait = isAgentUnready() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
   const allocated = await allocator.allocate({ ...request, ...wait });
   state.isAgentMissing =
-    !allocated.ok && isTemporary(state, allocated.error.code) && isAgentUnready();
+    !allocated.ok && isTemporaryRefusal(state, allocated.error.code) && isAgentUnready();
   return allocated;
 }
 

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { type Caller, findCaller } from './caller.ts';
+import { type CallerSearchResult, findCaller } from './caller.ts';
 
 const ours = { NetworkID: 'ours', IPAddress: '10.0.0.2' };
 const other = { NetworkID: 'other', IPAddress: '172.17.0.2' };
@@ -18,7 +18,7 @@ async function search(
   names: readonly string[],
   locked: readonly string[],
   asked: string[] = [],
-): Promise<Caller> {
+): Promise<CallerSearchResult> {
   const home = mkdtempSync(join(tmpdir(), 'hg-caller-'));
   const listed = names.map((name) => ({
     Id: name,

@@ -12,14 +12,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import { waitForUnitStates } from './connection.ts';
-import { get, readContainer } from './engine.ts';
+import { getFromEngine, readContainer } from './engine.ts';
 
 /** The search ends when Docker has answered nothing for this long: several containers are locked, or Docker is starting. */
 const stallTimeoutMs = 1_000;
 /** How many containers are inspected at a time. */
 const maxParallelInspections = 8;
 /** If this many wanted containers are locked, Docker is starting them together. */
-const burstThreshold = 4;
+const minLockedForBurst = 4;
 /** A pause in which Docker normally answers an inspection. */
 const inspectionDelayMs = 50;
 
@@ -50,7 +50,7 @@ interface RequestHints {
 }
 
 /** The outcome of a search: the caller's name, or that the caller is none of the wanted containers, or neither. */
-export type Caller = { readonly name: string } | 'other' | 'unknown';
+export type CallerSearchResult = { readonly name: string } | 'other' | 'unknown';
 
 /**
  * Identifies the caller if it is one of the stopped containers whose names `select` returns. Call it only while Docker
@@ -60,11 +60,11 @@ export function findCaller(
   engine: string,
   hints: RequestHints,
   abortSignal: AbortSignal,
-): Promise<Caller> {
+): Promise<CallerSearchResult> {
   return new Promise((resolve) => {
     let isFinished = false;
     const timer = setTimeout(() => finish('unknown'), stallTimeoutMs);
-    function finish(caller: Caller): void {
+    function finish(caller: CallerSearchResult): void {
       isFinished = true;
       clearTimeout(timer);
       resolve(caller);
@@ -79,12 +79,12 @@ export function findCaller(
   });
 }
 
-interface Search {
+interface CallerSearch {
   readonly engine: string;
   readonly signal: AbortSignal;
   /** Notes that Docker has answered. Returns false once the search is over. */
   readonly proceed: () => boolean;
-  readonly finish: (caller: Caller) => void;
+  readonly finish: (caller: CallerSearchResult) => void;
 }
 
 /**
@@ -92,35 +92,37 @@ interface Search {
  * begins with the wanted containers, and lists the running ones only if exactly one of those may be the caller.
  */
 async function findByElimination(
-  search: Search,
+  search: CallerSearch,
   { select, isOnNetwork }: RequestHints,
 ): Promise<void> {
   const { engine, signal, proceed, finish } = search;
-  const stopped = (await get(engine, stoppedPath, signal)) as readonly ListedContainer[];
+  const stopped = (await getFromEngine(engine, stoppedPath, signal)) as readonly ListedContainer[];
   const names = select(stopped.map(nameOf));
   const wanted = stopped.filter((container) => names.has(nameOf(container)));
   if (wanted.length === 0) return finish('other');
   const inspectedIds = new Set(wanted.map(({ Id }) => Id));
-  const last = await lastUnanswered(search, wanted);
+  const last = await waitForLastUninspected(search, wanted);
   // If the caller is a new container, this pause lets Docker answer for the last wanted one, which ends the search.
   if (stopped.some(({ Id, State }) => State === 'created' && !inspectedIds.has(Id)))
     await sleep(inspectionDelayMs);
   if (!proceed()) return;
   // This round trip also gives Docker time to inspect that container, in case the caller is no container at all.
-  const listed = (await get(
+  const listed = (await getFromEngine(
     engine,
     '/containers/json?all=1',
     signal,
   )) as readonly ListedContainer[];
   // Running containers must be ruled out too, because `docker network connect` requests an address for one.
-  const others = withoutAttached(listed, isOnNetwork).filter(({ Id }) => !inspectedIds.has(Id));
+  const others = withoutAttachedContainers(listed, isOnNetwork).filter(
+    ({ Id }) => !inspectedIds.has(Id),
+  );
   await inspectAll(search, others);
   finish({ name: nameOf(last) });
 }
 
 /** Resolves when Docker has inspected all containers but one. Ends the search if Docker inspects that one too. */
-function lastUnanswered(
-  search: Search,
+function waitForLastUninspected(
+  search: CallerSearch,
   containers: readonly ListedContainer[],
 ): Promise<ListedContainer> {
   return new Promise((resolve, reject) => {
@@ -141,7 +143,7 @@ function lastUnanswered(
 
 /** Resolves when Docker has inspected all of the containers, or the search is over. */
 async function inspectAll(
-  { engine, signal, proceed, finish }: Search,
+  { engine, signal, proceed, finish }: CallerSearch,
   containers: readonly ListedContainer[],
   onAnswer?: (container: ListedContainer) => void,
 ): Promise<void> {
@@ -160,22 +162,22 @@ async function inspectAll(
  * `compose up`. They wait behind the open request, so waiting for them would only delay them all.
  */
 async function abortOnBurst(
-  { engine, signal, finish }: Search,
+  { engine, signal, finish }: CallerSearch,
   unanswered: ReadonlySet<ListedContainer>,
 ): Promise<void> {
   await waitForUnitStates();
-  for (let before = unanswered.size; before >= burstThreshold; before = unanswered.size) {
+  for (let before = unanswered.size; before >= minLockedForBurst; before = unanswered.size) {
     for (let roundTrip = 0; roundTrip < 2; roundTrip++) {
       await sleep(inspectionDelayMs);
-      if (unanswered.size < burstThreshold) return;
-      await get(engine, stoppedPath, signal);
+      if (unanswered.size < minLockedForBurst) return;
+      await getFromEngine(engine, stoppedPath, signal);
     }
     if (unanswered.size === before) return finish('unknown');
   }
 }
 
 /** Omits the containers that run on the request's network. One endpoint of each network shows which that is. */
-function withoutAttached(
+function withoutAttachedContainers(
   listed: readonly ListedContainer[],
   isOnNetwork: RequestHints['isOnNetwork'],
 ): readonly ListedContainer[] {

@@ -4,8 +4,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { readClosedBridges, watchClosedBridges } from '../../host/network/index.ts';
-import { ClosedNetworks } from './closedNetworks.ts';
+import { readBridgeRestrictions, watchBridgeRestrictions } from '../../host/network/index.ts';
+import { RestrictedNetworkWatcher } from './closedNetworks.ts';
 
 function network(Subnet: string, more: object = {}): object {
   const IPAM = { Driver: 'hedgerow', Config: [{ Subnet }] };
@@ -29,13 +29,13 @@ test('the agent learns of internal and no-icc Docker networks once they exist, a
   const server = createServer((_request, response) => response.end(answers.shift()));
   await once(server.listen(engine), 'listening');
   const onChange = vi.fn();
-  const watch = watchClosedBridges(stateDir, onChange);
+  const watch = watchBridgeRestrictions(stateDir, onChange);
   onTestFinished(() => {
     watch.close();
     server.close();
     rmSync(stateDir, { recursive: true });
   });
-  const closed = new ClosedNetworks(
+  const closed = new RestrictedNetworkWatcher(
     { stateDir, engine, log: { warn: vi.fn() } },
     new AbortController().signal,
   );
@@ -43,10 +43,10 @@ test('the agent learns of internal and no-icc Docker networks once they exist, a
   await closed.awaitNetwork('10.1.0.0/16');
   await expect.poll(() => onChange).toHaveBeenCalled();
   await closed.refresh();
-  expect(readClosedBridges(stateDir)).toEqual([
+  expect(readBridgeRestrictions(stateDir)).toEqual([
     { device: 'apart', subnet: '10.2.0.0/16', restriction: 'no-icc' },
     { device: 'br-0123456789ab', subnet: '10.1.0.0/16', restriction: 'internal' },
   ]);
   await closed.refresh();
-  expect(readClosedBridges(stateDir)).toEqual([]);
+  expect(readBridgeRestrictions(stateDir)).toEqual([]);
 });

@@ -5,10 +5,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Log } from '../../contract/log.ts';
 import {
-  type ClosedBridge,
-  writeClosedBridges,
+  type BridgeRestriction,
+  writeBridgeRestrictions,
 } from '../../host/network/firewall/closedBridges.ts';
-import { driverSubnets, get, type Network } from './engine.ts';
+import { driverSubnets, getFromEngine, type Network } from './engine.ts';
 
 interface Options {
   readonly stateDir: string;
@@ -21,7 +21,7 @@ const pollIntervalMs = 100;
 const maxPolls = 100;
 
 /** Keeps the agent's list of closed networks current. No method rejects. */
-export class ClosedNetworks {
+export class RestrictedNetworkWatcher {
   readonly #options: Options;
   readonly #signal: AbortSignal;
   #lastUpdate: Promise<unknown> = Promise.resolve();
@@ -49,10 +49,10 @@ export class ClosedNetworks {
 
   async #update(): Promise<readonly Network[] | undefined> {
     const { stateDir, engine, log } = this.#options;
-    const networks = await get(engine, '/networks', this.#signal).catch(() => undefined);
+    const networks = await getFromEngine(engine, '/networks', this.#signal).catch(() => undefined);
     if (!Array.isArray(networks)) return undefined;
     try {
-      writeClosedBridges(stateDir, networks.flatMap(restrictionsOf));
+      writeBridgeRestrictions(stateDir, networks.flatMap(restrictionsOf));
       return networks;
     } catch (error) {
       log.warn(
@@ -64,12 +64,12 @@ export class ClosedNetworks {
   }
 }
 
-function restrictionsOf(network: Network): readonly ClosedBridge[] {
+function restrictionsOf(network: Network): readonly BridgeRestriction[] {
   const { Id, Driver, Internal, Options } = network;
   if (Driver !== 'bridge') return [];
   const option = (name: string): string => Options?.[`com.docker.network.bridge.${name}`] ?? '';
   const device = option('name') || `br-${Id.slice(0, 12)}`;
-  const restrictions: ClosedBridge['restriction'][] = [];
+  const restrictions: BridgeRestriction['restriction'][] = [];
   if (Internal) restrictions.push('internal');
   // Docker accepts each of Go's spellings of false.
   if (/^(0|f|false)$/i.test(option('enable_icc'))) restrictions.push('no-icc');

@@ -2,10 +2,14 @@
 /// <reference lib="es2024.collection" />
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
-import { type Labels, serviceOf, withProject } from '../../host/dns/compose.ts';
-import { type DockerContainer, type DockerFile, endpointKey } from '../../host/dns/dockerFile.ts';
+import { type Labels, projectAndNamesOf, serviceOf } from '../../host/dns/compose.ts';
+import {
+  type DockerContainer,
+  type DockerNamesFile,
+  endpointKey,
+} from '../../host/dns/dockerFile.ts';
 import { declaresReplicas, isStateful, type Mount } from '../../host/dns/stateful.ts';
-import { get } from './engine.ts';
+import { getFromEngine } from './engine.ts';
 import type { ChangedContainers } from './events.ts';
 
 interface Endpoint {
@@ -76,7 +80,7 @@ export class ContainerNames {
   async list(
     signal: AbortSignal,
     changed: ChangedContainers = 'all',
-  ): Promise<{ file: DockerFile; isComplete: boolean }> {
+  ): Promise<{ file: DockerNamesFile; isComplete: boolean }> {
     const dueIds =
       changed === 'all'
         ? changed
@@ -104,7 +108,7 @@ export class ContainerNames {
     if (ids !== 'all' && ids.length === 0) return [];
     const filter =
       ids === 'all' ? '' : `&filters=${encodeURIComponent(JSON.stringify({ id: ids }))}`;
-    return (await get(
+    return (await getFromEngine(
       this.#engine,
       `/containers/json?all=1${filter}`,
       signal,
@@ -113,18 +117,21 @@ export class ContainerNames {
 
   async #read(row: ListedContainer, signal: AbortSignal): Promise<void> {
     const isRunning = !stoppedStates.has(row.State);
-    const isDue = isRunning || !this.#inspections.has(row.Id);
-    const isFresh = isDue && (await this.#inspect(row.Id, signal));
-    if (isRunning && !isFresh) this.#unanswered.add(row.Id);
+    const needsInspection = isRunning || !this.#inspections.has(row.Id);
+    const wasJustInspected = needsInspection && (await this.#inspect(row.Id, signal));
+    if (isRunning && !wasJustInspected) this.#unanswered.add(row.Id);
     if (row.State === 'created') this.#created.add(row.Id);
-    this.#attachments.set(row.Id, attachmentsOf(row, this.#inspections.get(row.Id), isFresh));
+    this.#attachments.set(
+      row.Id,
+      attachmentsOf(row, this.#inspections.get(row.Id), wasJustInspected),
+    );
   }
 
   /** Returns true if Docker answered in time. A later answer serves the next listing. */
   async #inspect(id: string, signal: AbortSignal): Promise<boolean> {
     if (this.#pending.has(id)) return false;
     this.#pending.add(id);
-    const answered = get(this.#engine, `/containers/${id}/json`, signal)
+    const answered = getFromEngine(this.#engine, `/containers/${id}/json`, signal)
       .then((found) => {
         if (found !== undefined) this.#inspections.set(id, found as InspectedContainer);
         return found !== undefined;
@@ -157,10 +164,10 @@ function attachmentsOf(
     return {
       container,
       network,
-      ...withProject(labels, [...ownNames, ...aliases]),
+      ...projectAndNamesOf(labels, [...ownNames, ...aliases]),
       mac: endpoint.MacAddress ?? '',
       addresses: [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap((each) => each || []),
-      settings: settingsOf(row, inspected),
+      settings: containerSettingsOf(row, inspected),
     };
   });
 }
@@ -171,7 +178,7 @@ function composeAliases(labels: Labels): readonly string[] {
   return service && labels['com.docker.compose.oneoff'] === 'False' ? [service] : [];
 }
 
-function settingsOf(
+function containerSettingsOf(
   row: ListedContainer,
   inspected: InspectedContainer | undefined,
 ): Attachment['settings'] {
@@ -188,7 +195,7 @@ function settingsOf(
   };
 }
 
-function buildNamesFile(attachments: readonly Attachment[]): DockerFile {
+function buildNamesFile(attachments: readonly Attachment[]): DockerNamesFile {
   const keysOf = ({ mac, addresses }: Attachment): readonly string[] =>
     addresses.map((address) => endpointKey(mac, address));
   const names = attachments.flatMap((each) => keysOf(each).map((key) => [key, each.names]));

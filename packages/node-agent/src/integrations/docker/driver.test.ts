@@ -9,11 +9,11 @@ import { encodeEntry, signAddition } from '@hedgerow/core/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Agent, createAgent, initCluster } from '../../agent/index.ts';
 import { type Allocator, openAllocator } from '../../allocator/index.ts';
-import { PreviousNames } from '../../allocator/previous.ts';
+import { NetworkPreviousAddresses } from '../../allocator/previous.ts';
 import { silentLog } from '../../contract/log.ts';
 import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 import { type Driver, startDriver } from './driver.ts';
-import { type Answer, bodies, callDriver, type FakeEngine, startEngine } from './testing.ts';
+import { type Answer, callDriver, type FakeEngine, requestBodies, startEngine } from './testing.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hg-docker-'));
 const [stateDir, runDir] = [join(home, 'state'), join(home, 'run')];
@@ -29,7 +29,7 @@ const held = (): readonly string[] => must(docker.list()).map(({ address }) => a
 
 /** The id of a new network's pool. */
 async function networkOn(subnet: string, range?: string): Promise<string> {
-  const { PoolID = '', ...answer } = await call('RequestPool', bodies.pool(subnet, range));
+  const { PoolID = '', ...answer } = await call('RequestPool', requestBodies.pool(subnet, range));
   expect(answer).toMatchObject({ Pool: subnet });
   return PoolID;
 }
@@ -79,10 +79,10 @@ it("the driver answers Docker's plugin handshake as an IPAM driver", async () =>
 });
 
 it('the driver records previous addresses in a run directory of 0.3.0, which has no folder for them', async () => {
-  await call('RequestAddress', bodies.container(await networkOn('fd00::/112'), newMac()));
+  await call('RequestAddress', requestBodies.container(await networkOn('fd00::/112'), newMac()));
   const [folder = 'missing'] = globSync(`${runDir}/*/pools/six/previous`);
   rmSync(folder, { recursive: true });
-  const previous = new PreviousNames(runDir, 'docker');
+  const previous = new NetworkPreviousAddresses(runDir, 'docker');
   for (const address of held()) previous.record(address, ['old']);
   expect(previous.filterKnown('six', ['old'])).toEqual(['old']);
 });
@@ -102,7 +102,7 @@ it('the driver closes each connection after its reply, because Docker retries wi
 
 it('the driver skips the addresses in --ipam-opt exclude, and serves --ip from the static area', async () => {
   const create = (exclude: string): Promise<Answer> =>
-    call('RequestPool', { ...bodies.pool('10.5.0.0/24'), Options: { exclude } });
+    call('RequestPool', { ...requestBodies.pool('10.5.0.0/24'), Options: { exclude } });
   expect((await create('10.5.0.9-3')).Error).toMatch(/--ipam-opt exclude: .* lower one first/);
   expect((await create('10.4.0.1-9')).Error).toMatch(/is in no pool/);
   const { PoolID = '' } = await create('10.5.0.200-10.5.0.202, 10.5.0.204,fd00::1-fd00::9');
@@ -128,7 +128,7 @@ describe('a Docker network', () => {
   ])(
     'with subnet "%s" and range %s is refused with an explanation',
     async (subnet, range, words) => {
-      const answer = await call('RequestPool', bodies.pool(subnet, range));
+      const answer = await call('RequestPool', requestBodies.pool(subnet, range));
       expect(answer).toEqual({ Error: expect.stringMatching(words) });
     },
   );
@@ -138,7 +138,7 @@ describe('a Docker network', () => {
     ['fd00::/112', { 'com.docker.network.gateway': 'fd00::1/112' }],
     ['10.6.0.0/24', {}],
   ])("on %s gets its pool's gateway, if any, in the reply to RequestPool", async (subnet, Data) => {
-    expect((await call('RequestPool', bodies.pool(subnet))).Data).toEqual(Data);
+    expect((await call('RequestPool', requestBodies.pool(subnet))).Data).toEqual(Data);
   });
 
   it.each([
@@ -148,9 +148,12 @@ describe('a Docker network', () => {
   ])(
     'accepts the non-canonical subnet "%s" or range "%s"',
     async (subnet, range, Pool, address) => {
-      const { PoolID = '', ...answer } = await call('RequestPool', bodies.pool(subnet, range));
+      const { PoolID = '', ...answer } = await call(
+        'RequestPool',
+        requestBodies.pool(subnet, range),
+      );
       expect(answer).toMatchObject({ Pool });
-      const given = await call('RequestAddress', bodies.container(PoolID, newMac()));
+      const given = await call('RequestAddress', requestBodies.container(PoolID, newMac()));
       expect(given.Address).toMatch(address);
     },
   );
@@ -159,11 +162,12 @@ describe('a Docker network', () => {
     const address = '10.244.0.12';
     const subnet = '10.244.0.0/22';
     const [first, second] = [await networkOn(subnet), await networkOn(subnet)];
-    for (const id of [first, second]) await call('RequestAddress', bodies.auxiliary(id, address));
+    for (const id of [first, second])
+      await call('RequestAddress', requestBodies.auxiliary(id, address));
     await driver.close();
     await start();
-    const request = bodies.container(await networkOn(subnet), newMac(), address);
-    await call('ReleaseAddress', bodies.release(first, address));
+    const request = requestBodies.container(await networkOn(subnet), newMac(), address);
+    await call('ReleaseAddress', requestBodies.release(first, address));
     expect((await call('RequestAddress', request)).Error).toMatch(/is reserved by/);
     await call('ReleasePool', { PoolID: second });
     expect(await call('RequestAddress', request)).toMatchObject({ Address: `${address}/22` });
@@ -171,38 +175,38 @@ describe('a Docker network', () => {
 
   it('gets the gateway of its pool, for which nothing is claimed', async () => {
     const id = await networkOn('10.244.0.0/22');
-    expect(await call('RequestAddress', bodies.gateway(id))).toMatchObject({
+    expect(await call('RequestAddress', requestBodies.gateway(id))).toMatchObject({
       Address: '10.244.0.1/22',
     });
     expect(held()).toEqual([]);
-    expect(await call('ReleaseAddress', bodies.release(id, '10.244.0.1'))).toEqual({});
+    expect(await call('ReleaseAddress', requestBodies.release(id, '10.244.0.1'))).toEqual({});
     expect(await call('ReleasePool', { PoolID: id })).toEqual({});
   });
 
   it('keeps its gateway and auxiliary addresses from containers, even after the driver restarts', async () => {
     const id = await networkOn('10.8.0.0/28');
     const [router, printer] = ['10.8.0.14', '10.8.0.5'];
-    expect(await call('RequestAddress', bodies.gateway(id, router))).toMatchObject({
+    expect(await call('RequestAddress', requestBodies.gateway(id, router))).toMatchObject({
       Address: `${router}/28`,
     });
-    expect(await call('RequestAddress', bodies.auxiliary(id, printer))).toMatchObject({
+    expect(await call('RequestAddress', requestBodies.auxiliary(id, printer))).toMatchObject({
       Address: `${printer}/28`,
     });
     expect(held()).toEqual([]);
     await driver.close();
     await start();
-    const wanted = await call('RequestAddress', bodies.container(id, newMac(), printer));
+    const wanted = await call('RequestAddress', requestBodies.container(id, newMac(), printer));
     expect(wanted.Error).toMatch(/10\.8\.0\.5 is reserved by/);
     // 16 addresses without network, broadcast, the pool's own gateway, and these two.
     for (let count = 0; count < 11; count++)
-      expect(await call('RequestAddress', bodies.container(id, newMac()))).toHaveProperty(
+      expect(await call('RequestAddress', requestBodies.container(id, newMac()))).toHaveProperty(
         'Address',
       );
     expect(held()).toHaveLength(11);
     expect(held()).not.toContain(router);
     expect(held()).not.toContain(printer);
     const taken = held()[0] ?? '';
-    const late = await call('RequestAddress', bodies.auxiliary(id, taken));
+    const late = await call('RequestAddress', requestBodies.auxiliary(id, taken));
     expect(late.Error).toContain(`A container already has ${taken}`);
   });
 });
@@ -211,14 +215,16 @@ describe('a Docker container', () => {
   it('gets an address of each family, and releases both', async () => {
     const ids = [await networkOn('10.244.0.0/22'), await networkOn('fd00::/112')] as const;
     const mac = newMac();
-    const four = await call('RequestAddress', bodies.container(ids[0], mac));
-    const six = await call('RequestAddress', bodies.container(ids[1], mac));
+    const four = await call('RequestAddress', requestBodies.container(ids[0], mac));
+    const six = await call('RequestAddress', requestBodies.container(ids[1], mac));
     expect(four.Address).toMatch(/^10\.244\.[\d.]+\/22$/);
     expect(six.Address).toMatch(/^fd00::[\da-f]+\/112$/);
     expect(held()).toHaveLength(2);
     for (const [at, { Address = '' }] of [four, six].entries()) {
       const [address = ''] = Address.split('/');
-      expect(await call('ReleaseAddress', bodies.release(ids[at] ?? '', address))).toEqual({});
+      expect(await call('ReleaseAddress', requestBodies.release(ids[at] ?? '', address))).toEqual(
+        {},
+      );
     }
     expect(held()).toEqual([]);
   });
@@ -227,18 +233,21 @@ describe('a Docker container', () => {
     const id = await networkOn('10.244.0.0/22');
     const wanted = '10.244.0.9';
     const mac = newMac();
-    expect(await call('RequestAddress', bodies.container(id, mac, wanted))).toMatchObject({
+    expect(await call('RequestAddress', requestBodies.container(id, mac, wanted))).toMatchObject({
       Address: `${wanted}/22`,
     });
-    const second = await call('RequestAddress', bodies.container(id, newMac(), wanted));
+    const second = await call('RequestAddress', requestBodies.container(id, newMac(), wanted));
     expect(second.Error).toContain(`in use by docker/${mac.replaceAll(':', '-')}`);
   });
 
   it("gets an address in its network's --ip-range, unless it requests another", async () => {
     const id = await networkOn('10.244.0.0/22', '10.244.0.64/30');
-    const given = await call('RequestAddress', bodies.container(id, newMac()));
+    const given = await call('RequestAddress', requestBodies.container(id, newMac()));
     expect(given.Address).toMatch(/^10\.244\.0\.6[4-7]\/22$/);
-    const outside = await call('RequestAddress', bodies.container(id, newMac(), '10.244.0.9'));
+    const outside = await call(
+      'RequestAddress',
+      requestBodies.container(id, newMac(), '10.244.0.9'),
+    );
     expect(outside).toMatchObject({ Address: '10.244.0.9/22' });
   });
 
@@ -246,15 +255,15 @@ describe('a Docker container', () => {
     const id = await networkOn('10.244.0.0/22', '10.244.0.2/32');
     agent.takeAdds();
     for (const address of ['10.244.0.2', ''])
-      await call('RequestAddress', bodies.container(id, newMac(), address));
+      await call('RequestAddress', requestBodies.container(id, newMac(), address));
     expect(agent.takeAdds()).toMatchObject([{ isGiven: true }, { isGiven: false }]);
   });
 
   it('gets its own address even if another has the same MAC address', async () => {
     const id = await networkOn('10.244.0.0/22');
     const mac = newMac();
-    const both = [await call('RequestAddress', bodies.container(id, mac))];
-    both.push(await call('RequestAddress', bodies.container(id, mac)));
+    const both = [await call('RequestAddress', requestBodies.container(id, mac))];
+    both.push(await call('RequestAddress', requestBodies.container(id, mac)));
     expect(new Set(both.map(({ Address }) => Address)).size).toBe(2);
   });
 });
@@ -262,10 +271,11 @@ describe('a Docker container', () => {
 describe('a sticky pool', () => {
   /** Starts a container and stops it again. */
   async function run(id: string, mac: string, name?: string): Promise<string> {
-    const body = name === undefined ? bodies.container(id, mac) : bodies.named(id, mac, name);
+    const body =
+      name === undefined ? requestBodies.container(id, mac) : requestBodies.named(id, mac, name);
     const [address = ''] = (await call('RequestAddress', body)).Address?.split('/') ?? [];
     expect(address).toMatch(/^10\.7\./);
-    await call('ReleaseAddress', bodies.release(id, address));
+    await call('ReleaseAddress', requestBodies.release(id, address));
     return address;
   }
   const network = (): Promise<string> => networkOn('10.7.0.0/24');
@@ -275,20 +285,23 @@ describe('a sticky pool', () => {
     ['a chosen MAC address', ['0a:00:00:00:00:01'], ['0a:00:00:00:00:01']],
     ['a name', ['6a:00:00:00:00:01', 'db'], ['ba:00:00:00:00:02', 'db']],
     ['a slot of a service', ['6a:00:00:00:00:03', task('a')], ['ba:00:00:00:00:04', task('b')]],
-  ] as const)('returns the same address to a container with %s, even in a new network', async (_, before, after) => {
-    const first = await run(await network(), before[0], before[1]);
-    const id = await network();
-    expect(await run(id, newMac())).not.toBe(first);
-    expect(await run(id, after[0], after[1])).toBe(first);
-  });
+  ] as const)(
+    'returns the same address to a container with %s, even in a new network',
+    async (_, before, after) => {
+      const first = await run(await network(), before[0], before[1]);
+      const id = await network();
+      expect(await run(id, newMac())).not.toBe(first);
+      expect(await run(id, after[0], after[1])).toBe(first);
+    },
+  );
 
   it('gives a new Swarm task another address while the old one runs, and keeps the old address for their slot', async () => {
     const id = await network();
     const slot = (digit: string): string => `api.1.${digit.repeat(25)}`;
-    const old = await call('RequestAddress', bodies.named(id, newMac(), slot('a')));
+    const old = await call('RequestAddress', requestBodies.named(id, newMac(), slot('a')));
     const [own = ''] = old.Address?.split('/') ?? [];
     expect(await run(id, newMac(), slot('b'))).not.toBe(own);
-    await call('ReleaseAddress', bodies.release(id, own));
+    await call('ReleaseAddress', requestBodies.release(id, own));
     expect(await run(id, newMac(), slot('c'))).toBe(own);
   });
 
@@ -311,10 +324,10 @@ describe('an address that Docker releases', () => {
     const podman = must(openAllocator({ network: 'podman', runDir }));
     const [theirs] = must(await podman.allocate({ attachment: 'a', pools: ['default'] }));
     const [id, other] = [await networkOn('10.244.0.0/22'), await networkOn('10.244.0.0/22')];
-    const given = await call('RequestAddress', bodies.container(id, newMac()));
+    const given = await call('RequestAddress', requestBodies.container(id, newMac()));
     const [address = ''] = given.Address?.split('/') ?? [];
     for (const each of [theirs?.address ?? '', address])
-      expect(await call('ReleaseAddress', bodies.release(other, each))).toEqual({});
+      expect(await call('ReleaseAddress', requestBodies.release(other, each))).toEqual({});
     expect(must(podman.list())).toHaveLength(1);
     expect(held()).toEqual([address]);
     must(podman.release({ attachment: 'a' }));
@@ -330,27 +343,27 @@ it('when a pool grows, an existing Docker network keeps its subnet, and a new on
     .poll(() => must(docker.pools()).map(({ prefix }) => prefix))
     .toContain('10.4.0.0/27');
   const give = async (id: string, address?: string): Promise<string | undefined> =>
-    (await call('RequestAddress', bodies.container(id, newMac(), address))).Address;
+    (await call('RequestAddress', requestBodies.container(id, newMac(), address))).Address;
   expect(await give(await networkOn('10.4.0.0/27'), '10.4.0.5')).toBe('10.4.0.5/27');
   const given = [];
   for (const id of [narrow, await networkOn('10.4.0.16/29')])
     given.push(await give(id), await give(id));
   for (const address of given) expect(address).toMatch(/^10\.4\.0\.(18|19|2[0-2])\/29$/);
-  expect(await call('RequestAddress', bodies.gateway(narrow))).toMatchObject({
+  expect(await call('RequestAddress', requestBodies.gateway(narrow))).toMatchObject({
     Address: '10.4.0.17/29',
   });
 });
 
 it('the driver allocates no address for a network of an earlier cluster whose subnet does not cover the pool', async () => {
   const foreign = 'grows 10.77.0.0/16 ff000001';
-  for (const body of [bodies.container(foreign, newMac()), bodies.gateway(foreign)])
+  for (const body of [requestBodies.container(foreign, newMac()), requestBodies.gateway(foreign)])
     expect(JSON.stringify(await call('RequestAddress', body))).toContain(
       'does not match pool grows',
     );
-  const part = bodies.container('bare 10.6.0.16/28 ff000002', newMac());
+  const part = requestBodies.container('bare 10.6.0.16/28 ff000002', newMac());
   expect(JSON.stringify(await call('RequestAddress', part))).toContain('does not match pool bare');
   expect(must(docker.list())).toEqual([]);
-  const wider = bodies.container('bare 10.6.0.0/16 ff000003', newMac());
+  const wider = requestBodies.container('bare 10.6.0.0/16 ff000003', newMac());
   expect((await call('RequestAddress', wider)).Address).toMatch(/^10\.6\.0\.\d+\/16$/);
 });
 
@@ -370,7 +383,7 @@ describe("the driver, with Docker's API and without an agent,", () => {
     const id = await networkOn('10.8.0.0/28');
     engine.addresses = ['10.8.0.4/28'];
     for (const address of ['10.8.0.4', '10.8.0.6'])
-      await call('RequestAddress', bodies.container(id, newMac(), address));
+      await call('RequestAddress', requestBodies.container(id, newMac(), address));
     await twoLooks();
     expect(held()).toEqual(['10.8.0.4']);
   });
@@ -378,20 +391,20 @@ describe("the driver, with Docker's API and without an agent,", () => {
   it('allocates an auxiliary address again once no network reserves it', async () => {
     const id = await networkOn('10.8.0.0/28');
     engine.auxiliary = ['10.8.0.7'];
-    await call('RequestAddress', bodies.auxiliary(id, '10.8.0.7'));
+    await call('RequestAddress', requestBodies.auxiliary(id, '10.8.0.7'));
     await twoLooks();
-    const kept = await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.7'));
+    const kept = await call('RequestAddress', requestBodies.container(id, newMac(), '10.8.0.7'));
     expect(kept.Error).toMatch(/is reserved by/);
     engine.auxiliary = [];
     await twoLooks();
-    const given = await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.7'));
+    const given = await call('RequestAddress', requestBodies.container(id, newMac(), '10.8.0.7'));
     expect(given).toMatchObject({ Address: '10.8.0.7/28' });
   });
 
   it('releases nothing while Docker is down', async () => {
     const id = await networkOn('10.8.0.0/28');
     engine.close();
-    await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.8'));
+    await call('RequestAddress', requestBodies.container(id, newMac(), '10.8.0.8'));
     // Ten times as long as two looks take.
     await sleep(400);
     expect(held()).toEqual(['10.8.0.8']);
@@ -403,8 +416,12 @@ describe('a pool of another zone', () => {
   const why = 'this host has no zone, but pool far serves only zone rack2';
 
   it('is refused as a subnet, and not suggested', async () => {
-    expect(JSON.stringify(await call('RequestPool', bodies.pool('10.201.0.0/24')))).toContain(why);
-    expect(JSON.stringify(await call('RequestPool', bodies.pool('')))).not.toContain('10.201.');
+    expect(
+      JSON.stringify(await call('RequestPool', requestBodies.pool('10.201.0.0/24'))),
+    ).toContain(why);
+    expect(JSON.stringify(await call('RequestPool', requestBodies.pool('')))).not.toContain(
+      '10.201.',
+    );
   });
 
   it('is skipped by the library, which refuses if no pool is left', async () => {

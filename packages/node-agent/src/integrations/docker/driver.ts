@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../../agent/index.ts';
 import { openAllocator } from '../../allocator/index.ts';
-import { blockAvailability, Retry, tickMs } from '../restart/retry.ts';
+import { blockAvailability, Retry, retryTickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
-import { ClosedNetworks } from './closedNetworks.ts';
+import { RestrictedNetworkWatcher } from './closedNetworks.ts';
 import { defaultSocket } from './defaults.ts';
 import { readNetworks } from './engine.ts';
 import { createLeakCheck } from './leakCheck.ts';
@@ -75,7 +75,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   };
   const names = new NameWatcher(options);
   const subnets = new SubnetList(stateDir, log);
-  const closedNetworks = new ClosedNetworks(options, shutdown.signal);
+  const closedNetworks = new RestrictedNetworkWatcher(options, shutdown.signal);
   const server = createCallServer(
     async (path, body) => {
       if (path === '/IpamDriver.RequestAddress') names.resume();
@@ -95,11 +95,11 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const checkLeaks = createLeakCheck({
     ...state,
-    readDocker: () => poll(engine, subnets, closedNetworks),
+    readDocker: () => pollNetworks(engine, subnets, closedNetworks),
     log: (message) => log.info({}, message),
   });
-  const leakCheckLoop = repeat(checkLeaks, checkIntervalMs, shutdown.signal);
-  const retryLoop = repeat(() => retry.tick(), tickMs, shutdown.signal);
+  const leakCheckLoop = repeatUntilAborted(checkLeaks, checkIntervalMs, shutdown.signal);
+  const retryLoop = repeatUntilAborted(() => retry.tick(), retryTickMs, shutdown.signal);
   const namesLoop = names.run(shutdown.signal);
   return ok({
     async close() {
@@ -111,10 +111,10 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
 }
 
 /** Reads Docker's networks, and updates the agent's lists of them. */
-async function poll(
+async function pollNetworks(
   engine: string,
   subnets: SubnetList,
-  closedNetworks: ClosedNetworks,
+  closedNetworks: RestrictedNetworkWatcher,
 ): ReturnType<typeof readNetworks> {
   const polled = await readNetworks(engine);
   if (!polled.ok) return polled;
@@ -123,7 +123,7 @@ async function poll(
   return polled;
 }
 
-async function repeat(
+async function repeatUntilAborted(
   work: () => Promise<void>,
   intervalMs: number,
   signal: AbortSignal,
@@ -134,13 +134,16 @@ async function repeat(
   }
 }
 
-type Call = (state: DriverState, body: RequestBody) => Result<object> | Promise<Result<object>>;
+type DriverCallHandler = (
+  state: DriverState,
+  body: RequestBody,
+) => Result<object> | Promise<Result<object>>;
 
 /**
  * The handlers of Docker's calls, by path: https://github.com/moby/libnetwork/blob/master/docs/ipam.md. Docker shows
  * the message of a refusal to its user.
  */
-const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
+const handlersByPath: ReadonlyMap<string, DriverCallHandler> = new Map<string, DriverCallHandler>([
   ['/Plugin.Activate', () => ok({ Implements: ['IpamDriver'] })],
   // Turn off request replay. With it, Docker would request all its addresses again each time that it starts.
   [
@@ -163,7 +166,7 @@ async function answerCall(
   path: string,
   body: RequestBody,
 ): Promise<object | undefined> {
-  const call = calls.get(path);
+  const call = handlersByPath.get(path);
   if (call === undefined) return undefined;
   const result = await call(state, body);
   return result.ok ? result.value : { Error: result.error.message };

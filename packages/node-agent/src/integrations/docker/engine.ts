@@ -15,7 +15,7 @@ export interface DockerAddresses {
 }
 
 /** The result of one poll of Docker's networks. */
-interface PollResult extends DockerAddresses {
+interface NetworkPollResult extends DockerAddresses {
   /** The subnets of the networks that use Hedgerow's driver. */
   readonly subnets: readonly string[];
 }
@@ -73,12 +73,12 @@ const startTimeoutMs = 120_000;
  * Lists the addresses in all Docker networks. It reads each network separately, because Docker's list omits the
  * endpoints. Code: `engine`, if any request fails.
  */
-export async function readNetworks(socket: string): Promise<Result<PollResult>> {
+export async function readNetworks(socket: string): Promise<Result<NetworkPollResult>> {
   try {
-    const listed = (await get(socket, '/networks')) as readonly Network[];
+    const listed = (await getFromEngine(socket, '/networks')) as readonly Network[];
     const [inUse, reserved] = [new Set<string>(), new Set<string>()];
     for (const { Id } of listed) {
-      const network = (await get(socket, `/networks/${Id}`)) as Network | undefined;
+      const network = (await getFromEngine(socket, `/networks/${Id}`)) as Network | undefined;
       for (const endpoint of Object.values(network?.Containers ?? {}))
         addAddresses(inUse, [endpoint.IPv4Address, endpoint.IPv6Address]);
       for (const { Gateway, AuxiliaryAddresses } of network?.IPAM?.Config ?? [])
@@ -104,7 +104,7 @@ export async function readNetwork(
 ): Promise<Result<DockerNetwork | undefined>> {
   try {
     const path = `/networks/${encodeURIComponent(name)}`;
-    const found = (await get(socket, path)) as Network | undefined;
+    const found = (await getFromEngine(socket, path)) as Network | undefined;
     return ok(found && networkOf(found));
   } catch (error) {
     const why = (error as Error).message;
@@ -119,9 +119,9 @@ export async function readAllNetworks(
 ): Promise<Result<ReadonlyMap<string, DockerNetwork>>> {
   try {
     const all = new Map<string, DockerNetwork>();
-    const listed = ((await get(socket, '/networks')) ?? []) as readonly Network[];
+    const listed = ((await getFromEngine(socket, '/networks')) ?? []) as readonly Network[];
     for (const { Id } of listed.filter(accepts)) {
-      const found = (await get(socket, `/networks/${Id}`)) as Network | undefined;
+      const found = (await getFromEngine(socket, `/networks/${Id}`)) as Network | undefined;
       if (found !== undefined) all.set(found.Name ?? Id, networkOf(found));
     }
     return ok(all);
@@ -225,7 +225,7 @@ export async function readIdleContainers(
   signal: AbortSignal,
 ): Promise<Result<IdleContainers>> {
   try {
-    const listed = (await get(socket, '/containers/json?all=1', signal)) ?? [];
+    const listed = (await getFromEngine(socket, '/containers/json?all=1', signal)) ?? [];
     const containers: Container[] = [];
     let isComplete = true;
     for (const { Id, State } of listed as readonly { Id: string; State: string }[]) {
@@ -248,7 +248,12 @@ export async function readContainer(
   signal: AbortSignal,
 ): Promise<Result<Container | undefined>> {
   try {
-    const { status, text } = await send(socket, 'GET', `/containers/${id}/json`, signal);
+    const { status, text } = await sendEngineRequest(
+      socket,
+      'GET',
+      `/containers/${id}/json`,
+      signal,
+    );
     // Treat a container that Docker cannot inspect as missing, so that a damaged one does not hold up the others.
     if (status !== 200) return ok(undefined);
     const { Name, State, HostConfig, NetworkSettings } = JSON.parse(text) as InspectedContainer;
@@ -273,7 +278,12 @@ export async function startContainer(
   signal: AbortSignal,
 ): Promise<Result<void>> {
   try {
-    const { status, text } = await send(socket, 'POST', `/containers/${id}/start`, signal);
+    const { status, text } = await sendEngineRequest(
+      socket,
+      'POST',
+      `/containers/${id}/start`,
+      signal,
+    );
     if (status === 204 || status === 304) return ok(undefined);
     return refuse('start', String(JSON.parse(text).message));
   } catch (error) {
@@ -286,8 +296,12 @@ function noAnswerRefusal(socket: string, error: unknown): Result<never> {
 }
 
 /** A GET request to Docker's API. Returns undefined for 404, and throws on other failures. */
-export async function get(socket: string, path: string, signal?: AbortSignal): Promise<unknown> {
-  const { status, text } = await send(socket, 'GET', path, signal);
+export async function getFromEngine(
+  socket: string,
+  path: string,
+  signal?: AbortSignal,
+): Promise<unknown> {
+  const { status, text } = await sendEngineRequest(socket, 'GET', path, signal);
   if (status === 404) return undefined;
   if (status !== 200) throw new Error(text.trim());
   return JSON.parse(text);
@@ -300,7 +314,13 @@ export async function callEngine<Reply>(
   body?: object,
 ): Promise<Result<Reply>> {
   try {
-    const { status = 0, text } = await send(socket, body ? 'POST' : 'GET', path, undefined, body);
+    const { status = 0, text } = await sendEngineRequest(
+      socket,
+      body ? 'POST' : 'GET',
+      path,
+      undefined,
+      body,
+    );
     const reply = JSON.parse(text || '{}');
     return status < 300 ? ok(reply) : refuse('engine', String(reply.message));
   } catch (error) {
@@ -308,7 +328,7 @@ export async function callEngine<Reply>(
   }
 }
 
-function send(
+function sendEngineRequest(
   socketPath: string,
   method: 'GET' | 'POST',
   path: string,

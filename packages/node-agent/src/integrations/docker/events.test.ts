@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { type ChangedContainers, subscribe } from './events.ts';
+import { type ChangedContainers, subscribeToEvents } from './events.ts';
 
 function lineOf(event: string): string {
   const [Action, id] = event.split(' ');
@@ -34,7 +34,7 @@ it.each([
     const docker = createServer((_, response) => response.write(events.map(lineOf).join('')));
     await once(docker.listen(`${home}/sock`), 'listening');
     const reported: ChangedContainers[] = [];
-    const call = subscribe(`${home}/sock`, (changed) => reported.push(changed));
+    const call = subscribeToEvents(`${home}/sock`, (changed) => reported.push(changed));
     onTestFinished(() => {
       call.destroy();
       docker.close();

@@ -2,14 +2,14 @@
 import { type ClientRequest, request } from 'node:http';
 import { engineAgent } from './connection.ts';
 
-const filters = {
+const eventFilters = {
   type: ['container', 'network'],
   event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
 };
-const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
+const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(eventFilters))}`;
 
 /** How long the creation of a container waits for its start. */
-const startWaitMs = 2000;
+const containerStartWaitMs = 2000;
 
 /** The ids of the containers that may have changed. */
 export type ChangedContainers = readonly string[] | 'all';
@@ -18,11 +18,11 @@ export type ChangedContainers = readonly string[] | 'all';
  * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after events. The request is
  * destroyed when the stream ends.
  */
-export function subscribe(
+export function subscribeToEvents(
   socketPath: string,
   onChange: (changed: ChangedContainers) => void,
 ): ClientRequest {
-  const changes = new Changes(onChange);
+  const changes = new ContainerChangeReporter(onChange);
   const call = request({ socketPath, path: eventsPath, agent: engineAgent }, (response) => {
     let partialLine = '';
     response.setEncoding('utf8').on('data', (chunk: string) => {
@@ -39,9 +39,9 @@ export function subscribe(
 
 /**
  * Turns events into changes. A container gets its names only at its start, so the events that lead up to a start are
- * reported with it, or after `startWaitMs` if none follows.
+ * reported with it, or after `containerStartWaitMs` if none follows.
  */
-class Changes {
+class ContainerChangeReporter {
   readonly #onChange: (changed: ChangedContainers) => void;
   /** The containers that an event has shown not to run. */
   readonly #stopped = new Set<string>();
@@ -71,7 +71,7 @@ class Changes {
       this.#onChange([id]);
     };
     if (['create', 'connect'].includes(action) && this.#stopped.has(id))
-      this.#deferred.set(id, setTimeout(report, startWaitMs).unref());
+      this.#deferred.set(id, setTimeout(report, containerStartWaitMs).unref());
     else if (action === 'destroy') this.#reportWithDeferred(id);
     else report();
   }

@@ -10,7 +10,7 @@ import type { DockerAddresses } from './engine.ts';
 import { addressOf, type Reservations } from './reservations.ts';
 
 /** The result of comparing allocations and reservations with Docker's state. */
-export interface Comparison {
+export interface LeakFindings {
   /** Allocations that no endpoint had in two consecutive polls. */
   readonly leakedAllocations: readonly Held[];
   /** The reserved gateways and auxiliary addresses that no Docker network listed in two consecutive polls. */
@@ -20,7 +20,7 @@ export interface Comparison {
 }
 
 /**
- * Finds the allocations (`allocations`) and reservations (`reservations`) that Docker's state (`dockerAddresses`) lacks. The caller must read
+ * Finds the `allocations` and `reservations` that Docker's state (`dockerAddresses`) lacks. The caller must read
  * `dockerAddresses` last, so that an address added in between does not look leaked.
  */
 export function findLeaks(
@@ -28,7 +28,7 @@ export function findLeaks(
   reservations: Iterable<string>,
   dockerAddresses: DockerAddresses,
   missingBefore: ReadonlySet<string>,
-): Comparison {
+): LeakFindings {
   const absent = allocations.filter(({ address }) => !dockerAddresses.inUse.has(address));
   const unlisted = [...reservations].filter(
     (entry) => !dockerAddresses.reserved.has(addressOf(entry)),
@@ -61,7 +61,7 @@ export function createLeakCheck({
   readDocker,
   log,
 }: LeakCheckContext): () => Promise<void> {
-  let missing: ReadonlySet<string> = new Set();
+  let missingInLastPoll: ReadonlySet<string> = new Set();
   let lastSkipReason = '';
   function logSkip(message: string): void {
     if (message !== lastSkipReason && message !== '')
@@ -75,8 +75,8 @@ export function createLeakCheck({
     if (!allocations.ok) return logSkip(allocations.error.message);
     if (!dockerAddresses.ok) return logSkip(dockerAddresses.error.message);
     logSkip('');
-    const found = findLeaks(allocations.value, reserved, dockerAddresses.value, missing);
-    missing = found.missing;
+    const found = findLeaks(allocations.value, reserved, dockerAddresses.value, missingInLastPoll);
+    missingInLastPoll = found.missing;
     for (const { attachment, address } of found.leakedAllocations) {
       const freed = allocator.release({ attachment, address });
       if (freed.ok) log(`released ${address}, which no Docker container uses any more`);

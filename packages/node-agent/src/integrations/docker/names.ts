@@ -9,12 +9,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { agentPath } from '@hedgerow/core/claims';
 import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { Log } from '../../contract/log.ts';
-import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
+import { dockerNamesFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
 import { TokenBucket } from '../../support/tokenBucket.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { ContainerNames } from './containerNames.ts';
-import { type ChangedContainers, subscribe } from './events.ts';
+import { type ChangedContainers, subscribeToEvents } from './events.ts';
 
 interface Options {
   readonly runDir: string;
@@ -99,7 +99,7 @@ export class NameWatcher {
     if (due === 'all') this.#listAfter(refreshIntervalMs);
     this.#events ??= this.#subscribe();
     const { file, isComplete } = await this.#containers.list(signal, due);
-    replaceFile(path, dockerFileText(file));
+    replaceFile(path, dockerNamesFileText(file));
     clearTimeout(this.#incompleteTimer);
     if (!isComplete)
       this.#incompleteTimer = setTimeout(() => this.#schedule([]), reinspectDelayMs).unref();
@@ -107,7 +107,7 @@ export class NameWatcher {
   }
 
   #subscribe(): ClientRequest {
-    const events = subscribe(this.#options.engine, (changed) => this.#schedule(changed));
+    const events = subscribeToEvents(this.#options.engine, (changed) => this.#schedule(changed));
     return events.on('close', () => {
       if (this.#events !== events) return;
       this.#events = undefined;

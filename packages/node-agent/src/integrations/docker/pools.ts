@@ -40,7 +40,7 @@ export function requestPool(
   if (pool === undefined) return refuse('no-pool', noPoolMessage(pools.value, subnet.value));
   if (pool.outsideZone !== undefined)
     return refuse('outside', `Cannot use ${wanted}: ${outsideZoneText([pool])}; ${zoneAdvice}`);
-  if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
+  if (pool.subnet === 'block') return refuse('blocks', subnetPerBlockMessage(pool));
   const range = parseIpRange(pool, subnet.value, stringField(body, 'SubPool'));
   if (!range.ok) return range;
   const exclude = parseExclusions(objectField(body, 'Options'), subnet.value, pools.value);
@@ -93,7 +93,7 @@ function noPoolMessage(pools: readonly OpenPoolInfo[], subnet: Prefix): string {
   return `${text} is only part of pool ${enclosingPool.name}, and containers see the whole pool as their subnet: write ${suggestedFlags}`;
 }
 
-function noCommonSubnet({ name }: OpenPoolInfo): string {
+function subnetPerBlockMessage({ name }: OpenPoolInfo): string {
   return (
     `Pool ${name} has a subnet for each block, but a Docker network has one subnet for all its ` +
     'containers. Use a pool that was created with subnet=pool'

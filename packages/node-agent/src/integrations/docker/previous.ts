@@ -6,7 +6,7 @@
  */
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocator } from '../../allocator/index.ts';
-import { PreviousNames } from '../../allocator/previous.ts';
+import { NetworkPreviousAddresses } from '../../allocator/previous.ts';
 import { findCaller } from './caller.ts';
 import { readAllNetworks } from './engine.ts';
 import type { PoolId } from './poolId.ts';
@@ -29,7 +29,7 @@ interface Options {
 /** Recognizes the containers of requests that have no name. */
 export class UnnamedContainers {
   readonly #options: Options;
-  readonly #previous: PreviousNames;
+  readonly #previous: NetworkPreviousAddresses;
   /** The allocated addresses whose container's name is not recorded yet. */
   readonly #unnamed: Set<string>;
   #timer: NodeJS.Timeout | undefined;
@@ -40,7 +40,7 @@ export class UnnamedContainers {
   /** Also looks for the names of running containers, because an earlier driver may not have recorded them. */
   constructor(allocator: Allocator, network: string, engine: string, signal: AbortSignal) {
     this.#options = { allocator, network, engine, signal };
-    this.#previous = new PreviousNames(allocator.runDir, network);
+    this.#previous = new NetworkPreviousAddresses(allocator.runDir, network);
     const allocations = allocator.list();
     this.#unnamed = new Set(allocations.ok ? allocations.value.map(({ address }) => address) : []);
     signal.addEventListener('abort', () => clearTimeout(this.#timer));

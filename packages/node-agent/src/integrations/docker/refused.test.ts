@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import { StartLog } from '../restart/startLog.ts';
-import { retryNote, startRefusedContainers } from './refused.ts';
+import { startRefusedContainers, temporaryRefusalSuffix } from './refused.ts';
 
-const refusal = `remote: no free address (${retryNote})`;
+const refusal = `remote: no free address (${temporaryRefusalSuffix})`;
 const refused = { policy: 'always', error: refusal, status: 'exited', mode: 'hedgerow' };
 const { signal } = new AbortController();
 
@@ -101,7 +101,11 @@ it.each([
 it('the driver logs which container waits for an address, once for each reason', async () => {
   const warn = vi.fn();
   const log = new StartLog({ ...silentLog, warn });
-  const reasons = [`for 5 s: ${refusal}`, `for 2 min: ${refusal}`, `no quorum (${retryNote})`];
+  const reasons = [
+    `for 5 s: ${refusal}`,
+    `for 2 min: ${refusal}`,
+    `no quorum (${temporaryRefusalSuffix})`,
+  ];
   for (const reason of reasons) await attempt({ web: {} }, reason, log);
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual([
     { container: 'web', reason: expect.stringContaining('no free address') },

@@ -18,17 +18,17 @@ import {
  * The driver appends this text to each temporary refusal. Docker stores the refusal with the container, so later
  * versions must still recognize the text.
  */
-export const retryNote = 'Hedgerow retries containers that have a restart policy';
+export const temporaryRefusalSuffix = 'Hedgerow retries containers that have a restart policy';
 
 /** Docker's errors for a call that did not reach this driver. */
-const driverMissing = /plugin "hedgerow" not found|hedgerow-docker\.sock/;
+const driverMissingPattern = /plugin "hedgerow" not found|hedgerow-docker\.sock/;
 /** Docker's errors for a container that shares the network of a stopped one. */
-const parentStopped = /cannot join network .*non running container/;
+const parentStoppedPattern = /cannot join network .*non running container/;
 
-type Outcome = 'started' | 'later' | 'never';
+type StartOutcome = 'started' | 'later' | 'never';
 
-function isRefusal(error: string): boolean {
-  return error.includes(retryNote) || driverMissing.test(error);
+function isRetryableDriverError(error: string): boolean {
+  return error.includes(temporaryRefusalSuffix) || driverMissingPattern.test(error);
 }
 
 function shouldRestart({ isIdle, restartPolicy }: Container): boolean {
@@ -47,18 +47,19 @@ export async function startRefusedContainers(
   const idle = await readIdleContainers(engine, signal);
   if (!idle.ok) return false;
   const candidates = idle.value.containers.filter(shouldRestart);
-  const outcomes: Outcome[] = [];
-  for (const container of candidates.filter(({ error }) => isRefusal(error)))
-    outcomes.push(await start(engine, container, log, signal));
+  const outcomes: StartOutcome[] = [];
+  for (const container of candidates.filter(({ error }) => isRetryableDriverError(error)))
+    outcomes.push(await tryStartContainer(engine, container, log, signal));
   // Also start containers that share another's network. They fail even if the other only had to wait for its address.
-  for (const container of candidates.filter(({ error }) => parentStopped.test(error))) {
+  for (const container of candidates.filter(({ error }) => parentStoppedPattern.test(error))) {
     const parentRuns = await runsOnHedgerow(
       engine,
       container.networkMode.replace('container:', ''),
       signal,
     );
     if (!parentRuns.ok) outcomes.push('later');
-    else if (parentRuns.value) outcomes.push(await start(engine, container, log, signal));
+    else if (parentRuns.value)
+      outcomes.push(await tryStartContainer(engine, container, log, signal));
   }
   return idle.value.isComplete && !outcomes.includes('later');
 }
@@ -80,12 +81,12 @@ async function runsOnHedgerow(
   return ok(false);
 }
 
-async function start(
+async function tryStartContainer(
   engine: string,
   { id, name }: Container,
   log: StartLog,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<StartOutcome> {
   // Read the container again, because the user may have changed it while earlier ones were starting.
   const current = await readContainer(engine, id, signal);
   if (!current.ok) return 'later';
@@ -97,7 +98,7 @@ async function start(
   }
   const { code, message } = started.error;
   if (code === 'engine') return 'later';
-  if (isRefusal(message)) {
+  if (isRetryableDriverError(message)) {
     log.logWaiting(name, message);
     return 'later';
   }

@@ -42,8 +42,10 @@ export function openReservations(path: string): Result<Reservations> {
     return known.length > 0 ? known : [address];
   });
   function replace(next: string[]): Result<undefined> {
-    const first = write(entriesPath, new Set(next));
-    const written = first.ok ? write(path, new Set(next.map(addressOf))) : first;
+    const entriesWritten = writeLines(entriesPath, new Set(next));
+    const written = entriesWritten.ok
+      ? writeLines(path, new Set(next.map(addressOf)))
+      : entriesWritten;
     if (written.ok) entries = next;
     return written;
   }
@@ -82,7 +84,7 @@ function readAddresses(path: string): Result<readonly string[]> {
 }
 
 /** Replaces the file atomically and durably. */
-function write(path: string, lines: ReadonlySet<string>): Result<undefined> {
+function writeLines(path: string, lines: ReadonlySet<string>): Result<undefined> {
   try {
     mkdirDurably(dirname(path), 0o700);
     const text = [...lines].map((address) => `${address}\n`).join('');

@@ -21,7 +21,7 @@ export function callDriver(socketPath: string, name: string, body?: object): Pro
 }
 
 /** Bodies as dockerd writes them. */
-export const bodies = {
+export const requestBodies = {
   pool: (Pool: string, SubPool = ''): object => {
     return { AddressSpace: 'docker', Pool, SubPool, Options: {}, V6: Pool.includes(':') };
   },

@@ -27,7 +27,14 @@ import { inspectMachine, type Machine } from './machine.ts';
 import { evidenceFromFiles, otherNetworks, writeRecord } from './otherNetworks.ts';
 import { isInPrefixes, isReserved, planSteps, poolOf } from './plan.ts';
 import { allowedSpans, checkPoolFit, poolAdvice } from './poolFit.ts';
-import type { Foreign, ImportSite, Plan, PoolRange, Source, Step } from './types.ts';
+import type {
+  ForeignLease,
+  ImportPlan,
+  ImportSite,
+  ImportSource,
+  PoolRange,
+  Step,
+} from './types.ts';
 
 /** What one run of `hedgerow import` has read about this node, its cluster and Docker. */
 interface ImportContext {
@@ -41,7 +48,7 @@ interface ImportContext {
  * Returns a Docker network as the source of an import. Codes of its `plan`: `engine`, `unknown`, `other-ipam`, `blind`,
  * `io`, and those of `callAgent`.
  */
-export function dockerSource(site: ImportSite, engine: string, name: string): Source {
+export function dockerSource(site: ImportSite, engine: string, name: string): ImportSource {
   return {
     ranges: 'unknown',
     async plan() {
@@ -60,7 +67,7 @@ export function dockerSource(site: ImportSite, engine: string, name: string): So
       const driverText = `Network ${name} uses the IPAM driver "${found.value.driver}"`;
       return refuse('other-ipam', `${driverText}; only Docker's default driver can be imported.`);
     },
-    saveUndoData: ({ ranges }) => writeRecord(site, recordPath(site, name), ranges),
+    saveUndoData: ({ ranges }) => writeRecord(site, dockerImportRecordPath(site, name), ranges),
   };
 }
 
@@ -85,12 +92,12 @@ async function readContext(site: ImportSite, engine: string): Promise<Result<Imp
  * Returns the fields of an import plan that give this Docker network's name and ranges, and list the other networks
  * that allocate in those ranges.
  */
-function rangeFields(
+function planRangeFields(
   site: ImportSite,
   name: string,
   ranges: readonly PoolRange[],
   { cluster, networks }: ImportContext,
-): Pick<Plan, 'ranges' | 'names' | 'otherNetworks'> {
+): Pick<ImportPlan, 'ranges' | 'names' | 'otherNetworks'> {
   const candidates = [...networks]
     .filter(([other, { driver }]) => other !== name && driver === 'default')
     .map(([other, { space }]) => ({
@@ -117,7 +124,7 @@ async function planRemovedNetwork(
   name: string,
   ranges: readonly PoolRange[],
   context: ImportContext,
-): Promise<Result<Plan>> {
+): Promise<Result<ImportPlan>> {
   const { allocator, cluster, machine, networks } = context;
   const [listed, runPaths] = [allocator.list(), currentRunPaths(site)];
   if (!listed.ok) return listed;
@@ -139,7 +146,7 @@ async function planRemovedNetwork(
     return [{ ...attachment, address, pool, network: 'docker', netns: '', state: 'gone', reason }];
   });
   return ok({
-    ...rangeFields(site, name, ranges, context),
+    ...planRangeFields(site, name, ranges, context),
     steps,
     objections: [],
     exclusions: [],
@@ -153,7 +160,7 @@ function planNetwork(
   name: string,
   old: DockerNetwork,
   context: ImportContext,
-): Plan {
+): ImportPlan {
   const { allocator, cluster, machine } = context;
   const { subnets, space } = old;
   const leases = old.endpoints.map(leaseFromEndpoint);
@@ -176,7 +183,7 @@ function planNetwork(
     return holder.ok && holder.value !== undefined;
   });
   return {
-    ...rangeFields(site, name, rangesByPool(cluster, space), context),
+    ...planRangeFields(site, name, rangesByPool(cluster, space), context),
     steps: planSteps(facts, leases),
     exclusions,
     duplicates: [...duplicates.values()],
@@ -241,21 +248,24 @@ export function leaseFromEndpoint({
   mac,
   id,
   name,
-}: DockerNetwork['endpoints'][number]): Foreign {
+}: DockerNetwork['endpoints'][number]): ForeignLease {
   const container = mac.replaceAll(':', '-') || id;
   // Each address of a container is an allocation of its own, because the driver releases them separately.
   const ifname = `import.${randomBytes(3).toString('hex')}`;
   return { address, name, network: 'docker', container, interface: ifname };
 }
 
-function missingExclusions(cluster: ClusterState, reserved: readonly string[]): Plan['exclusions'] {
+function missingExclusions(
+  cluster: ClusterState,
+  reserved: readonly string[],
+): ImportPlan['exclusions'] {
   return reserved.flatMap((address) => {
     const pool = poolOf(cluster, address);
     return pool === undefined || isReserved(pool, address) ? [] : [{ pool: pool.name, address }];
   });
 }
 
-function recordPath({ stateDir }: ImportSite, name: string): string {
+function dockerImportRecordPath({ stateDir }: ImportSite, name: string): string {
   return join(stateDir, 'docker-imports', `${encodeURIComponent(name)}.json`);
 }
 
@@ -264,7 +274,7 @@ export function rememberedRanges(
   site: ImportSite,
   name: string,
 ): Result<readonly PoolRange[] | undefined> {
-  const path = recordPath(site, name);
+  const path = dockerImportRecordPath(site, name);
   try {
     const ranges: readonly PoolRange[] = JSON.parse(readFileSync(path, 'utf8'));
     for (const { range } of ranges) range.forEach(prefixOf);

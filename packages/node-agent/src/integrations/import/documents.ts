@@ -5,11 +5,11 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { stringify } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { type InputKind, readInputText } from '../../support/inputFile.ts';
-import { badFile, type Fields, isFields } from './goJson.ts';
-import { type KeyPath, parseYaml, withScalar, type Yaml } from './kubectlYaml.ts';
+import { type Fields, isFields, refuseBadFile } from './goJson.ts';
+import { type KeyPath, parseYaml, withScalarReplaced, type Yaml } from './kubectlYaml.ts';
 
 /** One object in a JSON or YAML file that an import reads. */
-export interface Item {
+export interface DocumentItem {
   readonly fields: Fields;
   /** The text of the whole file with this item's `spec.config` replaced. */
   withConfig(config: string): string;
@@ -17,7 +17,7 @@ export interface Item {
 
 /** The objects of a file, with Kubernetes lists unpacked. */
 export interface Documents {
-  readonly items: readonly Item[];
+  readonly items: readonly DocumentItem[];
   readonly isJson: boolean;
 }
 
@@ -51,16 +51,19 @@ export function readDocuments(path: string, kind: InputKind): Result<Documents> 
   const isJson = json?.ok === true;
   const parsed = isJson ? json : parseYamlFallback(path, text.value, json);
   if (!parsed.ok) return parsed;
-  const items: Item[] = [];
+  const items: DocumentItem[] = [];
   for (const { value, replaced } of parsed.value) {
     if (isFields(value) && isFields(value['metadata']) && value['metadata']['continue'])
-      return badFile(path, 'it is one page of a longer list: save the whole list with kubectl');
+      return refuseBadFile(
+        path,
+        'it is one page of a longer list: save the whole list with kubectl',
+      );
     for (const [keys, fields] of unpackList(value)) {
-      if (!isFields(fields)) return badFile(path, 'it must contain JSON or YAML objects');
+      if (!isFields(fields)) return refuseBadFile(path, 'it must contain JSON or YAML objects');
       items.push({ fields, withConfig: (config) => replaced([...keys, 'spec', 'config'], config) });
     }
   }
-  return parsed.value.length > 0 ? ok({ items, isJson }) : badFile(path, 'it is empty');
+  return parsed.value.length > 0 ? ok({ items, isJson }) : refuseBadFile(path, 'it is empty');
 }
 
 function unpackList(value: unknown): readonly (readonly [KeyPath, unknown])[] {
@@ -75,7 +78,7 @@ export function parseJson(path: string, text: string): Result<unknown> {
   try {
     return ok(JSON.parse(text));
   } catch (error) {
-    return badFile(
+    return refuseBadFile(
       path,
       `it is not valid JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`,
     );
@@ -133,7 +136,7 @@ function fromYaml(path: string, text: string): Result<readonly ParsedDocument[]>
       const replaced: ParsedDocument['replaced'] = (keys, replacement) => {
         const edited = /^\s*{/.test(text)
           ? undefined
-          : withScalar(yaml, document, keys, replacement);
+          : withScalarReplaced(yaml, document, keys, replacement);
         const singleLine = replacement.trim().replaceAll(/\n */g, ' ');
         if (edited && hasValues(edited, replaceAt(values, [at, ...keys], singleLine)))
           return edited;
@@ -164,5 +167,5 @@ function hasValues(text: string, values: unknown): boolean {
 }
 
 function invalidYamlRefusal(path: string, { message }: Error): Result<never> {
-  return badFile(path, `it is neither JSON nor YAML: ${message.replace(/:?\n.*/s, '')}`);
+  return refuseBadFile(path, `it is neither JSON nor YAML: ${message.replace(/:?\n.*/s, '')}`);
 }

@@ -10,7 +10,7 @@ import { migrationOf, readCluster } from './fence.ts';
 import type { Machine } from './machine.ts';
 import { isInPrefixes } from './plan.ts';
 import { findCacheEntry } from './runtimeCache.ts';
-import type { Foreign, ImportSite, Plan, Step } from './types.ts';
+import type { ForeignLease, ImportPlan, ImportSite, Step } from './types.ts';
 
 /**
  * Returns a message for each address that two containers have, according to this machine's namespaces and the old
@@ -18,8 +18,8 @@ import type { Foreign, ImportSite, Plan, Step } from './types.ts';
  */
 export function localDuplicates(
   { allNetnsByAddress, cache }: Machine,
-  leases: readonly Foreign[],
-  otherLeases: readonly Foreign[] = [],
+  leases: readonly ForeignLease[],
+  otherLeases: readonly ForeignLease[] = [],
 ): ReadonlyMap<string, string> {
   const { inodeAt } = machineNamespaces;
   const found = new Map<string, string>();
@@ -54,7 +54,10 @@ export function localDuplicates(
 }
 
 /** Adds to the import plan the duplicates that other members' reports reveal among the addresses in use here. */
-export async function withRemoteDuplicates(site: ImportSite, plan: Plan): Promise<Plan> {
+export async function withRemoteDuplicates(
+  site: ImportSite,
+  plan: ImportPlan,
+): Promise<ImportPlan> {
   const live = plan.steps.filter(
     (step) => step.state !== 'gone' && !step.isUncertain && (step.container || step.netns),
   );

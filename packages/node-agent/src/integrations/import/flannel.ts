@@ -9,18 +9,18 @@ import { formatPrefix, type Prefix, sizeOf } from '@hedgerow/core/address';
 import * as z from 'zod';
 import { readText } from './documents.ts';
 import {
-  badFile,
-  cidr,
+  cidrSchema,
   type Fields,
-  goObject,
+  goObjectSchema,
   normalizeKeys,
   parseGoCidr,
   parseWithSchema,
+  refuseBadFile,
   stringSchema,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
 
-const plugin = goObject({
+const flannelPluginSchema = goObjectSchema({
   type: z.string(),
   name: z.string().optional(),
   cniVersion: z.string().optional(),
@@ -32,7 +32,7 @@ const plugin = goObject({
   runtimeConfig: z.unknown().optional(),
 });
 
-const networks = z
+const cidrListSchema = z
   .preprocess(
     (text) => String(text).split(','),
     z.array(stringSchema((text) => parseGoCidr(text)?.prefix, 'a CIDR')),
@@ -40,10 +40,10 @@ const networks = z
   .default([]);
 
 const envSchema = z.object({
-  FLANNEL_NETWORK: networks,
-  FLANNEL_IPV6_NETWORK: networks,
-  FLANNEL_SUBNET: cidr.optional(),
-  FLANNEL_IPV6_SUBNET: cidr.optional(),
+  FLANNEL_NETWORK: cidrListSchema,
+  FLANNEL_IPV6_NETWORK: cidrListSchema,
+  FLANNEL_SUBNET: cidrSchema.optional(),
+  FLANNEL_IPV6_SUBNET: cidrSchema.optional(),
   FLANNEL_MTU: stringSchema(
     (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
     'a number',
@@ -68,11 +68,11 @@ export function buildDelegateConfig(
   nodeSubnets: readonly Prefix[],
 ): Result<DelegateConfig> {
   const { path } = file;
-  const read = parseWithSchema(plugin, file.main, path, 'flannel');
+  const read = parseWithSchema(flannelPluginSchema, file.main, path, 'flannel');
   if (!read.ok) return read;
   const { subnetFile, delegate, capabilities, runtimeConfig } = read.value;
   if ('ipam' in delegate)
-    return badFile(path, 'flannel rejects delegate.ipam: write it beside delegate');
+    return refuseBadFile(path, 'flannel rejects delegate.ipam: write it beside delegate');
   const hasFile = existsSync(subnetFile);
   const env = readEnvironment(subnetFile, hasFile);
   if (!env.ok) return env;
@@ -81,7 +81,7 @@ export function buildDelegateConfig(
     ? [FLANNEL_SUBNET, FLANNEL_IPV6_SUBNET].flatMap((each) => each?.prefix ?? [])
     : nodeSubnets;
   if (subnets.length === 0)
-    return badFile(
+    return refuseBadFile(
       path,
       hasFile
         ? `flannel's ${subnetFile} has no FLANNEL_SUBNET`
@@ -89,15 +89,15 @@ export function buildDelegateConfig(
     );
   const tooSmallSubnet = hasFile ? subnets.find((each) => sizeOf(each) < 4n) : undefined;
   if (tooSmallSubnet !== undefined)
-    return badFile(
+    return refuseBadFile(
       subnetFile,
       `subnet ${formatPrefix(tooSmallSubnet)} is too small for host-local`,
     );
   if (hasFile && (mtu === undefined || FLANNEL_IPMASQ === undefined))
-    return badFile(path, `flannel's ${subnetFile} must have FLANNEL_MTU and FLANNEL_IPMASQ`);
+    return refuseBadFile(path, `flannel's ${subnetFile} must have FLANNEL_MTU and FLANNEL_IPMASQ`);
   const clusterSubnets = [...env.value.FLANNEL_NETWORK, ...env.value.FLANNEL_IPV6_NETWORK];
   const ipamFields = normalizeKeys(file.ipam, ['routes', 'ranges']);
-  if (!ipamFields.ok) return badFile(path, `ipam ${ipamFields.error.message}`);
+  if (!ipamFields.ok) return refuseBadFile(path, `ipam ${ipamFields.error.message}`);
   const routes = ipamFields.value['routes'] ?? [];
   const clusterRoutes = clusterSubnets.map((each) => ({ dst: formatPrefix(each) }));
   const ipam = {

@@ -18,7 +18,7 @@ import * as z from 'zod';
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** An address with a prefix length; host bits are allowed. */
-export interface HostPrefix {
+export interface AddressWithPrefix {
   readonly address: Address;
   readonly prefix: Prefix;
 }
@@ -49,7 +49,7 @@ export function normalizeKeys(fields: Fields, names: readonly string[]): Result<
 }
 
 /** Returns a schema for an object that accepts only these keys, in any letter case. */
-export function goObject<Shape extends z.ZodRawShape>(
+export function goObjectSchema<Shape extends z.ZodRawShape>(
   shape: Shape,
 ): z.ZodType<z.output<z.ZodObject<Shape>>> {
   return z.preprocess((value, context) => {
@@ -81,11 +81,11 @@ export function parseWithSchema<T>(
     if (issue.code !== 'invalid_type') return `${keyOf()} ${issue.message}`.trim();
     return `${keyOf() || 'its content'} must be a JSON ${issue.expected}`;
   });
-  return badFile(path, lines.join('; '));
+  return refuseBadFile(path, lines.join('; '));
 }
 
 /** The refusal of a file that import cannot use. */
-export function badFile(path: string, why: string): Result<never> {
+export function refuseBadFile(path: string, why: string): Result<never> {
   return refuse('input', `${path}: ${why}. Nothing was changed.`);
 }
 
@@ -97,7 +97,7 @@ export function parseGoAddress(text: string): Address | undefined {
 }
 
 /** `ADDRESS/LENGTH`, read like `parseGoAddress`. */
-export function parseGoCidr(text: string): HostPrefix | undefined {
+export function parseGoCidr(text: string): AddressWithPrefix | undefined {
   const [, head = '', length] = /^([^/]+)\/(\d+)$/.exec(text) ?? [];
   const address = parseGoAddress(head);
   if (address === undefined || Number(length) > bitsOf(address.family)) return undefined;
@@ -126,18 +126,21 @@ export function emptyAsAbsent<T>(schema: z.ZodType<T>): z.ZodOptional<z.ZodType<
 }
 
 /** An address that may be missing. */
-export const optionalAddress: z.ZodOptional<z.ZodType<Address | undefined>> = emptyAsAbsent(
+export const optionalAddressSchema: z.ZodOptional<z.ZodType<Address | undefined>> = emptyAsAbsent(
   stringSchema(parseGoAddress, 'an IP address'),
 );
 
 /** An address with a prefix length. */
-export const cidr: z.ZodType<HostPrefix> = stringSchema(parseGoCidr, 'a CIDR such as 192.0.2.0/24');
+export const cidrSchema: z.ZodType<AddressWithPrefix> = stringSchema(
+  parseGoCidr,
+  'a CIDR such as 192.0.2.0/24',
+);
 
 /** `routes` of the CNI specification, in the spelling that hedgerow-ipam reads. */
-export const routeList: z.ZodType<readonly Fields[]> = z.array(
-  goObject({
-    dst: cidr,
-    gw: optionalAddress,
+export const routeListSchema: z.ZodType<readonly Fields[]> = z.array(
+  goObjectSchema({
+    dst: cidrSchema,
+    gw: optionalAddressSchema,
     mtu: z.int().optional(),
     advmss: z.int().optional(),
     priority: z.int().optional(),

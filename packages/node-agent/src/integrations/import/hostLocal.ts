@@ -20,47 +20,47 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { readText } from './documents.ts';
 import {
-  badFile,
   type Fields,
-  goObject,
+  goObjectSchema,
   isFields,
-  optionalAddress,
+  optionalAddressSchema,
   parseGoAddress,
   parseGoCidr,
   parseWithSchema,
-  routeList,
+  refuseBadFile,
+  routeListSchema,
   stringOrEmpty,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
-import { type Leases, offsetAddress, type Range, type Settings } from './ranges.ts';
-import type { Foreign } from './types.ts';
+import { type Leases, type OldIpamSettings, offsetAddress, type SubnetRange } from './ranges.ts';
+import type { ForeignLease } from './types.ts';
 
 const defaultDataDir = '/var/lib/cni/networks';
 
 const rangeShape = {
   subnet: z.string().optional(),
-  rangeStart: optionalAddress,
-  rangeEnd: optionalAddress,
-  gateway: optionalAddress,
+  rangeStart: optionalAddressSchema,
+  rangeEnd: optionalAddressSchema,
+  gateway: optionalAddressSchema,
 };
 
-const rangeSets = z
-  .array(z.array(goObject(rangeShape)).min(1, 'is an empty set of ranges'))
+const rangeSetsSchema = z
+  .array(z.array(goObjectSchema(rangeShape)).min(1, 'is an empty set of ranges'))
   .default([]);
 
-const ipamSchema = goObject({
+const ipamSchema = goObjectSchema({
   ...rangeShape,
   type: z.string(),
   name: z.string().optional(),
-  ranges: rangeSets,
-  routes: routeList.default([]),
+  ranges: rangeSetsSchema,
+  routes: routeListSchema.default([]),
   dataDir: z.string().optional(),
   resolvConf: z.string().optional(),
   dns: z.unknown().optional(),
 });
 
-type RawRange = z.output<typeof rangeSets>[number][number];
-type Source = Pick<NetworkFile, 'path' | 'ipam' | 'main'>;
+type RawRange = z.output<typeof rangeSetsSchema>[number][number];
+type HostLocalFile = Pick<NetworkFile, 'path' | 'ipam' | 'main'>;
 
 /** The lease directory of a network. */
 export function hostLocalFolder({ name, ipam }: Pick<NetworkFile, 'name' | 'ipam'>): string {
@@ -71,7 +71,7 @@ export function hostLocalFolder({ name, ipam }: Pick<NetworkFile, 'name' | 'ipam
 }
 
 /** The content of a host-local lease file: the container id and the interface. Before 0.8 it had only the id. */
-export function leaseFileText({ container, interface: ifname }: Foreign): string {
+export function leaseFileText({ container, interface: ifname }: ForeignLease): string {
   return `${container}\r\n${ifname}`;
 }
 
@@ -80,7 +80,7 @@ export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<
   const directory = hostLocalFolder(file);
   const names = readIfExists(directory, () => readdirSync(directory));
   if (!names.ok) return names;
-  const leases: Foreign[] = [];
+  const leases: ForeignLease[] = [];
   const notes: string[] = [];
   for (const name of names.value ?? []) {
     const path = join(directory, name);
@@ -117,7 +117,10 @@ function readIfExists<T>(path: string, read: () => T): Result<T | undefined> {
 /**
  * Interprets a network file as host-local does. `nodeSubnets`: this node's subnets, if the file omits them. Code: `input`.
  */
-export function hostLocalSettings(file: Source, nodeSubnets: readonly Prefix[]): Result<Settings> {
+export function hostLocalSettings(
+  file: HostLocalFile,
+  nodeSubnets: readonly Prefix[],
+): Result<OldIpamSettings> {
   const { path } = file;
   const read = parseWithSchema(ipamSchema, file.ipam, path, 'ipam');
   if (!read.ok) return read;
@@ -126,7 +129,7 @@ export function hostLocalSettings(file: Source, nodeSubnets: readonly Prefix[]):
   if (!runtimeSets.ok) return runtimeSets;
   const raw = [...runtimeSets.value, ...(subnet === undefined ? [] : [[read.value]]), ...ranges];
   if (raw.length === 0)
-    return badFile(
+    return refuseBadFile(
       path,
       'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this host\'s subnet with --subnet',
     );
@@ -151,48 +154,53 @@ export function hostLocalSettings(file: Source, nodeSubnets: readonly Prefix[]):
 
 /** Returns the ranges that the runtime passes as `ipRanges`. host-local puts them before the ranges of `ipam`. */
 function runtimeRanges(
-  { path, main }: Source,
+  { path, main }: HostLocalFile,
   nodeSubnets: readonly Prefix[],
 ): Result<readonly (readonly RawRange[])[]> {
   const { capabilities, runtimeConfig } = main;
   if (isFields(capabilities) && capabilities['ipRanges'] === true && nodeSubnets.length > 0)
     return ok(nodeSubnets.map((prefix) => [{ subnet: formatPrefix(prefix) }]));
   const inlineRanges = isFields(runtimeConfig) ? runtimeConfig['ipRanges'] : undefined;
-  return parseWithSchema(rangeSets, inlineRanges ?? undefined, path, 'runtimeConfig.ipRanges');
+  return parseWithSchema(
+    rangeSetsSchema,
+    inlineRanges ?? undefined,
+    path,
+    'runtimeConfig.ipRanges',
+  );
 }
 
 function parseRangeSets(
   path: string,
   raw: readonly (readonly RawRange[])[],
   nodeSubnets: readonly Prefix[],
-): Result<Settings['sets']> {
-  const sets: Range[][] = [];
+): Result<OldIpamSettings['sets']> {
+  const sets: SubnetRange[][] = [];
   for (const each of raw) {
-    const set: Range[] = [];
+    const set: SubnetRange[] = [];
     sets.push(set);
     for (const one of each) {
       const range = rangeOf(one, nodeSubnets);
-      if (!range.ok) return badFile(path, range.error.message);
+      if (!range.ok) return refuseBadFile(path, range.error.message);
       const { subnet, first, last } = range.value;
       const text = `${formatAddress(first)}-${formatAddress(last)}`;
       if (set.some((other) => other.subnet.family !== subnet.family))
-        return badFile(
+        return refuseBadFile(
           path,
           `the range ${text} shares a set with the other address family, which host-local rejects`,
         );
-      const overlapsRange = (other: Range): boolean =>
+      const overlapsRange = (other: SubnetRange): boolean =>
         other.subnet.family === subnet.family &&
         other.first.value <= last.value &&
         first.value <= other.last.value;
       if (sets.flat().some(overlapsRange))
-        return badFile(path, `the range ${text} overlaps another, which host-local rejects`);
+        return refuseBadFile(path, `the range ${text} overlaps another, which host-local rejects`);
       set.push(range.value);
     }
   }
   return ok(sets);
 }
 
-function rangeOf(raw: RawRange, nodeSubnets: readonly Prefix[]): Result<Range> {
+function rangeOf(raw: RawRange, nodeSubnets: readonly Prefix[]): Result<SubnetRange> {
   const found = subnetOf(raw.subnet ?? '', nodeSubnets);
   if (!found.ok) return found;
   const subnet = found.value;

@@ -10,28 +10,31 @@ import {
 } from '@hedgerow/core/address';
 import * as z from 'zod';
 import { readDocuments } from './documents.ts';
-import { badFile, cidr, goObject, isFields, parseWithSchema } from './goJson.ts';
+import { cidrSchema, goObjectSchema, isFields, parseWithSchema, refuseBadFile } from './goJson.ts';
 import { type Leases, offsetAddress } from './ranges.ts';
-import type { Foreign } from './types.ts';
+import type { ForeignLease } from './types.ts';
 import type { PoolNaming } from './whereabouts.ts';
 
 const dumpCommand = 'kubectl get ippools.whereabouts.cni.cncf.io -A -o json';
 
 /** Other objects of whereabouts, which repeat what the IPPools say. */
-const redundantKinds: readonly unknown[] = ['OverlappingRangeIPReservation', 'NodeSlicePool'];
+const redundantObjectKinds: readonly unknown[] = ['OverlappingRangeIPReservation', 'NodeSlicePool'];
 
-const allocation = goObject({
+const allocationSchema = goObjectSchema({
   id: z.string().default(''),
   podref: z.string().default(''),
   ifname: z.string().default(''),
 });
 
-const ipPool = z.object({
+const ipPoolSchema = z.object({
   metadata: z.object({ name: z.string().optional() }).nullish(),
-  spec: goObject({ range: cidr, allocations: z.record(z.string(), allocation).default({}) }),
+  spec: goObjectSchema({
+    range: cidrSchema,
+    allocations: z.record(z.string(), allocationSchema).default({}),
+  }),
 });
 
-type IpPool = z.output<typeof ipPool>;
+type IpPool = z.output<typeof ipPoolSchema>;
 
 /** The network whose allocations are wanted. */
 interface TargetNetwork {
@@ -54,7 +57,7 @@ export function readIpPools(path: string, target: TargetNetwork): Result<Leases>
   const own = pools.filter((pool) => subnets.some((subnet) => isPoolOf(subnet, pool)));
   const nameOf = ({ metadata, spec }: IpPool): string =>
     metadata?.name ?? formatPrefix(spec.range.prefix);
-  const [leases, otherLeases]: [Foreign[], Foreign[]] = [[], []];
+  const [leases, otherLeases]: [ForeignLease[], ForeignLease[]] = [[], []];
   for (const pool of overlapping) {
     const found = allocationsIn(path, pool, target);
     if (!found.ok) return found;
@@ -63,14 +66,23 @@ export function readIpPools(path: string, target: TargetNetwork): Result<Leases>
       if (!own.includes(pool)) otherLeases.push({ ...each, network: nameOf(pool) });
     }
   }
-  const isFound = subnets.every((subnet) => pools.some((pool) => isPoolOf(subnet, pool)));
+  const hasPoolForEachSubnet = subnets.every((subnet) =>
+    pools.some((pool) => isPoolOf(subnet, pool)),
+  );
   const notes = overlapping
     .filter((pool) => !pools.includes(pool))
     .map(
       ({ metadata }) =>
         `IPPool ${metadata?.name} overlaps this network but has another network_name, and is skipped`,
     );
-  return ok({ entries: leases, otherLeases, ipPools: own.map(nameOf), isFound, path, notes });
+  return ok({
+    entries: leases,
+    otherLeases,
+    ipPools: own.map(nameOf),
+    isFound: hasPoolForEachSubnet,
+    path,
+    notes,
+  });
 }
 
 function readPoolDump(path: string): Result<readonly IpPool[]> {
@@ -79,13 +91,13 @@ function readPoolDump(path: string): Result<readonly IpPool[]> {
   const pools: IpPool[] = [];
   for (const [at, { fields }] of read.value.items.entries()) {
     const { kind = 'IPPool', spec } = fields;
-    if (redundantKinds.includes(kind)) continue;
+    if (redundantObjectKinds.includes(kind)) continue;
     if (kind !== 'IPPool' || !isFields(spec) || 'cidr' in spec)
-      return badFile(
+      return refuseBadFile(
         path,
         `object ${at + 1} is not an IPPool of whereabouts: save the output of \`${dumpCommand}\``,
       );
-    const pool = parseWithSchema(ipPool, fields, `${path}, IPPool ${at + 1}`, '');
+    const pool = parseWithSchema(ipPoolSchema, fields, `${path}, IPPool ${at + 1}`, '');
     if (!pool.ok) return pool;
     pools.push(pool.value);
   }
@@ -113,14 +125,14 @@ function allocationsIn(
   path: string,
   { spec }: IpPool,
   { network, subnets }: TargetNetwork,
-): Result<readonly Foreign[]> {
-  const leases: Foreign[] = [];
+): Result<readonly ForeignLease[]> {
+  const leases: ForeignLease[] = [];
   for (const [offset, { id, podref, ifname }] of Object.entries(spec.allocations)) {
     const address = /^\d+$/.test(offset)
       ? offsetAddress(spec.range.address, BigInt(offset))
       : undefined;
     if (address === undefined || !contains(spec.range.prefix, address))
-      return badFile(
+      return refuseBadFile(
         path,
         `the allocation ${JSON.stringify(offset)} is not an offset in the IPPool of ${formatAddress(spec.range.address)}`,
       );

@@ -44,7 +44,7 @@ function errorOf({ documents }: Yaml): Error | undefined {
 function fixIndentation(document: string): string {
   let text = document;
   for (let [work, last] = [0, -1]; work < maxScannedChars; work += text.length) {
-    const earlyEnd = firstEarlyEnd(text);
+    const earlyEnd = findUnderindentedLine(text);
     if (earlyEnd === undefined || earlyEnd.line <= last) break;
     last = earlyEnd.line;
     text = `${text.slice(0, earlyEnd.line)}${' '.repeat(earlyEnd.column + 1)}${text.slice(earlyEnd.line)}`;
@@ -56,7 +56,7 @@ function fixIndentation(document: string): string {
  * Finds the first line at which the YAML lexer ends a quoted scalar or flow collection too early. Returns the line's
  * offset, and the column at which the scalar or collection began.
  */
-function firstEarlyEnd(text: string): { line: number; column: number } | undefined {
+function findUnderindentedLine(text: string): { line: number; column: number } | undefined {
   const lineOf = (at: number): number => text.lastIndexOf('\n', at) + 1;
   let [at, openColumn, isPlain] = [0, 0, false];
   for (const token of new Lexer().lex(text)) {
@@ -68,13 +68,13 @@ function firstEarlyEnd(text: string): { line: number; column: number } | undefin
     if (type === 'flow-map-start' || type === 'flow-seq-start')
       openColumn = Math.max(openColumn, column);
     at += token.length;
-    if (type?.endsWith('quoted-scalar') && !isClosed(token))
+    if (type?.endsWith('quoted-scalar') && !hasClosingQuote(token))
       return text[at] === '\n' ? { line: at + 1, column } : undefined;
   }
   return undefined;
 }
 
-function isClosed(quoted: string): boolean {
+function hasClosingQuote(quoted: string): boolean {
   const inner = quoted.slice(1).replaceAll(quoted.startsWith("'") ? /''/g : /\\./gs, '');
   return inner.endsWith(quoted.charAt(0));
 }
@@ -83,7 +83,7 @@ function isClosed(quoted: string): boolean {
  * Returns the YAML text with the scalar at `keys` replaced by `replacement`, or undefined if there is no scalar. The new scalar
  * is quoted, so a YAML parser reads its line breaks as spaces.
  */
-export function withScalar(
+export function withScalarReplaced(
   { text }: Yaml,
   document: Document,
   keys: KeyPath,

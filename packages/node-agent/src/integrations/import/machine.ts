@@ -13,7 +13,7 @@ import {
   scanAddresses,
 } from '../../host/leaks/index.ts';
 import { findCacheEntry, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
-import type { Foreign, Step } from './types.ts';
+import type { ForeignLease, Step } from './types.ts';
 
 /** A snapshot of this machine's containers and their addresses. */
 export interface Machine {
@@ -30,7 +30,7 @@ export interface Machine {
  * machine.
  */
 export type SandboxLocator = (
-  lease: Foreign,
+  lease: ForeignLease,
 ) => Required<Pick<Step, 'sandboxes'>> & Pick<Step, 'isUncertain'>;
 
 /** Takes a snapshot of this machine's containers and their addresses. Code: `blind`. */
@@ -56,7 +56,7 @@ export async function inspectMachine(): Promise<Result<Machine>> {
  */
 export function createSandboxLocator(
   { netnsByAddress, sandboxes, cache }: Machine,
-  leases: readonly Foreign[],
+  leases: readonly ForeignLease[],
   allocator: Pick<Allocator, 'holder'>,
   namespaces: Pick<typeof machineNamespaces, 'inodeAt' | 'isAbsent'> = machineNamespaces,
 ): SandboxLocator {

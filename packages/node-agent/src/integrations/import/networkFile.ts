@@ -6,8 +6,8 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkNetworkName } from '@hedgerow/core/claims';
-import { type Item, jsonText, parseJson, readDocuments } from './documents.ts';
-import { badFile, type Fields, isFields, normalizeKeys, stringOrEmpty } from './goJson.ts';
+import { type DocumentItem, jsonText, parseJson, readDocuments } from './documents.ts';
+import { type Fields, isFields, normalizeKeys, refuseBadFile, stringOrEmpty } from './goJson.ts';
 import { withoutServerFields } from './serverFields.ts';
 
 /** A network whose IPAM plugin is to be replaced. */
@@ -28,15 +28,15 @@ export interface NetworkFile {
 }
 
 /** A network configuration, with the Kubernetes object that contains it, if any. */
-interface Config {
+interface NetworkConfig {
   readonly value: unknown;
   /** The name of a network whose configuration has none. */
   readonly name: string | undefined;
-  readonly object?: Item;
+  readonly object?: DocumentItem;
 }
 
 /** The keys that import or hedgerow-ipam read, outside `ipam`. */
-const keys = [
+const knownConfigKeys = [
   'name',
   'cniVersion',
   'plugins',
@@ -53,7 +53,7 @@ const keys = [
  */
 function readNetworkFile(path: string, type: string, name?: string): Result<NetworkFile> {
   const config = readConfig(path, name);
-  return config.ok ? networkOf(path, config.value, type) : config;
+  return config.ok ? networkFileOf(path, config.value, type) : config;
 }
 
 /** One of the networks of a file. `label` and `name` are '' if it has none. */
@@ -87,12 +87,12 @@ export function readNetworks(path: string): Result<readonly ListedNetwork[]> {
     const name = stringOrEmpty(isFields(value) && value['name']) || (names[0] ?? '');
     const whole = { value, name: names[0], ...(isObject && { object: item }) };
     const label = names.at(-1) ?? name;
-    return [{ label, name, isObject, config, read: (type) => networkOf(path, whole, type) }];
+    return [{ label, name, isObject, config, read: (type) => networkFileOf(path, whole, type) }];
   });
   return ok(networks);
 }
 
-function networkOf(path: string, config: Config, type: string): Result<NetworkFile> {
+function networkFileOf(path: string, config: NetworkConfig, type: string): Result<NetworkFile> {
   const { value, object } = config;
   const topLevel = normalizeConfig(path, value);
   if (!topLevel.ok) return topLevel;
@@ -127,10 +127,10 @@ function networkOf(path: string, config: Config, type: string): Result<NetworkFi
 
 function normalizeConfig(path: string, value: unknown): Result<Fields> {
   if (!isFields(value))
-    return badFile(path, 'a network and each of its plugins must be a JSON object');
-  const fields = normalizeKeys(value, keys);
+    return refuseBadFile(path, 'a network and each of its plugins must be a JSON object');
+  const fields = normalizeKeys(value, knownConfigKeys);
   const whole = fields.ok ? normalizeKeysAlong(fields.value, ['args', 'cni', 'ips']) : fields;
-  return whole.ok ? whole : badFile(path, `it ${whole.error.message}`);
+  return whole.ok ? whole : refuseBadFile(path, `it ${whole.error.message}`);
 }
 
 function normalizeKeysAlong(
@@ -144,18 +144,18 @@ function normalizeKeysAlong(
   return inner.ok ? ok({ ...outer.value, [key]: inner.value }) : inner;
 }
 
-function nameOf(path: string, own: string, { name, object }: Config): Result<string> {
+function nameOf(path: string, own: string, { name, object }: NetworkConfig): Result<string> {
   if (own !== '' && object === undefined && name !== undefined && name !== own)
-    return badFile(path, `the network is named ${own}, not ${name}: omit --network`);
+    return refuseBadFile(path, `the network is named ${own}, not ${name}: omit --network`);
   if (own === '' && name === undefined) {
     const advice = 'pass the metadata.name of its NetworkAttachmentDefinition with --network';
-    return badFile(path, `the network has no "name": ${advice}, or import the whole object`);
+    return refuseBadFile(path, `the network has no "name": ${advice}, or import the whole object`);
   }
   const checked = checkNetworkName(own || (name ?? ''));
-  return checked.ok ? checked : badFile(path, checked.error.message);
+  return checked.ok ? checked : refuseBadFile(path, checked.error.message);
 }
 
-function readConfig(path: string, name: string | undefined): Result<Config> {
+function readConfig(path: string, name: string | undefined): Result<NetworkConfig> {
   const read = readDocuments(path, 'network file');
   if (!read.ok) return read;
   const { items, isJson } = read.value;
@@ -164,18 +164,24 @@ function readConfig(path: string, name: string | undefined): Result<Config> {
     const [only] = items;
     if (isJson && items.length === 1 && only?.fields['kind'] === undefined)
       return ok({ value: only?.fields, name });
-    return badFile(path, 'it is neither a CNI network in JSON nor a NetworkAttachmentDefinition');
+    return refuseBadFile(
+      path,
+      'it is neither a CNI network in JSON nor a NetworkAttachmentDefinition',
+    );
   }
   const chosen = objects.filter((each) => name === undefined || namesOf(each).includes(name));
   const [object] = chosen;
   if (object === undefined || chosen.length > 1) {
     const all = objects.map((each) => namesOf(each).at(-1)).join(', ');
-    return badFile(path, `select one NetworkAttachmentDefinition with --network: it has ${all}`);
+    return refuseBadFile(
+      path,
+      `select one NetworkAttachmentDefinition with --network: it has ${all}`,
+    );
   }
   const { spec } = object.fields;
   const text = stringOrEmpty(isFields(spec) ? spec['config'] : '');
   if (text.trim() === '')
-    return badFile(
+    return refuseBadFile(
       path,
       'spec.config is not a string of JSON: if Multus reads this network from a file on each host, import that file',
     );
@@ -184,7 +190,7 @@ function readConfig(path: string, name: string | undefined): Result<Config> {
 }
 
 /** Returns the names that select a Kubernetes object: `NAME`, and `NAMESPACE/NAME` if it has a namespace. */
-function namesOf({ fields: { metadata } }: Item): readonly string[] {
+function namesOf({ fields: { metadata } }: DocumentItem): readonly string[] {
   const { name, namespace } = isFields(metadata) ? metadata : ({} as Fields);
   if (typeof name !== 'string') return [];
   return typeof namespace === 'string' ? [name, `${namespace}/${name}`] : [name];
@@ -203,16 +209,16 @@ function findMainPlugin(
     const main = normalizeConfig(path, plugin);
     if (!main.ok) return main;
     const ipam = normalizeKeys(isFields(main.value['ipam']) ? main.value['ipam'] : {}, ['type']);
-    if (!ipam.ok) return badFile(path, `ipam ${ipam.error.message}`);
+    if (!ipam.ok) return refuseBadFile(path, `ipam ${ipam.error.message}`);
     // Default to host-local for flannel, which calls that plugin unless its file names another.
     const defaultIpam = main.value['type'] === 'flannel' ? { type: 'host-local' } : {};
     const whole: Fields = { ...defaultIpam, ...ipam.value };
     if (whole['type']) found.push({ at, main: main.value, ipam: whole });
   }
   const [first] = found;
-  if (first === undefined) return badFile(path, 'the network has no "ipam" with a "type"');
+  if (first === undefined) return refuseBadFile(path, 'the network has no "ipam" with a "type"');
   if (found.length > 1)
-    return badFile(
+    return refuseBadFile(
       path,
       `${found.length} plugins have an "ipam", and import replaces exactly one: make each a network of its own`,
     );

@@ -25,7 +25,7 @@ import { type Fields, isFields, parseGoAddress, stringOrEmpty } from './goJson.t
 import { isRewritable } from './networkFile.ts';
 import type { OldNetwork } from './oldNetwork.ts';
 import { checkPoolFit, poolAdvice } from './poolFit.ts';
-import { allocatablePrefixes, offsetAddress, type Range } from './ranges.ts';
+import { allocatablePrefixes, offsetAddress, type SubnetRange } from './ranges.ts';
 
 /** The rewritten network. */
 export interface NewNetwork {
@@ -41,7 +41,7 @@ export interface NewNetwork {
 }
 
 /** A range of the old allocator, with the pool that contains it. */
-interface PooledRange extends Range {
+interface PooledRange extends SubnetRange {
   readonly pool: OpenPoolInfo;
 }
 
@@ -59,7 +59,7 @@ const ipamOnlyKeys = [
 ];
 
 /** Matches the keys that hedgerow-ipam obeys next to the `ipam` section, where the old allocators ignore them. */
-const routingKey =
+const routingKeyPattern =
   /^((default[-_]?)?(gw|gateway|via|next[-_]?hop|router)[-_]?(ip|addr|address|v?[46])?|routes?)$/i;
 
 /** These CNI plugins are known to ignore the routing settings that hedgerow-ipam reads next to `ipam`. */
@@ -73,7 +73,7 @@ const standardPlugins: readonly unknown[] = [
 ];
 
 /** Builds the network's new file, without writing it. Codes: those of `Allocator.pools`. */
-export function newIpam(
+export function buildNewNetwork(
   allocator: Pick<Allocator, 'pools' | 'probe' | 'runDir'>,
   old: OldNetwork,
   cluster: Pick<ClusterState, 'pools' | 'members'>,
@@ -86,32 +86,32 @@ export function newIpam(
       return pool === undefined ? [] : [{ ...range, pool }];
     }),
   );
-  const widenedRanges = sets.flatMap((set) => (isWidened(old, set) ? set : []));
+  const widenedRanges = sets.flatMap((set) => (widensToWholePool(old, set) ? set : []));
   const exactRanges = sets.flat().filter((range) => !widenedRanges.includes(range));
-  const narrowedRanges = exactRanges.filter((range) => isNarrowed(range, exactRanges));
+  const narrowedRanges = exactRanges.filter((range) => usesPartOfSubnet(range, exactRanges));
   const exclude = mergePrefixes([
     ...unallocatedParts(exactRanges),
     ...widenedRanges.flatMap(reservedAddresses),
   ]);
   const ipam = withoutEmpty({
     type: 'hedgerow-ipam',
-    ...poolKeys(sets),
-    ...subnetKeys(exactRanges, narrowedRanges, widenedRanges.length > 0),
+    ...ipamPoolFields(sets),
+    ...ipamSubnetFields(exactRanges, narrowedRanges, widenedRanges.length > 0),
     routes: old.routes,
     dns: old.dns,
-    staticAddresses: old.statics.map(staticEntry),
+    staticAddresses: old.statics.map(staticAddressEntry),
     exclude: exclude.map(formatPrefix),
     runDir: allocator.runDir === defaultRunDir ? undefined : allocator.runDir,
   });
-  const fits = sets.flatMap((set) => checkPoolFits(old, set, cluster));
-  const file = rewrite(old, ipam);
+  const poolFitFindings = sets.flatMap((set) => checkPoolFits(old, set, cluster));
+  const file = rewriteNetworkFile(old, ipam);
   const gateways = [
     ...exactRanges.map(({ gateway }) => gateway && formatAddress(gateway)),
     ...widenedRanges.map(({ pool }) => pool.gateway),
   ];
   const objections = [
     ...poolObjections(old, openPools.value, cluster),
-    ...fits.flatMap((fit) => fit.objections),
+    ...poolFitFindings.flatMap((fit) => fit.objections),
     ...rangeSetObjections(sets),
     ...sets.flatMap((set) => fallbackObjections(old, set)),
     ...fileObjections(old),
@@ -119,9 +119,9 @@ export function newIpam(
   const notes = [
     ...old.notes,
     ...file.notes,
-    ...widenedRanges.map(widenedNote),
+    ...widenedRanges.map(wholePoolNote),
     ...exactRanges.flatMap((range) => lostAddressNotes(allocator, range)),
-    ...fits.flatMap((fit) => fit.notes),
+    ...poolFitFindings.flatMap((fit) => fit.notes),
   ];
   return ok({
     ipam,
@@ -132,7 +132,7 @@ export function newIpam(
   });
 }
 
-function staticEntry({
+function staticAddressEntry({
   address: { address, prefix },
   gateway,
 }: OldNetwork['statics'][number]): Fields {
@@ -158,11 +158,11 @@ function checkPoolFits(
     pools.flatMap((pool) => {
       const own = set.filter((range) => range.pool.name === pool.name);
       if (own.length === 0) return [];
-      const space = isWidened(old, set)
+      const space = widensToWholePool(old, set)
         ? [prefixOf(pool.prefix)]
         : own.flatMap(allocatablePrefixes);
       const fit = checkPoolFit(pool, { space, mayRequest, hasFallback, nodes });
-      return space.length === 0 ? [] : isWidened(old, set) ? { ...fit, notes: [] } : fit;
+      return space.length === 0 ? [] : widensToWholePool(old, set) ? { ...fit, notes: [] } : fit;
     });
   return fits(fits(false).some(({ objections }) => objections.length === 0));
 }
@@ -172,7 +172,7 @@ function checkPoolFits(
  * The new configuration must therefore also name the subnet, or the network would use the space that the pool gains
  * when it grows.
  */
-function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
+function usesPartOfSubnet({ subnet }: SubnetRange, all: readonly SubnetRange[]): boolean {
   // Ignore an exclusion of only the subnet's last address, because whereabouts always skips it, even in IPv6.
   const last = hostPrefix(lastAddress(subnet));
   const own = all.filter((range) => overlaps(range.subnet, subnet));
@@ -190,7 +190,7 @@ function withoutEmpty(fields: Fields): Fields {
  * range and gateway, where the subnet only served to divide the addresses among nodes. Blocks do that now. Other
  * networks keep their subnet, because a link, a bridge or another program's routes depend on it.
  */
-function isWidened(
+function widensToWholePool(
   { source, file, routes }: OldNetwork,
   [range, ...others]: readonly PooledRange[],
 ): boolean {
@@ -216,7 +216,7 @@ function isWidened(
   );
 }
 
-function widenedNote({ subnet, pool }: PooledRange): string {
+function wholePoolNote({ subnet, pool }: PooledRange): string {
   return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between hosts must follow Hedgerow's blocks`;
 }
 
@@ -224,12 +224,14 @@ function widenedNote({ subnet, pool }: PooledRange): string {
  * Builds `ipam.pools` and `ipam.fallbackPools`. Each group of ranges in `sets` supplies one address: its first pool
  * goes into `pools`, and its other pools become the fallbacks.
  */
-function poolKeys(sets: readonly (readonly PooledRange[])[]): Fields {
+function ipamPoolFields(sets: readonly (readonly PooledRange[])[]): Fields {
   const names = sets.map((set) => [...new Set(set.map(({ pool }) => pool.name))]);
-  const chains = names.filter((each) => each.length > 1).map(([first, ...rest]) => [first, rest]);
+  const fallbackEntries = names
+    .filter((each) => each.length > 1)
+    .map(([first, ...rest]) => [first, rest]);
   return {
     pools: names.flatMap(([first]) => first ?? []),
-    fallbackPools: Object.fromEntries(chains),
+    fallbackPools: Object.fromEntries(fallbackEntries),
   };
 }
 
@@ -237,12 +239,13 @@ function poolKeys(sets: readonly (readonly PooledRange[])[]): Fields {
  * Returns the fewest keys of `ipam` that give each range its prefix length and gateway: no key, `gateway`, or
  * `subnets`.
  */
-function subnetKeys(
+function ipamSubnetFields(
   ranges: readonly PooledRange[],
   narrowedRanges: readonly PooledRange[],
   hasWidened: boolean,
 ): Fields {
-  const gatewayOf = ({ gateway }: Range): string | undefined => gateway && formatAddress(gateway);
+  const gatewayOf = ({ gateway }: SubnetRange): string | undefined =>
+    gateway && formatAddress(gateway);
   const matchesPool = (range: PooledRange): boolean =>
     range.pool.subnet === 'pool' &&
     range.pool.prefix === formatPrefix(range.subnet) &&
@@ -262,13 +265,13 @@ function subnetKeys(
 }
 
 /** Returns the reserved addresses of a subnet, which hedgerow-ipam never allocates. */
-function reservedAddresses({ subnet, gateway }: Range): readonly Prefix[] {
+function reservedAddresses({ subnet, gateway }: SubnetRange): readonly Prefix[] {
   const broadcast = subnet.family === 4 ? lastAddress(subnet) : undefined;
   return [subnet, broadcast, gateway].flatMap((each) => (each ? [hostPrefix(each)] : []));
 }
 
 /** The parts of the subnets that no range allocates. */
-function unallocatedParts(ranges: readonly Range[]): readonly Prefix[] {
+function unallocatedParts(ranges: readonly SubnetRange[]): readonly Prefix[] {
   const space = ranges.flatMap(allocatablePrefixes);
   const reserved = ranges.flatMap(reservedAddresses);
   return ranges
@@ -359,7 +362,7 @@ function poolObjections(
         return `no pool has ${text}: ${missingPoolAdvice(old, subnet, cluster)}`;
       return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. \`hedgerow pool grow ${part.name} ${text}\` widens it`;
     });
-  const shared = statics.flatMap(({ address: { address } }) => {
+  const staticAddressObjections = statics.flatMap(({ address: { address } }) => {
     const pool = pools.find((each) => contains(prefixOf(each.prefix), address));
     return pool === undefined
       ? []
@@ -367,7 +370,7 @@ function poolObjections(
           `ipam.addresses assigns ${formatAddress(address)} to every container, but an address of pool ${pool.name} belongs to one: remove it from the file`,
         ];
   });
-  return [...missing, ...shared];
+  return [...missing, ...staticAddressObjections];
 }
 
 function rangeSetObjections(sets: readonly (readonly PooledRange[])[]): readonly string[] {
@@ -413,11 +416,11 @@ function fallbackObjections(
 
 function fileObjections({ file, space }: OldNetwork): readonly string[] {
   const misplacedKeys = ipamOnlyKeys.filter((key) => file.main[key] !== undefined);
-  const routing = standardPlugins.includes(file.main['type'])
+  const routingKeys = standardPlugins.includes(file.main['type'])
     ? []
-    : Object.keys(file.main).filter((key) => routingKey.test(key));
+    : Object.keys(file.main).filter((key) => routingKeyPattern.test(key));
   return [
-    ...routing.map(
+    ...routingKeys.map(
       (key) =>
         `"${key}" stands beside ipam, where the old allocator ignores it and hedgerow-ipam would obey it: move or remove it`,
     ),
@@ -438,7 +441,10 @@ function fileObjections({ file, space }: OldNetwork): readonly string[] {
 }
 
 /** Returns the network's file with the new `ipam` section, and without the settings that hedgerow-ipam would reject. */
-function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 'notes'> {
+function rewriteNetworkFile(
+  { file }: OldNetwork,
+  ipam: Fields,
+): Pick<NewNetwork, 'text' | 'notes'> {
   const notes: string[] = [];
   const main: Record<string, unknown> = { ...file.main, ipam };
   for (const key of ['capabilities', 'runtimeConfig']) {
@@ -447,16 +453,19 @@ function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 
     main[key] = { ...fields, ipRanges: undefined };
     notes.push(`${key}.ipRanges is removed: the runtime no longer chooses the subnet`);
   }
-  for (const key of Object.keys(main).filter((each) => routingKey.test(each))) {
+  for (const key of Object.keys(main).filter((each) => routingKeyPattern.test(each))) {
     main[key] = undefined;
     notes.push(
       `"${key}" beside ipam is removed: it had no effect, and hedgerow-ipam would obey it`,
     );
   }
-  const isOld = ['', '0.1.0', '0.2.0'].includes(file.cniVersion);
-  if (isOld)
+  const hasOldCniVersion = ['', '0.1.0', '0.2.0'].includes(file.cniVersion);
+  if (hasOldCniVersion)
     notes.push(
       `cniVersion becomes ${upgradedCniVersion} (it was ${file.cniVersion || 'missing'}): hedgerow-ipam needs 0.3.0 or later`,
     );
-  return { text: file.rewritten(main, isOld ? upgradedCniVersion : file.cniVersion), notes };
+  return {
+    text: file.rewritten(main, hasOldCniVersion ? upgradedCniVersion : file.cniVersion),
+    notes,
+  };
 }

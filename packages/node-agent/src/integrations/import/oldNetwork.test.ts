@@ -10,7 +10,7 @@ import { parsePoolSpec } from '@hedgerow/core/pool';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import type { PoolReport } from '../../contract/pools.ts';
-import { newIpam } from './newIpam.ts';
+import { buildNewNetwork } from './newIpam.ts';
 import { type OldAllocator, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hedgerow-old-'));
@@ -40,7 +40,7 @@ const cluster = { pools: [], members: 3 };
 
 function imported(source: OldAllocator, content: unknown, options?: ReadOptions) {
   const old = must(readOldNetwork(saved(content), source, options));
-  return { old, ...must(newIpam(allocator, old, cluster)) };
+  return { old, ...must(buildNewNetwork(allocator, old, cluster)) };
 }
 
 const refusal = (result: Result<unknown>) => (result.ok ? 'accepted' : result.error.message);
@@ -192,7 +192,7 @@ describe('the target pool of an import', () => {
   const into = (pool: Partial<PoolReport>, content: object = where(slice)) => {
     const report = { ...pools[1], blockLength: 32, exclude: [], ...pool } as PoolReport;
     const old = must(readOldNetwork(saved(content), 'whereabouts'));
-    return must(newIpam(allocator, old, { pools: [report], members: 3 }));
+    return must(buildNewNetwork(allocator, old, { pools: [report], members: 3 }));
   };
 
   it.each([
@@ -239,7 +239,7 @@ describe('the target pool of an import', () => {
     [{ range: '10.9.0.0/20' }, 100, { blockLength: 30 }],
   ])('is suggested as a pool add command that suits %j and %i members', (ipam, members, pool) => {
     const old = must(readOldNetwork(saved(where(ipam)), 'whereabouts'));
-    const [advice = ''] = must(newIpam(allocator, old, { pools: [], members })).objections;
+    const [advice = ''] = must(buildNewNetwork(allocator, old, { pools: [], members })).objections;
     const spec = /pool add NAME(\S+) --migrating/.exec(advice)?.[1];
     expect(must(parsePoolSpec(`lan${spec}`))).toMatchObject(pool);
   });
@@ -392,11 +392,14 @@ describe('the imported network file', () => {
     expect(JSON.parse(imported('whereabouts', unnamed, { name: 'blue' }).text)).toEqual(config);
   });
 
-  it.each([undefined, '0.1.0', '0.2.0'])('with cniVersion %s is rewritten to cniVersion 0.3.1', (cniVersion) => {
-    const { text, notes } = imported('host-local', local({ subnet: range }, { cniVersion }));
-    expect(JSON.parse(text).cniVersion).toBe('0.3.1');
-    expect(notes).toContainEqual(expect.stringContaining('cniVersion becomes 0.3.1'));
-  });
+  it.each([undefined, '0.1.0', '0.2.0'])(
+    'with cniVersion %s is rewritten to cniVersion 0.3.1',
+    (cniVersion) => {
+      const { text, notes } = imported('host-local', local({ subnet: range }, { cniVersion }));
+      expect(JSON.parse(text).cniVersion).toBe('0.3.1');
+      expect(notes).toContainEqual(expect.stringContaining('cniVersion becomes 0.3.1'));
+    },
+  );
 
   it('gets the standard letter case for the keys that hedgerow-ipam reads, and keeps its other plugins', () => {
     const main = {
@@ -423,7 +426,7 @@ describe('the imported network file', () => {
     const old = must(readOldNetwork(pipe, 'whereabouts'));
     await once(writer, 'exit');
     expect(must(readOldNetwork(pipe, 'whereabouts')).space).toEqual(old.space);
-    expect(must(newIpam(allocator, old, cluster)).objections).toEqual([
+    expect(must(buildNewNetwork(allocator, old, cluster)).objections).toEqual([
       expect.stringContaining('not a regular file'),
     ]);
   });

@@ -2,11 +2,11 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes, type Prefix } from '@hedgerow/core/address';
 import { buildDelegateConfig } from './flannel.ts';
-import { badFile, parseGoCidr } from './goJson.ts';
+import { parseGoCidr, refuseBadFile } from './goJson.ts';
 import { hostLocalSettings, readHostLocal } from './hostLocal.ts';
 import { readIpPools } from './ipPools.ts';
 import { type ListedNetwork, type NetworkFile, readOriginalFile } from './networkFile.ts';
-import { allocatablePrefixes, type Leases, type Settings } from './ranges.ts';
+import { allocatablePrefixes, type Leases, type OldIpamSettings } from './ranges.ts';
 import { type PoolNaming, whereaboutsSettings } from './whereabouts.ts';
 
 /** The allocators whose files import reads. */
@@ -26,7 +26,7 @@ export interface ReadOptions {
 }
 
 /** A network before its import. */
-export interface OldNetwork extends Settings {
+export interface OldNetwork extends OldIpamSettings {
   readonly source: OldAllocator;
   readonly file: NetworkFile;
   /** True if an import has already rewritten the network's file. `file` is then the backup of the original. */
@@ -41,7 +41,7 @@ export interface OldNetwork extends Settings {
   readonly naming?: PoolNaming;
 }
 
-type ParsedNetwork = Settings & Pick<OldNetwork, 'file' | 'clusterSubnets' | 'naming'>;
+type ParsedNetwork = OldIpamSettings & Pick<OldNetwork, 'file' | 'clusterSubnets' | 'naming'>;
 
 /**
  * Reads the network file `conf`, or its backup if an import has rewritten it. Codes: `input`, `other-ipam`, `usage`.
@@ -70,7 +70,7 @@ export function readOldNetwork(
   const names = subnets.map(formatPrefix);
   const unused = nodeSubnets.map(formatPrefix).find((each) => !names.includes(each));
   if (unused !== undefined)
-    return badFile(
+    return refuseBadFile(
       file.path,
       `the network uses ${names.join(', ')}, not --subnet ${unused}: correct or omit the option`,
     );
@@ -100,7 +100,7 @@ export function readLeases(old: OldNetwork, { ippools }: ReadOptions = {}): Resu
   return readIpPools(ippools, { network: file.name, subnets, naming });
 }
 
-function subnetsOf({ sets }: Settings): readonly Prefix[] {
+function subnetsOf({ sets }: OldIpamSettings): readonly Prefix[] {
   return [...new Map(sets.flat().map(({ subnet }) => [formatPrefix(subnet), subnet])).values()];
 }
 
@@ -121,7 +121,7 @@ function fromHostLocal(file: NetworkFile, nodeSubnets: readonly Prefix[]): Resul
 
 function fromWhereabouts(file: NetworkFile): Result<ParsedNetwork> {
   if (file.main['type'] === 'flannel')
-    return badFile(
+    return refuseBadFile(
       file.path,
       'flannel passes host-local\'s "ranges" to its IPAM plugin, which hedgerow-ipam rejects: write the plugin that flannel delegates to into the file',
     );

@@ -23,7 +23,7 @@ import { type OldNetwork, spaceOfNetwork } from './oldNetwork.ts';
 import { allowedSpans } from './poolFit.ts';
 import type { Leases } from './ranges.ts';
 import { findCacheEntry, isOfOldAllocator, oldAllocatorPattern } from './runtimeCache.ts';
-import type { ImportSite, Plan, Source } from './types.ts';
+import type { ImportPlan, ImportSite, ImportSource } from './types.ts';
 
 /** Evidence that another network uses an old allocator. */
 export interface NetworkEvidence {
@@ -36,7 +36,7 @@ export interface NetworkEvidence {
 }
 
 /** The record of one network's import, as the state directory stores it. */
-type ImportRecord = Pick<Plan, 'ranges'> & {
+type ImportRecord = Pick<ImportPlan, 'ranges'> & {
   readonly names: readonly string[];
   readonly isDone: boolean;
 };
@@ -48,7 +48,7 @@ function recordPath({ stateDir }: ImportSite, name = ''): string {
 /** Records in the state directory that this node has imported a network. Codes: `io`, `install`. */
 export function recordImport(
   site: ImportSite,
-  { names = [], ranges }: Plan,
+  { names = [], ranges }: ImportPlan,
   isDone: boolean,
 ): Result<void> {
   return writeRecord(site, recordPath(site, names[0]), { names, ranges, isDone });
@@ -77,7 +77,7 @@ export function removeImportRecord(site: ImportSite, name: string): Result<void>
 export function otherNetworks(
   site: ImportSite,
   cluster: ClusterState,
-  plan: Pick<Plan, 'ranges' | 'names'> & { readonly sharing: Source['ranges'] },
+  plan: Pick<ImportPlan, 'ranges' | 'names'> & { readonly sharing: ImportSource['ranges'] },
   candidates: readonly NetworkEvidence[],
 ): readonly string[] {
   const fenced = cluster.pools.flatMap((pool) => {

@@ -3,7 +3,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { expect, it } from 'vitest';
 import type { MigrationReport } from '../../contract/migrations.ts';
 import type { PoolReport } from '../../contract/pools.ts';
-import { countRefusals, type Facts, planSteps, planText } from './plan.ts';
+import { countRefusals, type ImportFacts, planSteps, planText } from './plan.ts';
 
 const address = '10.244.1.9';
 const lease = { address, network: 'old', container: 'web', interface: 'eth0' };
@@ -18,7 +18,7 @@ function cluster(stage?: string, held: readonly string[] = [], changes: object =
   };
 }
 
-const free: Facts['allocator'] = {
+const free: ImportFacts['allocator'] = {
   holder: () => ok(undefined),
   probe: () => ok({ pool: 'default' }),
 };
@@ -28,7 +28,7 @@ const heldBy = (network: string, container: string) => ({
   holder: () => ok({ network, attachment: { container, interface: 'eth0' } }),
 });
 
-const switched: Facts = {
+const switched: ImportFacts = {
   allocator: free,
   cluster: cluster(),
   netnsByAddress: new Map([[address, '/run/netns/web']]),
@@ -37,13 +37,13 @@ const switched: Facts = {
   subnets: [prefixOf('10.244.1.0/24')],
   space: [prefixOf('10.244.1.0/25')],
 };
-const before: Facts = { ...switched, whyUnlisted: '--ippools was not given' };
+const before: ImportFacts = { ...switched, whyUnlisted: '--ippools was not given' };
 const sandboxes = [{ path: '/run/netns/web', inode: '1' }];
-const hidden: Facts = { ...before, netnsByAddress: new Map(), locate: () => ({ sandboxes }) };
-const uncertain: Facts = { ...hidden, locate: () => ({ sandboxes, isUncertain: true }) };
+const hidden: ImportFacts = { ...before, netnsByAddress: new Map(), locate: () => ({ sandboxes }) };
+const uncertain: ImportFacts = { ...hidden, locate: () => ({ sandboxes, isUncertain: true }) };
 const { locate: _, ...ofDocker } = hidden;
 
-it.each<[string, Facts, string]>([
+it.each<[string, ImportFacts, string]>([
   ['is on no interface of its sandbox', hidden, 'adopt'],
   ['may be that of an unidentified sandbox', uncertain, 'hold'],
   [
@@ -88,7 +88,7 @@ it.each<[string, Facts, string]>([
   expect(planSteps(facts, [lease]).map((step) => step.state)).toEqual([state]);
 });
 
-it.each<[string, Facts, readonly string[]]>([
+it.each<[string, ImportFacts, readonly string[]]>([
   ['stops the import', before, ['refused']],
   ['is held once the network file uses Hedgerow', switched, ['hold']],
   ['is held where the old allocator never allocates', { ...before, space: [] }, ['hold']],

@@ -8,10 +8,10 @@ import type { Allocator, Holder } from '../../allocator/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 import { type ClusterState, locallyHeldAddresses, ownMigrationStage } from './fence.ts';
 import type { SandboxLocator } from './machine.ts';
-import type { Foreign, Plan, Step } from './types.ts';
+import type { ForeignLease, ImportPlan, Step } from './types.ts';
 
 /** The information about this machine and the old network from which an import is planned. */
-export interface Facts {
+export interface ImportFacts {
   readonly allocator: Pick<Allocator, 'holder' | 'probe'>;
   readonly cluster: ClusterState;
   /** Addresses in the containers' namespaces, each with the path of its namespace. */
@@ -45,18 +45,18 @@ export interface Facts {
   readonly gateways?: readonly string[];
 }
 
-type Verdict = Omit<Step, keyof Foreign | 'netns'> & { readonly interface?: string };
+type AddressVerdict = Omit<Step, keyof ForeignLease | 'netns'> & { readonly interface?: string };
 
 /**
  * Plans one import step for each address that the old allocator lists, and for each other address that is in use in its
  * subnets. The steps are sorted by address.
  */
-export function planSteps(facts: Facts, listed: readonly Foreign[]): Step[] {
+export function planSteps(facts: ImportFacts, listed: readonly ForeignLease[]): Step[] {
   const known = new Set(listed.map(({ address }) => address));
   const unlisted = [...new Set([...facts.netnsByAddress.keys(), ...facts.onHost])]
     .filter((address) => !known.has(address) && isInPrefixes(facts.subnets, address))
-    .flatMap((address) => unlistedStep(facts, address) ?? []);
-  const steps = listed.map((each) => listedStep(facts, each));
+    .flatMap((address) => stepForUnlistedAddress(facts, address) ?? []);
+  const steps = listed.map((each) => stepForLease(facts, each));
   return [...steps, ...unlisted].sort((a, b) =>
     a.address.localeCompare(b.address, 'en', { numeric: true }),
   );
@@ -79,12 +79,12 @@ export function isReserved({ gateway, exclude }: PoolReport, address: string): b
 }
 
 /** True when the allocation belongs to this container. The interface of a Docker allocation has a random name. */
-export function isOwner(each: Foreign, { network, attachment }: Holder): boolean {
+export function isSameAttachment(each: ForeignLease, { network, attachment }: Holder): boolean {
   const isSame = network === each.network && attachment.container === each.container;
   return isSame && (attachment.interface === each.interface || network === 'docker');
 }
 
-function listedStep(facts: Facts, each: Foreign): Step {
+function stepForLease(facts: ImportFacts, each: ForeignLease): Step {
   const seenNetns = facts.netnsByAddress.get(each.address);
   const pool = poolOf(facts.cluster, each.address);
   const located = seenNetns === undefined ? facts.locate?.(each) : undefined;
@@ -115,10 +115,10 @@ function listedStep(facts: Facts, each: Foreign): Step {
  * because no DEL would come to release the allocation.
  */
 function classifyUncertain(
-  facts: Facts,
-  each: Foreign & Pick<Step, 'sandboxes'>,
+  facts: ImportFacts,
+  each: ForeignLease & Pick<Step, 'sandboxes'>,
   pool: PoolReport,
-): Verdict {
+): AddressVerdict {
   const holder = facts.allocator.holder(each.address);
   if (
     holder.ok &&
@@ -135,10 +135,10 @@ function classifyUncertain(
 }
 
 function classifyLease(
-  facts: Facts,
-  each: Foreign & Pick<Step, 'stickyName'>,
+  facts: ImportFacts,
+  each: ForeignLease & Pick<Step, 'stickyName'>,
   pool: PoolReport,
-): Verdict {
+): AddressVerdict {
   const { address } = each;
   const holder = facts.allocator.holder(address);
   if (!holder.ok) return { state: 'refused', reason: holder.error.message };
@@ -164,11 +164,17 @@ function classifyLease(
 }
 
 /** Decides about an address of the old allocator for which Hedgerow already has an allocation on this node. */
-function classifyAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolReport): Verdict {
+function classifyAllocated(
+  facts: ImportFacts,
+  each: ForeignLease,
+  holder: Holder,
+  pool: PoolReport,
+): AddressVerdict {
   const { network, attachment } = holder;
   // Ignore the network's name here, because networks that share an IPPool list each other's containers.
   const isSame = attachment.container === each.container && attachment.interface === each.interface;
-  if (isSame || isOwner(each, holder)) return { state: 'adopted', interface: attachment.interface };
+  if (isSame || isSameAttachment(each, holder))
+    return { state: 'adopted', interface: attachment.interface };
   const other = `${network}/${attachment.container}:${attachment.interface}`;
   const stage = ownMigrationStage(facts.cluster, pool.name);
   const isComplete = facts.whyUnlisted === undefined && (stage ?? 'imported') === 'imported';
@@ -180,7 +186,7 @@ function classifyAllocated(facts: Facts, each: Foreign, holder: Holder, pool: Po
   return { state: 'refused', reason: `Hedgerow allocated it to ${other}: stop one of the two` };
 }
 
-function unlistedStep(facts: Facts, address: string): Step | undefined {
+function stepForUnlistedAddress(facts: ImportFacts, address: string): Step | undefined {
   const pool = poolOf(facts.cluster, address);
   const netns = facts.netnsByAddress.get(address);
   const needsLease = isInPrefixes(facts.space, address) && !facts.gateways?.includes(address);
@@ -201,11 +207,11 @@ function unlistedStep(facts: Facts, address: string): Step | undefined {
   return { ...step, state: 'refused', reason: `${where}, but ${facts.whyUnlisted}` };
 }
 
-function holdVerdict({ cluster }: Facts, address: string, reason: string): Verdict {
+function holdVerdict({ cluster }: ImportFacts, address: string, reason: string): AddressVerdict {
   return locallyHeldAddresses(cluster).has(address) ? { state: 'held' } : { state: 'hold', reason };
 }
 
-const verbs: Readonly<Record<Step['state'], string>> = {
+const verbsByState: Readonly<Record<Step['state'], string>> = {
   adopt: 'adopt',
   adopted: 'has it',
   hold: 'fence',
@@ -215,7 +221,7 @@ const verbs: Readonly<Record<Step['state'], string>> = {
 };
 
 /** A plan as the operator reads it. One line for each address, change, note and objection. */
-export function planText(plan: Plan): string {
+export function planText(plan: ImportPlan): string {
   const { steps, file, objections, notes, exclusions, duplicates = [], otherNetworks = [] } = plan;
   return [
     ...steps.map(stepText),
@@ -235,10 +241,10 @@ function stepText(step: Step): string {
   const attachment = container && `${network}/${container.slice(0, 12)}:${step.interface}`;
   const holderText = [name, attachment].filter(Boolean).join(' ');
   const why = reason === undefined ? '' : `: ${reason}`;
-  return `  ${verbs[state].padEnd(7)} ${address}${holderText && `  ${holderText}`}${why}`;
+  return `  ${verbsByState[state].padEnd(7)} ${address}${holderText && `  ${holderText}`}${why}`;
 }
 
 /** The number of problems that the operator must resolve. */
-export function countRefusals({ steps, objections }: Plan): number {
+export function countRefusals({ steps, objections }: ImportPlan): number {
   return steps.filter(({ state }) => state === 'refused').length + objections.length;
 }

@@ -22,9 +22,9 @@ import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 import type { ClusterState } from './fence.ts';
-import type { Plan } from './types.ts';
+import type { ImportPlan } from './types.ts';
 
-type Findings = Pick<Plan, 'objections' | 'notes'>;
+type Findings = Pick<ImportPlan, 'objections' | 'notes'>;
 
 /** A pool has at most this many ranges. */
 const maxRanges = 32;
@@ -76,12 +76,12 @@ export function checkPoolFit(pool: PoolReport, needs: PoolRequirements): Finding
   const { name } = pool;
   if (pool.outsideZone !== undefined)
     return { objections: [`${outsideZoneText([pool])}: ${zoneAdvice}`], notes: [] };
-  const old = mergeToSpans(needs.space);
-  const excluded = intersectSpans(old, parseSpans(pool.exclude));
-  const staticSpans = withoutSpans(intersectSpans(old, parseSpans(pool.static)), excluded);
-  const rest = withoutSpans(old, [...excluded, ...staticSpans]);
+  const oldSpans = mergeToSpans(needs.space);
+  const excluded = intersectSpans(oldSpans, parseSpans(pool.exclude));
+  const staticSpans = withoutSpans(intersectSpans(oldSpans, parseSpans(pool.static)), excluded);
+  const rest = withoutSpans(oldSpans, [...excluded, ...staticSpans]);
   const automatic = intersectSpans(rest, parseSpans(pool.range ?? [pool.prefix]));
-  const line = (spans: readonly Span[], verb: string, edit: string): readonly string[] => {
+  const lostRangeNote = (spans: readonly Span[], verb: string, edit: string): readonly string[] => {
     const texts = spans.map(formatSpan);
     const command = `hedgerow pool set ${name} ${texts.map((text) => edit + text).join(' ')}`;
     return texts.length === 0
@@ -89,20 +89,20 @@ export function checkPoolFit(pool: PoolReport, needs: PoolRequirements): Finding
       : [`pool ${name} ${verb} ${texts.join(', ')} of the old range (\`${command}\` changes that)`];
   };
   const lostRangeNotes = [
-    ...line(withoutSpans(rest, automatic), 'has no range for', 'range+='),
-    ...line(staticSpans, 'allocates only on request', 'static-='),
-    ...line(excluded, 'excludes', 'exclude-='),
+    ...lostRangeNote(withoutSpans(rest, automatic), 'has no range for', 'range+='),
+    ...lostRangeNote(staticSpans, 'allocates only on request', 'static-='),
+    ...lostRangeNote(excluded, 'excludes', 'exclude-='),
   ];
   const disabled = `pool ${name} is disabled (\`hedgerow pool enable ${name}\` changes that)`;
   const causes = [...(pool.disabled ? [disabled] : []), ...lostRangeNotes];
-  const isServed =
+  const canServeContainers =
     !pool.disabled && (automatic.length > 0 || (needs.mayRequest && staticSpans.length > 0));
-  if (!isServed && !needs.hasFallback)
+  if (!canServeContainers && !needs.hasFallback)
     return { objections: [`no container would get an address: ${causes.join('; ')}`], notes: [] };
-  return { objections: [], notes: [...causes, ...blockNote(pool, automatic, needs.nodes)] };
+  return { objections: [], notes: [...causes, ...fewBlocksNote(pool, automatic, needs.nodes)] };
 }
 
-function blockNote(pool: PoolReport, spans: readonly Span[], nodes: number): readonly string[] {
+function fewBlocksNote(pool: PoolReport, spans: readonly Span[], nodes: number): readonly string[] {
   const bits = BigInt(bitsOf(prefixOf(pool.prefix).family) - pool.blockLength);
   const inBlocks = spans.map(({ family, first, last }) => ({
     family,
@@ -143,13 +143,13 @@ export function poolAdvice(
   const size = countSpans(spans);
   // The pool needs no `range=` to omit three addresses: it reserves the network, broadcast and gateway addresses
   // anyway.
-  const isWhole = size + 3n >= sizeOf(subnet);
+  const coversWholeSubnet = size + 3n >= sizeOf(subnet);
   const router =
     typeof gateway === 'object' && contains(subnet, gateway) ? formatAddress(gateway) : 'none';
   const spec = [
     `=${formatPrefix(subnet)}`,
     ...(gateway === undefined ? [] : [`gateway=${router}`]),
-    ...(isWhole ? [] : ranges.map((each) => `range=${formatSpan(each)}`)),
+    ...(coversWholeSubnet ? [] : ranges.map((each) => `range=${formatSpan(each)}`)),
     ...(isRouted ? [] : ['routes=none']),
   ].join(',');
   const parsedPool = parsePoolSpec(`name${spec}`);

@@ -10,7 +10,7 @@ import { stickyNameOf } from '@hedgerow/core/internal/podNames';
 import * as z from 'zod';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { parseGoCidr } from './goJson.ts';
-import type { Foreign, Step } from './types.ts';
+import type { ForeignLease, Step } from './types.ts';
 
 /** The directories of cached CNI results: the first for containerd, CRI-O and Podman, and the second for Multus. */
 const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
@@ -21,19 +21,19 @@ const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
  */
 export const oldAllocatorPattern: RegExp = /type(?=\W*:)\W{1,8}(whereabouts|host-local|flannel)/i;
 
-const text = z.string().catch('');
-const listOf = <T>(item: z.ZodType<T>): z.ZodType<T[]> => z.array(item).catch([]);
+const lenientString = z.string().catch('');
+const lenientListOf = <T>(item: z.ZodType<T>): z.ZodType<T[]> => z.array(item).catch([]);
 
 const cacheFileSchema = z.object({
-  containerId: text,
-  networkName: text,
-  netns: text,
-  config: text,
-  cniArgs: listOf(z.tuple([z.string(), z.string()])),
+  containerId: lenientString,
+  networkName: lenientString,
+  netns: lenientString,
+  config: lenientString,
+  cniArgs: lenientListOf(z.tuple([z.string(), z.string()])),
   result: z
     .object({
-      interfaces: listOf(z.object({ sandbox: text })),
-      ips: listOf(z.object({ address: text })),
+      interfaces: lenientListOf(z.object({ sandbox: lenientString })),
+      ips: lenientListOf(z.object({ address: lenientString })),
     })
     .catch({ interfaces: [], ips: [] }),
 });
@@ -110,7 +110,7 @@ export function isOfOldAllocator({ config }: CacheEntry): boolean {
 }
 
 /** Lists the addresses that the old allocator allocated in a network, according to the runtime's cache. */
-export function cachedLeases({ entries }: RuntimeCache, network: string): readonly Foreign[] {
+export function cachedLeases({ entries }: RuntimeCache, network: string): readonly ForeignLease[] {
   return entries
     .filter((entry) => entry.network === network && isOfOldAllocator(entry))
     .flatMap(({ file, container, addresses }) => {
@@ -122,7 +122,7 @@ export function cachedLeases({ entries }: RuntimeCache, network: string): readon
 /** Finds the cached CNI result of a lease's attachment in any network. The result includes that network's name. */
 export function findCacheEntry(
   { byContainer }: RuntimeCache,
-  lease: Foreign,
+  lease: ForeignLease,
 ): CacheEntry | undefined {
   const suffix = `-${lease.container}-${lease.interface}`;
   const found = [...(byContainer.get(lease.container) ?? []), ...(byContainer.get('') ?? [])]
@@ -135,8 +135,8 @@ export function findCacheEntry(
 /** Adds the pod's name for `addr ls`, and the sticky name that the plugin derives from it. */
 export function withPodName(
   cache: RuntimeCache,
-  lease: Foreign,
-): Foreign & Pick<Step, 'stickyName'> {
+  lease: ForeignLease,
+): ForeignLease & Pick<Step, 'stickyName'> {
   const name = lease.name || findCacheEntry(cache, lease)?.pod;
   if (!name) return lease;
   const stableName = stickyNameOf(name);

@@ -11,13 +11,13 @@ import { type ClusterState, rangesByPool, readCluster } from './fence.ts';
 import type { Fields } from './goJson.ts';
 import { createSandboxLocator, inspectMachine, type Machine } from './machine.ts';
 import { backupPath } from './networkFile.ts';
-import { type NewNetwork, newIpam } from './newIpam.ts';
+import { buildNewNetwork, type NewNetwork } from './newIpam.ts';
 import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
 import { evidenceFromFiles, evidenceFromLeases, otherNetworks } from './otherNetworks.ts';
 import { isInPrefixes, planSteps } from './plan.ts';
 import type { Leases } from './ranges.ts';
 import { cachedLeases, findCacheEntry, withPodName } from './runtimeCache.ts';
-import type { ImportSite, Plan, Source, Step } from './types.ts';
+import type { ImportPlan, ImportSite, ImportSource, Step } from './types.ts';
 
 /** A network's file, and how to read it. */
 export interface CniNetwork {
@@ -30,7 +30,7 @@ export interface CniNetwork {
  * Returns a CNI network as the source of an import. Codes of its `plan`: `blind`, and those of `readOldNetwork`,
  * `readLeases`, `Allocator` and `callAgent`.
  */
-export function cniSource(site: ImportSite, network: CniNetwork): Source {
+export function cniSource(site: ImportSite, network: CniNetwork): ImportSource {
   return {
     ranges: rangeSharing(network.allocator),
     listsAllNodes: network.options.ippools !== undefined,
@@ -45,11 +45,11 @@ export function cniSource(site: ImportSite, network: CniNetwork): Source {
   };
 }
 
-function rangeSharing(allocator: CniNetwork['allocator']): Source['ranges'] {
+function rangeSharing(allocator: CniNetwork['allocator']): ImportSource['ranges'] {
   return allocator === 'host-local' ? 'per-node' : 'shared';
 }
 
-async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Result<Plan>> {
+async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Result<ImportPlan>> {
   const { conf, options } = network;
   const read = readOldNetwork(conf, network.allocator, options);
   if (!read.ok) return read;
@@ -58,7 +58,7 @@ async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Resul
   if (!allocator.ok) return allocator;
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
-  const newNetwork = newIpam(allocator.value, old, cluster.value);
+  const newNetwork = buildNewNetwork(allocator.value, old, cluster.value);
   if (!newNetwork.ok) return newNetwork;
   // Read the interfaces before the leases. A starting container gets its lease first, so each address seen has a lease.
   const machine = await inspectMachine();
@@ -74,18 +74,20 @@ async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Resul
     context,
   );
   const { ipam, text, objections, notes } = newNetwork.value;
-  const isCopy = old.file.isObject || options.name !== undefined;
+  const isCopyOfKubernetesObject = old.file.isObject || options.name !== undefined;
   const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
   return ok({
     ...found,
     exclusions: [],
-    notes: [...notes, ...dataNotes(old, leases.value, machine.value)],
+    notes: [...notes, ...leaseDataNotes(old, leases.value, machine.value)],
     isSwitched: old.isConverted,
     objections: [
       ...(old.isConverted ? [] : [...objections, ...missingDataObjections(leases.value, context)]),
       ...excessHoldWarnings(found.steps),
     ],
-    ...(old.isConverted ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
+    ...(old.isConverted
+      ? {}
+      : { file: { path: conf, text, ipam }, ...(isCopyOfKubernetesObject && { manualStep }) }),
   });
 }
 
@@ -127,8 +129,8 @@ function missingDataObjections(
   { machine, allocator }: ImportContext,
 ): readonly string[] {
   if (path !== '') return [];
-  const unknown = { address: '', network: '', container: '', interface: '' };
-  const [first] = createSandboxLocator(machine, [], allocator)(unknown).sandboxes;
+  const blankLease = { address: '', network: '', container: '', interface: '' };
+  const [first] = createSandboxLocator(machine, [], allocator)(blankLease).sandboxes;
   return first === undefined
     ? []
     : [
@@ -142,14 +144,14 @@ function planLeases(
   { ipam, gateways }: NewNetwork,
   leases: Leases,
   { allocator, cluster, machine }: ImportContext,
-): Pick<Plan, 'steps' | 'ranges' | 'names' | 'otherNetworks' | 'duplicates'> {
+): Pick<ImportPlan, 'steps' | 'ranges' | 'names' | 'otherNetworks' | 'duplicates'> {
   const locate = createSandboxLocator(machine, leases.entries, allocator);
   const duplicates = localDuplicates(machine, leases.entries, leases.otherLeases);
   const { doubts, suspects } = findDoubtfulLeases(old, leases, machine);
   const facts = {
     ...{ allocator, cluster, locate, duplicates, doubts, gateways },
     netnsByAddress: machine.netnsByAddress,
-    onHost: addressesOfHost().filter((address) => isAtRisk(old, ipam, address)),
+    onHost: addressesOfHost().filter((address) => mayGoToNewContainer(old, ipam, address)),
     subnets: old.subnets,
     space: old.space,
     isInterleaved: old.source === 'whereabouts',
@@ -202,12 +204,12 @@ function findDoubtfulLeases(
   return { doubts, suspects };
 }
 
-function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonly string[] {
+function leaseDataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonly string[] {
   const isUncached =
     old.source === 'whereabouts' && cache.entries.length === 0 && leases.entries.length > 0;
   return [
     ...leases.notes,
-    ...(leases.isFound ? [] : [missingText(old, leases)]),
+    ...(leases.isFound ? [] : [missingLeasesText(old, leases)]),
     ...(isUncached
       ? [
           "the runtime's cache in /var/lib/cni is empty, so import cannot tell which network a pod is on: import every network that shares this range",
@@ -233,7 +235,7 @@ function excessHoldWarnings(steps: readonly Step[]): readonly string[] {
  * True if a new container could get this address of the host, because the new `ipam` does not exclude it. A gateway is
  * always at risk, because the files on other nodes may not exclude it.
  */
-function isAtRisk(old: OldNetwork, ipam: Fields, address: string): boolean {
+function mayGoToNewContainer(old: OldNetwork, ipam: Fields, address: string): boolean {
   if (gatewaysOf(old).includes(address)) return true;
   const excluded: readonly string[] = Array.isArray(ipam['exclude']) ? ipam['exclude'] : [];
   return !isInPrefixes(excluded.map(prefixOf), address);
@@ -244,13 +246,13 @@ export function gatewaysOf({ sets }: OldNetwork): readonly string[] {
   return sets.flat().flatMap(({ gateway }) => (gateway ? [formatAddress(gateway)] : []));
 }
 
-function missingText({ source }: OldNetwork, { path }: Leases): string {
+function missingLeasesText({ source }: OldNetwork, { path }: Leases): string {
   if (source === 'host-local') return `the lease directory ${path} does not exist`;
   return path === '' ? '--ippools was not given' : `${path} has no IPPool for this network`;
 }
 
 function whyUnlisted(old: OldNetwork, leases: Leases): string {
-  const cause = leases.isFound ? `${leases.path} does not list it` : missingText(old, leases);
+  const cause = leases.isFound ? `${leases.path} does not list it` : missingLeasesText(old, leases);
   const advice =
     old.source === 'host-local'
       ? 'Check the network\'s "name" and "dataDir"'

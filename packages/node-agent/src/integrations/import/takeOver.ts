@@ -23,12 +23,12 @@ import {
   readCluster,
 } from './fence.ts';
 import { recordImport } from './otherNetworks.ts';
-import { isOwner } from './plan.ts';
+import { isSameAttachment } from './plan.ts';
 import { waitForRunningAdds } from './runningAdds.ts';
-import type { ImportSite, Plan, Source, Step } from './types.ts';
+import type { ImportPlan, ImportSite, ImportSource, Step } from './types.ts';
 
 /** What an import did. */
-export interface Outcome extends Plan {
+export interface Outcome extends ImportPlan {
   /** False while the old allocator still allocates on this machine. */
   readonly isComplete: boolean;
   /** The pools whose migration is still open. */
@@ -41,14 +41,14 @@ export interface Outcome extends Plan {
  * Carries out an import. If the plan has objections, the network's file stays unchanged. Codes: `busy`, and those of
  * `source.plan` and `migrate`.
  */
-export async function takeOver(
+export async function applyImport(
   site: ImportSite,
-  source: Source,
-  plan: Plan,
+  source: ImportSource,
+  plan: ImportPlan,
 ): Promise<Result<Outcome>> {
   const before = await readCluster(site);
   if (!before.ok) return before;
-  const beginResult = await migrate(site, beginSteps(source, plan, before.value));
+  const beginResult = await migrate(site, migrationBeginSteps(source, plan, before.value));
   const recorded =
     beginResult.ok && !plan.isSwitched ? recordImport(site, plan, false) : beginResult;
   const remembered = recorded.ok ? source.saveUndoData(plan) : recorded;
@@ -56,30 +56,30 @@ export async function takeOver(
   const fenced = await readCluster(site);
   if (!fenced.ok) return fenced;
   await requestBlocks(site, plan);
-  const switched = await switchFile(site, source, plan);
+  const switched = await switchNetworkFile(site, source, plan);
   if (!switched.ok) return switched;
   const adopted = await adoptLiveAddresses(site, source, fenced.value);
   if (!adopted.ok) return adopted;
   const steps = adopted.value;
-  const isStopped = plan.objections.length === 0 && plan.manualStep === undefined;
+  const isOldAllocatorStopped = plan.objections.length === 0 && plan.manualStep === undefined;
   const held = await holdAddresses(site, steps, fenced.value);
-  const stopped = held.ok && isStopped ? recordImport(site, plan, true) : held;
+  const stopped = held.ok && isOldAllocatorStopped ? recordImport(site, plan, true) : held;
   if (!stopped.ok) return stopped;
-  const isComplete = isStopped && (plan.otherNetworks ?? []).length === 0;
-  const open = plan.ranges
+  const isComplete = isOldAllocatorStopped && (plan.otherNetworks ?? []).length === 0;
+  const migratingPools = plan.ranges
     .map(({ pool }) => pool)
     .filter((pool) => ownMigrationStage(fenced.value, pool));
-  const ended = open.filter((pool) => {
+  const poolsToFinish = migratingPools.filter((pool) => {
     const wasBegunHere = isComplete && ownMigrationStage(before.value, pool) === undefined;
     return wasBegunHere && isSingleMachine(source, steps, fenced.value, pool);
   });
   const reported = await migrate(site, [
-    ...(isComplete ? importedSteps(source, plan, open) : []),
-    ...ended.map((pool) => ({ pool, step: 'end' as const })),
+    ...(isComplete ? migrationImportedSteps(source, plan, migratingPools) : []),
+    ...poolsToFinish.map((pool) => ({ pool, step: 'end' as const })),
   ]);
   if (!reported.ok) return reported;
-  const stillFenced = open.filter((pool) => !ended.includes(pool));
-  return ok({ ...plan, steps, isComplete, fenced: stillFenced, ended });
+  const stillFenced = migratingPools.filter((pool) => !poolsToFinish.includes(pool));
+  return ok({ ...plan, steps, isComplete, fenced: stillFenced, ended: poolsToFinish });
 }
 
 /**
@@ -87,7 +87,11 @@ export async function takeOver(
  * open migration get a step. A pool that this node has finished importing then gets one only if other networks of an
  * old allocator still use the range.
  */
-function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly MigrationStep[] {
+function migrationBeginSteps(
+  source: ImportSource,
+  plan: ImportPlan,
+  cluster: ClusterState,
+): readonly MigrationStep[] {
   const hasOthers = (plan.otherNetworks ?? []).length > 0;
   const isPartial = source.ranges !== 'shared';
   return plan.ranges
@@ -101,13 +105,17 @@ function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly
 /**
  * Requests blocks from other nodes before the network switches to Hedgerow, to shorten the time without an allocator.
  */
-async function requestBlocks(site: ImportSite, { steps }: Plan): Promise<void> {
+async function requestBlocks(site: ImportSite, { steps }: ImportPlan): Promise<void> {
   const allocator = site.allocatorOf('import');
   const wanted = steps.filter(({ state }) => state === 'adopt').map(({ address }) => address);
   if (allocator.ok) await allocator.value.prepare(wanted);
 }
 
-async function switchFile(site: ImportSite, source: Source, plan: Plan): Promise<Result<void>> {
+async function switchNetworkFile(
+  site: ImportSite,
+  source: ImportSource,
+  plan: ImportPlan,
+): Promise<Result<void>> {
   const { file, objections } = plan;
   if (file !== undefined && objections.length === 0) {
     const mode = (statSync(file.path, { throwIfNoEntry: false })?.mode ?? 0o644) & 0o777;
@@ -123,7 +131,7 @@ async function switchFile(site: ImportSite, source: Source, plan: Plan): Promise
  */
 async function adoptLiveAddresses(
   site: ImportSite,
-  source: Source,
+  source: ImportSource,
   cluster: ClusterState,
 ): Promise<Result<readonly Step[]>> {
   const planBefore = await source.plan();
@@ -136,7 +144,7 @@ async function adoptLiveAddresses(
       ? step.from === undefined
       : step.state === 'adopted' && isImporting(step),
   );
-  await adopt(site, wanted);
+  await adoptAddresses(site, wanted);
   const planAfter = await source.plan();
   if (!planAfter.ok) return planAfter;
   const isNew = (address: string): boolean =>
@@ -145,16 +153,16 @@ async function adoptLiveAddresses(
   const isEnded = ({ state, isUncertain }: Step): boolean =>
     state === 'gone' || (isUncertain === true && state !== 'adopted');
   const seen = new Set(planAfter.value.steps.map(({ address }) => address));
-  releaseEnded(site, [
+  releaseEndedContainers(site, [
     ...planAfter.value.steps.filter(
       (step) => isEnded(step) && (isImporting(step) || isNew(step.address)),
     ),
     ...wanted.filter(({ address }) => !seen.has(address)),
   ]);
-  return ok(planAfter.value.steps.map((step) => finalStep(step, isNew(step.address))));
+  return ok(planAfter.value.steps.map((step) => stepAfterAdoption(step, isNew(step.address))));
 }
 
-function finalStep(step: Step, isNew: boolean): Step {
+function stepAfterAdoption(step: Step, isNew: boolean): Step {
   const { state, from, pool } = step;
   if (state === 'adopted' && isNew) return { ...step, state: 'adopt' };
   if (state === 'refused' && pool !== undefined) return { ...step, state: 'hold' };
@@ -206,9 +214,9 @@ async function holdAddresses(
   ]);
 }
 
-function importedSteps(
-  source: Source,
-  plan: Plan,
+function migrationImportedSteps(
+  source: ImportSource,
+  plan: ImportPlan,
   open: readonly string[],
 ): readonly MigrationStep[] {
   return plan.ranges
@@ -222,7 +230,7 @@ function importedSteps(
 
 /** True for a single machine: the cluster has no other member, and whereabouts lists no address on another machine. */
 function isSingleMachine(
-  source: Source,
+  source: ImportSource,
   steps: readonly Step[],
   cluster: ClusterState,
   pool: string,
@@ -240,7 +248,7 @@ function isSingleMachine(
  * addresses of an attachment or none. The caller plans the import again to learn the outcome, and holds the addresses
  * that got no allocation. Addresses from an earlier run are requested again, in case that run was killed midway.
  */
-async function adopt({ allocatorOf }: ImportSite, steps: readonly Step[]): Promise<void> {
+async function adoptAddresses({ allocatorOf }: ImportSite, steps: readonly Step[]): Promise<void> {
   const groups = Map.groupBy(
     steps,
     (step) => `${step.network}/${step.container}:${step.interface}`,
@@ -262,12 +270,12 @@ async function adopt({ allocatorOf }: ImportSite, steps: readonly Step[]): Promi
 }
 
 /** Releases the allocations of containers that ended just before their import, because no DEL will come for them. */
-function releaseEnded({ allocatorOf }: ImportSite, steps: readonly Step[]): void {
+function releaseEndedContainers({ allocatorOf }: ImportSite, steps: readonly Step[]): void {
   for (const step of steps) {
     const allocator = allocatorOf(step.network);
     if (!allocator.ok) continue;
     const holder = allocator.value.holder(step.address);
-    if (holder.ok && holder.value !== undefined && isOwner(step, holder.value))
+    if (holder.ok && holder.value !== undefined && isSameAttachment(step, holder.value))
       allocator.value.release({ attachment: holder.value.attachment, address: step.address });
   }
 }

@@ -5,7 +5,7 @@ import type { Allocator } from '../../allocator/index.ts';
 import type { Sandbox } from '../../host/leaks/index.ts';
 
 /** An address that another allocator allocated to a container. */
-export interface Foreign {
+export interface ForeignLease {
   /** The address in canonical notation. */
   readonly address: string;
   /** The network name that the runtime will pass when it releases the address. */
@@ -26,7 +26,7 @@ export interface Foreign {
  * - `gone`: no container of this machine has it.
  * - `refused`: the operator must resolve something first.
  */
-export interface Step extends Foreign {
+export interface Step extends ForeignLease {
   readonly state: 'adopt' | 'adopted' | 'hold' | 'held' | 'gone' | 'refused';
   readonly reason?: string;
   /** The pool that contains the address. */
@@ -50,7 +50,7 @@ export interface PoolRange {
 }
 
 /** What an import will do, as the operator reads it beforehand. */
-export interface Plan {
+export interface ImportPlan {
   readonly steps: readonly Step[];
   /** The network's file, with its new contents. */
   readonly file?: { readonly path: string; readonly text: string; readonly ipam: object };
@@ -86,7 +86,7 @@ export interface ImportSite {
 }
 
 /** One network of another allocator. */
-export interface Source {
+export interface ImportSource {
   /**
    * How the old allocator's ranges are spread over the nodes:
    * - `per-node`: each node has a range of its own, which Hedgerow may use as soon as that node has switched.
@@ -97,7 +97,7 @@ export interface Source {
   /** True if the import plan also lists the addresses of other machines. */
   readonly listsAllNodes?: boolean;
   /** Reads the present state and changes nothing. */
-  plan(): Promise<Result<Plan>>;
+  plan(): Promise<Result<ImportPlan>>;
   /** Stores what `--undo` and later runs need. It is called before the network switches to Hedgerow. */
-  saveUndoData(plan: Plan): Result<void>;
+  saveUndoData(plan: ImportPlan): Result<void>;
 }

@@ -30,18 +30,18 @@ import { isInPrefixes } from './plan.ts';
 import { waitForRunningAdds } from './runningAdds.ts';
 import { withoutServerFields } from './serverFields.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
-import type { Foreign, ImportSite, PoolRange } from './types.ts';
+import type { ForeignLease, ImportSite, PoolRange } from './types.ts';
 
 /**
  * The result of `import --undo`. The second member of the union is the shape that earlier releases print with `--json`,
  * which the API compatibility test looks for.
  */
-export type WayBack = Returned | (Returned & { readonly folder: string });
+export type UndoResult = ReturnedAllocations | (ReturnedAllocations & { readonly folder: string });
 
 /** What `import --undo` returns to the old allocator. `folder` is always present for host-local. */
-interface Returned {
+interface ReturnedAllocations {
   /** The allocations that belong to the old allocator again. */
-  readonly held: readonly Foreign[];
+  readonly held: readonly ForeignLease[];
   /** host-local's lease directory. */
   readonly folder?: string;
   readonly notes: readonly string[];
@@ -63,7 +63,7 @@ export async function undoNetwork(
   site: ImportSite,
   network: CniNetwork,
   { shouldApply, isForced }: UndoOptions,
-): Promise<Result<WayBack>> {
+): Promise<Result<UndoResult>> {
   const read = readOldNetwork(network.conf, network.allocator, network.options);
   if (!read.ok) return read;
   const old = read.value;
@@ -88,7 +88,9 @@ export async function undoNetwork(
   const { held } = undoResult.value;
   const isKnown = isShared && ranges.every(({ pool }) => isFirstMigrationOpen(cluster.value, pool));
   const checked =
-    isShared && !isKnown ? checkListed(old, network, held, cluster.value) : ok(undefined);
+    isShared && !isKnown
+      ? checkListedByWhereabouts(old, network, held, cluster.value)
+      : ok(undefined);
   if (!checked.ok) return checked;
   if (!shouldApply) return undoResult;
   const leasesWritten = isShared ? ok(undefined) : await writeHostLocalLeases(site, old, held);
@@ -97,7 +99,7 @@ export async function undoNetwork(
     ? stripServerFields(site, backupPath(network.conf))
     : ok(undefined);
   if (!cleaned.ok) return cleaned;
-  const restored = restore(network.conf);
+  const restored = restoreBackup(network.conf);
   return restored.ok ? undoResult : restored;
 }
 
@@ -109,7 +111,7 @@ export async function undoDocker(
   site: ImportSite,
   name: string,
   { shouldApply, isForced }: UndoOptions,
-): Promise<Result<WayBack>> {
+): Promise<Result<UndoResult>> {
   const ranges = rememberedRanges(site, name);
   if (!ranges.ok) return ranges;
   if (ranges.value === undefined)
@@ -183,7 +185,7 @@ function undoSteps(
 /**
  * Lists the allocations that an undo returns to the old allocator, with a note for each one outside the old subnets.
  */
-function planUndo(site: ImportSite, old: OldNetwork): Result<WayBack> {
+function planUndo(site: ImportSite, old: OldNetwork): Result<UndoResult> {
   const network = old.file.name;
   const allocator = site.allocatorOf(network);
   const listed = allocator.ok ? allocator.value.list() : allocator;
@@ -217,10 +219,10 @@ function planUndo(site: ImportSite, old: OldNetwork): Result<WayBack> {
  * Checks that whereabouts already lists every address in use here. This command cannot add any, because it does not
  * write to Kubernetes, where whereabouts keeps its data.
  */
-function checkListed(
+function checkListedByWhereabouts(
   old: OldNetwork,
   { options }: CniNetwork,
-  held: readonly Foreign[],
+  held: readonly ForeignLease[],
   cluster: ClusterState,
 ): Result<void> {
   const leases = readLeases(old, options);
@@ -246,7 +248,7 @@ function checkListed(
 async function writeHostLocalLeases(
   site: ImportSite,
   old: OldNetwork,
-  held: readonly Foreign[],
+  held: readonly ForeignLease[],
 ): Promise<Result<void>> {
   const machine = await inspectMachine();
   if (!machine.ok) return machine;
@@ -307,7 +309,7 @@ function stripServerFields({ installFile }: ImportSite, path: string): Result<vo
   return installFile(path, Buffer.from(cleaned), statSync(path).mode & 0o777);
 }
 
-function restore(conf: string): Result<void> {
+function restoreBackup(conf: string): Result<void> {
   try {
     renameDurably(backupPath(conf), conf);
     return ok(undefined);

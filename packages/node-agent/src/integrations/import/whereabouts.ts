@@ -17,23 +17,23 @@ import * as z from 'zod';
 import { hostPrefix } from '../../support/addresses.ts';
 import { parseJson, readText } from './documents.ts';
 import {
-  badFile,
-  cidr,
+  cidrSchema,
   emptyAsAbsent,
   type Fields,
-  goObject,
-  optionalAddress,
+  goObjectSchema,
+  optionalAddressSchema,
   parseGoAddress,
   parseGoCidr,
   parseWithSchema,
-  routeList,
+  refuseBadFile,
+  routeListSchema,
   stringSchema,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
-import { offsetAddress, type Range, type Settings } from './ranges.ts';
+import { type OldIpamSettings, offsetAddress, type SubnetRange } from './ranges.ts';
 
 /** The paths of whereabouts' global configuration, its "flat file". whereabouts reads the first that exists. */
-const flatFiles = ['/etc/kubernetes', '/etc', '/host/etc'].map(
+const flatFilePaths = ['/etc/kubernetes', '/etc', '/host/etc'].map(
   (root) => `${root}/cni/net.d/whereabouts.d/whereabouts.conf`,
 );
 
@@ -45,40 +45,42 @@ const operationalKeys = [
   ...['etcd_ca_cert_file', 'enable_overlapping_ranges'],
 ];
 
-const span = stringSchema(parseRange, 'a CIDR or FIRST-LAST/LENGTH');
+const rangeSchema = stringSchema(parseRange, 'a CIDR or FIRST-LAST/LENGTH');
 
-const bounds = {
-  range_start: optionalAddress,
-  range_end: optionalAddress,
+const rangeBoundsShape = {
+  range_start: optionalAddressSchema,
+  range_end: optionalAddressSchema,
   exclude: z.array(stringSchema(parseExclusion, 'a CIDR or an IP address')).optional(),
 };
 
-const texts = z.array(z.string()).optional();
+const stringListSchema = z.array(z.string()).optional();
 
-const ipamSchema = goObject({
+const ipamSchema = goObjectSchema({
   ...Object.fromEntries(operationalKeys.map((key) => [key, z.unknown().optional()])),
-  ...bounds,
+  ...rangeBoundsShape,
   type: z.string().optional(),
   name: z.string().optional(),
-  range: emptyAsAbsent(span),
-  ipRanges: z.array(goObject({ ...bounds, range: span })).optional(),
-  gateway: optionalAddress,
-  routes: routeList.optional(),
-  dns: goObject({
-    nameservers: texts,
+  range: emptyAsAbsent(rangeSchema),
+  ipRanges: z.array(goObjectSchema({ ...rangeBoundsShape, range: rangeSchema })).optional(),
+  gateway: optionalAddressSchema,
+  routes: routeListSchema.optional(),
+  dns: goObjectSchema({
+    nameservers: stringListSchema,
     domain: z.string().optional(),
-    search: texts,
-    options: texts,
+    search: stringListSchema,
+    options: stringListSchema,
   }).optional(),
-  addresses: z.array(goObject({ address: cidr, gateway: optionalAddress })).optional(),
+  addresses: z
+    .array(goObjectSchema({ address: cidrSchema, gateway: optionalAddressSchema }))
+    .optional(),
   dataDir: z.unknown().optional(),
   configuration_path: z.string().optional(),
   network_name: z.string().optional(),
   node_slice_size: z.string().optional(),
 });
 
-type Section = z.output<typeof ipamSchema>;
-type RawRange = NonNullable<Section['ipRanges']>[number];
+type IpamSection = z.output<typeof ipamSchema>;
+type RawRange = NonNullable<IpamSection['ipRanges']>[number];
 
 /** How whereabouts names the IPPools of a network. */
 export interface PoolNaming {
@@ -91,7 +93,7 @@ export interface PoolNaming {
 /** Interprets a network file as whereabouts does. Code: `input`. */
 export function whereaboutsSettings(
   file: Pick<NetworkFile, 'path' | 'ipam' | 'main'>,
-): Result<Settings & { readonly naming: PoolNaming }> {
+): Result<OldIpamSettings & { readonly naming: PoolNaming }> {
   const notes: string[] = [];
   const own = parseWithSchema(ipamSchema, file.ipam, file.path, 'ipam');
   const merged = own.ok ? withFlatFile(file.path, own.value, notes) : own;
@@ -99,11 +101,11 @@ export function whereaboutsSettings(
   const all = merged.value;
   const { range, ipRanges = [], routes = [], dns = {}, addresses = [] } = all;
   const rawRanges = [...(range === undefined ? [] : [{ ...all, range }]), ...ipRanges];
-  if (rawRanges.length === 0) return badFile(file.path, 'ipam has no "range" or "ipRanges"');
+  if (rawRanges.length === 0) return refuseBadFile(file.path, 'ipam has no "range" or "ipRanges"');
   const tooSmallRange = rawRanges.find((each) => sizeOf(each.range.subnet) < 4n);
   if (tooSmallRange !== undefined)
-    return badFile(
-      own.ok ? fileOf(tooSmallRange, own.value, file.path) : file.path,
+    return refuseBadFile(
+      own.ok ? fileDefiningRange(tooSmallRange, own.value, file.path) : file.path,
       `range ${formatPrefix(tooSmallRange.range.subnet)} is too small for whereabouts`,
     );
   const naming = { network: all.network_name ?? '', isSliced: Boolean(all.node_slice_size) };
@@ -116,8 +118,10 @@ export function whereaboutsSettings(
   return ok({ sets, routes, dns, statics: addresses, notes, naming });
 }
 
-function ignoredSettingNotes(all: Section, rawRanges: readonly RawRange[]): readonly string[] {
-  const ignoredKeys = Object.keys(bounds).filter((key) => all.range === undefined && key in all);
+function ignoredSettingNotes(all: IpamSection, rawRanges: readonly RawRange[]): readonly string[] {
+  const ignoredKeys = Object.keys(rangeBoundsShape).filter(
+    (key) => all.range === undefined && key in all,
+  );
   const own = operationalKeys.filter((key) => key in all);
   const notes = ignoredKeys.map(
     (key) => `ipam.${key} is not carried over: whereabouts ignores it without ipam.range`,
@@ -139,17 +143,17 @@ function ignoredSettingNotes(all: Section, rawRanges: readonly RawRange[]): read
 }
 
 /** The file that a range is written in. */
-function fileOf({ range }: RawRange, own: Section, conf: string): string {
+function fileDefiningRange({ range }: RawRange, own: IpamSection, conf: string): string {
   const isOwn = [own, ...(own.ipRanges ?? [])].some((each) => each.range === range);
   return (isOwn ? undefined : flatFileOf(own)) ?? conf;
 }
 
-function flatFileOf(own: Section): string | undefined {
-  return own.configuration_path || flatFiles.find((each) => existsSync(each));
+function flatFileOf(own: IpamSection): string | undefined {
+  return own.configuration_path || flatFilePaths.find((each) => existsSync(each));
 }
 
 /** Fills each setting that the network leaves empty from whereabouts' global configuration, its "flat file". */
-function withFlatFile(conf: string, own: Section, notes: string[]): Result<Section> {
+function withFlatFile(conf: string, own: IpamSection, notes: string[]): Result<IpamSection> {
   const path = flatFileOf(own);
   if (path === undefined) return ok(own);
   const text = readText(path, 'configuration file');
@@ -192,7 +196,7 @@ function gatewayOf(
 function rangeOf(
   { range, range_start, range_end, exclude = [] }: RawRange,
   notes: string[],
-): Omit<Range, 'gateway'> {
+): Omit<SubnetRange, 'gateway'> {
   const { subnet } = range;
   const lastUsable = offsetAddress(lastAddress(subnet), -1n);
   const validBound = (bound: Address | undefined, from: Address): Address | undefined => {

@@ -8,7 +8,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { type ApiAccess, type Exchange, exchange, type Reply } from './exchange.ts';
+import {
+  type ApiAccess,
+  type KubernetesRequest,
+  type Reply,
+  sendKubernetesRequest,
+} from './exchange.ts';
 
 /** Where every pod finds its service account. */
 const accountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -29,7 +34,7 @@ const defaultTiming = {
 /** The longest `Retry-After` that the client obeys. It treats a longer one as a fault of the server. */
 const maxRetryAfterMs = 600_000;
 
-const codes: Readonly<Record<number, string>> = {
+const codesByHttpStatus: Readonly<Record<number, string>> = {
   403: 'forbidden',
   404: 'not-found',
   409: 'conflict',
@@ -74,10 +79,15 @@ export function openKubernetes(
   env: Readonly<Record<string, string | undefined>>,
   { signal = new AbortController().signal, folder = accountDir, timing }: ClientOptions = {},
 ): Result<KubernetesClient> {
-  const account = (): Result<Account> => readAccount(env, folder);
-  const first = account();
-  if (!first.ok) return first;
-  return ok(createClient(first.value.namespace, account, signal, { ...defaultTiming, ...timing }));
+  const loadAccount = (): Result<Account> => readAccount(env, folder);
+  const initialAccount = loadAccount();
+  if (!initialAccount.ok) return initialAccount;
+  return ok(
+    createClient(initialAccount.value.namespace, loadAccount, signal, {
+      ...defaultTiming,
+      ...timing,
+    }),
+  );
 }
 
 type Account = ApiAccess & { readonly namespace: string };
@@ -110,14 +120,16 @@ function createClient(
   { headersMs, totalMs, patienceMs, watchMs, backoffMs: firstDelayMs }: typeof defaultTiming,
 ): KubernetesClient {
   let notBeforeMs = 0;
-  const send = async (options: Omit<Exchange, 'headersMs' | 'signal'>): Promise<Result<Reply>> => {
+  const send = async (
+    options: Omit<KubernetesRequest, 'headersMs' | 'signal'>,
+  ): Promise<Result<Reply>> => {
     const waitMs = Math.ceil(notBeforeMs - performance.now());
     if (waitMs > patienceMs)
       return refuse('kubernetes-busy', 'The Kubernetes API is overloaded and asked for a pause.');
     if (waitMs > 0) await pause(waitMs, signal);
     const access = account();
     if (!access.ok) return access;
-    const reply = await exchange(access.value, { ...options, headersMs, signal });
+    const reply = await sendKubernetesRequest(access.value, { ...options, headersMs, signal });
     if (reply.ok)
       notBeforeMs = Math.max(notBeforeMs, performance.now() + retryAfterMs(reply.value));
     return reply;
@@ -178,7 +190,7 @@ function readReply<T>(reply: Reply, path: string): Result<T> {
 function refusalOf({ status, text }: Reply, path: string): Result<never> {
   const why = parseObject(text)?.message ?? (text.trim().slice(0, 200) || path);
   const sentence = `Kubernetes refused (${status}): ${why}`.replace(/\.?$/, '.');
-  return refuse(codes[status] ?? 'kubernetes', sentence);
+  return refuse(codesByHttpStatus[status] ?? 'kubernetes', sentence);
 }
 
 function parseObject(text: string): { readonly message?: unknown } | undefined {

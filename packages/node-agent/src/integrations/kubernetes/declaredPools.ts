@@ -53,17 +53,17 @@ export function planPools(
   return ok(
     declared.flatMap((step) => {
       const current = existing.find(({ name }) => name === step.pool.name);
-      const last = applied.get(step.pool.name);
+      const lastAppliedSpec = applied.get(step.pool.name);
       if (current === undefined) return step;
-      if (last === step.spec) return [];
-      const before = parsePoolSpec(last ?? '');
+      if (lastAppliedSpec === step.spec) return [];
+      const before = parsePoolSpec(lastAppliedSpec ?? '');
       // Search the text for `disabled=`: `disabled=false` sets no field, but must still undo `hedgerow pool disable`.
-      const isEnabled = current.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
-      const former = {
+      const mustReenable = current.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
+      const formerProperties = {
         ...(before.ok && revertibleProperties(before.value, step.pool)),
-        ...(isEnabled && { disabled: current.disabled }),
+        ...(mustReenable && { disabled: current.disabled }),
       };
-      const changes = changesOf(step.pool, former, current);
+      const changes = changesOf(step.pool, formerProperties, current);
       return {
         ...step,
         changes,

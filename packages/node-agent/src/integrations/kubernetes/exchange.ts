@@ -10,7 +10,7 @@ export interface ApiAccess {
 }
 
 /** A request and its limits. */
-export interface Exchange {
+export interface KubernetesRequest {
   readonly method: string;
   readonly path: string;
   readonly body?: unknown;
@@ -40,9 +40,9 @@ const keepAliveMs = 15_000;
  * Sends one request to the Kubernetes API. It uses a new connection, so that a retry can reach another API server.
  * Code: `kubernetes-down`.
  */
-export function exchange(
+export function sendKubernetesRequest(
   { host, port, ca, token }: ApiAccess,
-  { method, path, body, headersMs, totalMs, signal, stream }: Exchange,
+  { method, path, body, headersMs, totalMs, signal, stream }: KubernetesRequest,
 ): Promise<Result<Reply>> {
   // Load the module on demand, because importing TLS would slow the start of every command.
   const { request } = process.getBuiltinModule('node:https');

@@ -109,7 +109,7 @@ export function watchNodes(
   onProblem: (problem: string) => void,
   { firstPauseMs = 1_000, onChange }: WatchOptions = {},
 ): () => Nodes | undefined {
-  let listed: NodeCache | undefined;
+  let nodeCache: NodeCache | undefined;
   let current: Nodes | undefined;
   void watchLoop();
   return () => current;
@@ -121,21 +121,22 @@ export function watchNodes(
       const ended = await attempt();
       if (!ended.ok) current = undefined;
       if (signal.aborted) return;
-      if (!ended.ok && !resumableCodes.includes(ended.error.code)) listed = undefined;
+      if (!ended.ok && !resumableCodes.includes(ended.error.code)) nodeCache = undefined;
       const problem = ended.ok || ended.error.code === 'expired' ? '' : ended.error.message;
       if (problem !== '' && problem !== lastProblem) onProblem(problem);
       lastProblem = problem;
-      const isSteady = listed !== undefined && performance.now() - startMs >= backoffResetMs;
-      attempts = isSteady ? 1 : attempts + 1;
+      const wasWatchStable =
+        nodeCache !== undefined && performance.now() - startMs >= backoffResetMs;
+      attempts = wasWatchStable ? 1 : attempts + 1;
       await pause(backoffMs(attempts, firstPauseMs), signal);
     }
   }
 
   async function attempt(): Promise<Result<void>> {
-    const initial = listed === undefined ? await listNodes(client) : ok(listed);
+    const initial = nodeCache === undefined ? await listNodes(client) : ok(nodeCache);
     if (!initial.ok) return initial;
-    listed = initial.value;
-    return watchFrom(client, listed, (isCurrent) => {
+    nodeCache = initial.value;
+    return watchFrom(client, nodeCache, (isCurrent) => {
       current = isCurrent ? initial.value.nodes : undefined;
       onChange?.();
     });

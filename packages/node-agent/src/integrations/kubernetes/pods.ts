@@ -66,7 +66,7 @@ export interface Pods {
 }
 
 /** Multus lists the addresses of a pod's further networks here. */
-const networkStatus = 'k8s.v1.cni.cncf.io/network-status';
+const networkStatusAnnotation = 'k8s.v1.cni.cncf.io/network-status';
 const pageSize = 200;
 const notPodListRefusal = refuse(
   'kubernetes',
@@ -97,14 +97,14 @@ export async function readPods(client: KubernetesClient): Promise<Result<Pods>> 
     for (const pod of page.value.items) {
       const [podAddresses, node] = [addressesOf(pod), pod.spec?.nodeName ?? ''];
       addresses.push(...podAddresses);
-      byNode.set(node, withPod(byNode.get(node) ?? {}, pod, podAddresses));
+      byNode.set(node, addPodToSummary(byNode.get(node) ?? {}, pod, podAddresses));
     }
     next = page.value.metadata?.continue ?? '';
   } while (next !== '');
   return ok({ addresses, byNode });
 }
 
-function withPod(summary: NodePods, pod: Pod, [first]: readonly PodAddress[]): NodePods {
+function addPodToSummary(summary: NodePods, pod: Pod, [first]: readonly PodAddress[]): NodePods {
   const { metadata, spec, status } = pod;
   const { namespace, name, labels = {}, creationTimestamp: since = '' } = metadata;
   const isOurs = labels['app.kubernetes.io/name'] === 'hedgerow';
@@ -166,7 +166,10 @@ function addressesOf(pod: Pod): readonly PodAddress[] {
   if (spec?.hostNetwork || status?.phase === 'Succeeded' || status?.phase === 'Failed') return [];
   const holder = `${metadata.namespace}/${metadata.name}`;
   const primary = (status?.podIPs ?? []).map(({ ip }) => ip);
-  const texts = new Set([...primary, ...secondaryAddresses(metadata.annotations?.[networkStatus])]);
+  const texts = new Set([
+    ...primary,
+    ...secondaryAddresses(metadata.annotations?.[networkStatusAnnotation]),
+  ]);
   return validAddresses([...texts]).map((address) => ({
     address,
     holder,

@@ -13,7 +13,7 @@ export interface Finding extends NodeAlarm {
 }
 
 /** The commands that findings advise. */
-export interface Commands {
+export interface AdvisedCommands {
   readonly managerLog: string;
   /** Lists Hedgerow's pods on a Node. */
   podsOn(node: string): string;
@@ -22,11 +22,11 @@ export interface Commands {
 }
 
 /** The results of an examination, by Node. A Node that is missing keeps its condition, unless it has an alarm. */
-export type Verdicts = ReadonlyMap<string, Finding | 'healthy'>;
+export type VerdictsByNode = ReadonlyMap<string, Finding | 'healthy'>;
 
 /** The most conditions that one call writes. The others follow in later calls. */
-const maxWrites = 20;
-const healthy = {
+const maxConditionWrites = 20;
+const healthyCondition = {
   status: 'False',
   reason: 'HedgerowHasNoProblem',
   message: 'No action is needed.',
@@ -35,9 +35,9 @@ const healthy = {
 function conditionOf(
   alarm: NodeAlarm | undefined,
   verdict: Finding | 'healthy' | undefined,
-): typeof healthy | undefined {
+): typeof healthyCondition | undefined {
   if (alarm !== undefined) return { status: 'True', ...describeAlarm(alarm) };
-  if (verdict === 'healthy') return healthy;
+  if (verdict === 'healthy') return healthyCondition;
   return verdict && { status: 'Unknown', reason: reasonOf(verdict.code), message: verdict.message };
 }
 
@@ -45,7 +45,7 @@ function conditionOf(
 export async function writeConditions(
   client: KubernetesClient,
   alarms: AlarmsByNode,
-  verdicts: Verdicts,
+  verdicts: VerdictsByNode,
   nodes: Nodes,
 ): Promise<Result<void>> {
   const now = new Date().toISOString().replace(/\.\d+/, '');
@@ -56,7 +56,7 @@ export async function writeConditions(
     const times = { lastHeartbeatTime: now, lastTransitionTime };
     return { name, condition: { type: problemCondition, ...wanted, ...times } };
   });
-  for (const { name, condition } of due.slice(0, maxWrites)) {
+  for (const { name, condition } of due.slice(0, maxConditionWrites)) {
     const status = { conditions: [condition] };
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name }, status };
     const path = `/api/v1/nodes/${name}/status?fieldManager=hedgerow&force=true`;

@@ -13,9 +13,9 @@ export function createDrainLog(log: Pick<Log, 'info'>): DrainLog {
   let before = new Map<MemberId, string>();
   return ({ draining, deleted }, members) => {
     const stages = new Map<MemberId, string>();
-    for (const each of draining) stages.set(each.member, drainingStage(each));
+    for (const each of draining) stages.set(each.member, drainingStageText(each));
     for (const each of deleted)
-      stages.set(each.member, `has lost its Node, and ${deletedStage(each)}`);
+      stages.set(each.member, `has lost its Node, and ${deletedStageText(each)}`);
     for (const each of members) {
       const { member, name, isGone } = each;
       if (stages.get(member) === before.get(member)) continue;
@@ -26,11 +26,11 @@ export function createDrainLog(log: Pick<Log, 'info'>): DrainLog {
   };
 }
 
-function drainingStage({ guards, owned }: DrainedMember): string {
+function drainingStageText({ guards, owned }: DrainedMember): string {
   return guards + owned > 0 ? 'drains' : 'has handed over its guardian seats and addresses';
 }
 
-function deletedStage({ isConnected, guards, owned }: DrainedMember): string {
+function deletedStageText({ isConnected, guards, owned }: DrainedMember): string {
   if (isConnected) return 'drains while it answers';
   if (owned > 0) return 'still owns addresses';
   return guards > 0 ? 'still has guardian seats' : 'waits for its guardians to forget it';

@@ -19,7 +19,7 @@ import {
 export const podListIntervalMs = 60_000;
 const confirmDelayMs = 20_000;
 /** Each address lengthens the pause by this much, which bounds the load on the API server of a large cluster. */
-const perAddressMs = 100;
+const pausePerAddressMs = 100;
 
 type Pools = readonly Pick<PoolStatus, 'name' | 'prefix'>[];
 /** Returns the name of the node that owns an address. */
@@ -55,7 +55,8 @@ export function createPodComparison(
     );
     const { addresses, byNode } = pods.value;
     const pauseMs =
-      (pairs.length > 0 ? confirmDelayMs : podListIntervalMs) + perAddressMs * addresses.length;
+      (pairs.length > 0 ? confirmDelayMs : podListIntervalMs) +
+      pausePerAddressMs * addresses.length;
     return ok({ alarms, byNode, pauseMs });
   };
 }

@@ -10,7 +10,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import {
-  createDepartures,
+  createDepartureCheck,
   createProblemLogger,
   type DepartureOptions,
 } from '../controller/index.ts';
@@ -19,12 +19,18 @@ import { createDrainLog, type DrainLog } from './drainLog.ts';
 import { createPodComparison, type PodComparison, podListIntervalMs } from './duplicatePods.ts';
 import type { HealthContext } from './health.ts';
 import { findLeavingOutsiders } from './leavingOutsiders.ts';
-import { type ForgetCommand, lossProblems } from './problems.ts';
-import { dueSteps, type RemovalContext, removeDestroyed } from './removal.ts';
+import { type ForgetCommand, lostMemberProblems } from './problems.ts';
+import { dueRemovalSteps, type RemovalContext, removeDeletedMembers } from './removal.ts';
 import { createReporting } from './reporting.ts';
 import { type Roster, updateRoster } from './roster.ts';
 import { openTimers, readRoster, writeRoster } from './rosterStore.ts';
-import { drainOrderOf, readPlan, readView, silentMembers, type View } from './view.ts';
+import {
+  drainOrderOf,
+  type ManagerView,
+  readManagerView,
+  readRemovalPlan,
+  silentMembers,
+} from './view.ts';
 
 /** What following the Nodes needs. */
 interface FollowOptions extends RemovalContext, HealthContext {
@@ -56,7 +62,7 @@ interface LoopState extends FollowOptions {
   /** False while the roster may be that of another Kubernetes cluster. The manager then has no view, and gives no order. */
   isRosterRead: boolean;
   /** The last view, unless the Nodes or the agent are unavailable. */
-  view: View | undefined;
+  view: ManagerView | undefined;
   duplicates: PodComparison['alarms'];
   /** Undefined until the manager has tried to list the pods. */
   pods: PodComparison['byNode'] | undefined;
@@ -70,9 +76,9 @@ interface LoopState extends FollowOptions {
 const pollIntervalMs = 2_000;
 const reportIntervalMs = 15_000;
 const departureIntervalMs = 15_000;
-const outsiderIntervalMs = 10_000;
+const outsiderCheckIntervalMs = 10_000;
 /** The longest pause between two attempts at a removal. Each attempt lists all Nodes and pods. */
-const maxRetryMs = 30_000;
+const maxRemovalRetryMs = 30_000;
 /** A removal that takes this long is reported. Guardians wait up to 4 minutes for a machine that lost power. */
 const removalOverdueMs = 300_000;
 /** How long an evicted manager may delay the drain of its node. It must be less than the pod's grace period. */
@@ -99,7 +105,7 @@ export function followNodes(options: FollowOptions): NodeLoops {
   const loops = [
     runDrainLoop(state),
     runRosterLoop(state),
-    runDuplicateLoop(state),
+    runDuplicateAddressLoop(state),
     runReportLoop(state),
   ];
   loops.push(runOutsiderLoop(state));
@@ -110,7 +116,10 @@ export function followNodes(options: FollowOptions): NodeLoops {
 }
 
 /** Returns a function that logs each new failure of one job. The manager's main loop reports a missing agent. */
-function failureLog({ log, signal }: LoopState, job: string): (result: Result<unknown>) => void {
+function createFailureLogger(
+  { log, signal }: LoopState,
+  job: string,
+): (result: Result<unknown>) => void {
   const logProblems = createProblemLogger(log);
   return (result) => {
     if (result.ok || signal.aborted || result.error.code === 'agent-down') return logProblems([]);
@@ -120,7 +129,7 @@ function failureLog({ log, signal }: LoopState, job: string): (result: Result<un
 }
 
 async function runDrainLoop(state: LoopState): Promise<void> {
-  const logFailure = failureLog(state, 'tell the agents which nodes drain');
+  const logFailure = createFailureLogger(state, 'tell the agents which nodes drain');
   while (!state.signal.aborted) {
     state.wake = new AbortController();
     logFailure(await orderDrains(state));
@@ -130,7 +139,9 @@ async function runDrainLoop(state: LoopState): Promise<void> {
 
 async function orderDrains(state: LoopState): Promise<Result<unknown>> {
   const nodes = state.isRosterRead ? state.nodes() : undefined;
-  const read = nodes ? await readView(state.runDir, nodes, state.storedRoster) : ok(undefined);
+  const read = nodes
+    ? await readManagerView(state.runDir, nodes, state.storedRoster)
+    : ok(undefined);
   state.view = read.ok ? read.value : undefined;
   if (state.view === undefined) return read;
   const { members } = state.view;
@@ -144,7 +155,7 @@ async function orderDrains(state: LoopState): Promise<Result<unknown>> {
 }
 
 async function runRosterLoop(state: LoopState): Promise<void> {
-  const logFailure = failureLog(state, 'record which Node each member has');
+  const logFailure = createFailureLogger(state, 'record which Node each member has');
   while (!state.signal.aborted) {
     logFailure(await syncRoster(state));
     await pause(pollIntervalMs, state.signal);
@@ -170,12 +181,12 @@ async function syncRoster(state: LoopState): Promise<Result<unknown>> {
 }
 
 async function runRemovalLoop(state: LoopState): Promise<void> {
-  const logFailure = failureLog(state, 'remove the members of deleted Nodes');
+  const logFailure = createFailureLogger(state, 'remove the members of deleted Nodes');
   const logProblems = createProblemLogger(state.log);
-  let last = { plan: '', atMs: 0 };
+  let lastAttempt = { plan: '', atMs: 0 };
   while (!state.signal.aborted) {
     const { view } = state;
-    const due = view ? await dueSteps(state.runDir, view) : ok([]);
+    const due = view ? await dueRemovalSteps(state.runDir, view) : ok([]);
     if (!due.ok) logFailure(due);
     const plan = due.ok
       ? due.value.map(({ action, members }) => `${action} ${members}`).join()
@@ -184,10 +195,10 @@ async function runRemovalLoop(state: LoopState): Promise<void> {
     if (view === undefined || plan === '') state.removingSinceMs = undefined;
     else {
       state.removingSinceMs ??= nowMs;
-      const retryMs = Math.min(last.atMs - state.removingSinceMs, maxRetryMs);
-      if (plan !== last.plan || nowMs - last.atMs >= retryMs) {
-        last = { plan, atMs: nowMs };
-        const obstacles = await removeDestroyed(state, view);
+      const retryMs = Math.min(lastAttempt.atMs - state.removingSinceMs, maxRemovalRetryMs);
+      if (plan !== lastAttempt.plan || nowMs - lastAttempt.atMs >= retryMs) {
+        lastAttempt = { plan, atMs: nowMs };
+        const obstacles = await removeDeletedMembers(state, view);
         logFailure(obstacles);
         if (obstacles.ok) logProblems(obstacles.value);
       }
@@ -201,14 +212,14 @@ async function runOutsiderLoop(state: LoopState): Promise<void> {
     const { runDir, view, leavingOutsiders } = state;
     if (view !== undefined)
       state.leavingOutsiders = await findLeavingOutsiders(runDir, view, leavingOutsiders);
-    await pause(outsiderIntervalMs, state.signal);
+    await pause(outsiderCheckIntervalMs, state.signal);
   }
 }
 
 async function runDepartureLoop(state: LoopState, afterMs: number): Promise<void> {
-  const logFailure = failureLog(state, 'check which members must be forgotten or leave');
+  const logFailure = createFailureLogger(state, 'check which members must be forgotten or leave');
   const timers = openTimers(state.client, state.rosterSecret);
-  const check = createDepartures(
+  const check = createDepartureCheck(
     { ...state, afterMs, checkIntervalMs: departureIntervalMs },
     timers,
     () => state.view,
@@ -220,8 +231,8 @@ async function runDepartureLoop(state: LoopState, afterMs: number): Promise<void
   }
 }
 
-async function runDuplicateLoop(state: LoopState): Promise<void> {
-  const logFailure = failureLog(state, "compare the pods' addresses");
+async function runDuplicateAddressLoop(state: LoopState): Promise<void> {
+  const logFailure = createFailureLogger(state, "compare the pods' addresses");
   const compare = createPodComparison(state.client, async (address) => {
     const detail = await callAgent(state.runDir, 'GET /v1/address', { address });
     return detail.ok ? detail.value.owner?.name : undefined;
@@ -241,11 +252,14 @@ async function runDuplicateLoop(state: LoopState): Promise<void> {
 
 async function runReportLoop(state: LoopState): Promise<void> {
   const { client, signal } = state;
-  const logEventFailure = failureLog(state, 'report problems as Events');
-  const logConditionFailure = failureLog(state, 'report problems as conditions of the Nodes');
+  const logEventFailure = createFailureLogger(state, 'report problems as Events');
+  const logConditionFailure = createFailureLogger(
+    state,
+    'report problems as conditions of the Nodes',
+  );
   const report = createReporting(client, state, signal);
   while (!signal.aborted) {
-    const losses = await unrepairedLosses(state);
+    const losses = await unrepairedNodeLosses(state);
     const { view, pods, duplicates } = state;
     const nodes = state.nodes();
     // Without a first list of the pods, a Node whose runtime ignores Hedgerow would look healthy.
@@ -261,16 +275,16 @@ async function runReportLoop(state: LoopState): Promise<void> {
 }
 
 /** The losses that the manager will not repair, or has failed to. */
-async function unrepairedLosses(state: LoopState): Promise<ReadonlyMap<string, NodeAlarm>> {
+async function unrepairedNodeLosses(state: LoopState): Promise<ReadonlyMap<string, NodeAlarm>> {
   const { view, removingSinceMs } = state;
   const isRepairing =
     removingSinceMs !== undefined && performance.now() - removingSinceMs < removalOverdueMs;
   if (view === undefined || isRepairing) return new Map();
   const drains = await callAgent(state.runDir, 'GET /v1/drains');
   const deletedOwners = drains.ok ? drains.value.deleted.filter(({ owned }) => owned > 0) : [];
-  const plan = await readPlan(state.runDir, silentMembers(view));
+  const plan = await readRemovalPlan(state.runDir, silentMembers(view));
   if (!plan.ok) return new Map();
-  return lossProblems(
+  return lostMemberProblems(
     view,
     plan.value,
     deletedOwners.map(({ member }) => member),
@@ -284,10 +298,11 @@ async function unrepairedLosses(state: LoopState): Promise<ReadonlyMap<string, N
  */
 async function finishOwnDrain(state: LoopState): Promise<void> {
   const deadline = AbortSignal.timeout(maxDrainDelayMs);
-  while (!deadline.aborted && (await isStillNeeded(state))) await pause(pollIntervalMs, deadline);
+  while (!deadline.aborted && (await isOwnDrainPending(state)))
+    await pause(pollIntervalMs, deadline);
 }
 
-async function isStillNeeded(state: LoopState): Promise<boolean> {
+async function isOwnDrainPending(state: LoopState): Promise<boolean> {
   await orderDrains(state);
   if (state.view === undefined) return false;
   const { status, nodes } = state.view;

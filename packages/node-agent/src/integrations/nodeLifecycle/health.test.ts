@@ -7,12 +7,12 @@ import { startApi } from '../../api/server.ts';
 import { testAgent } from '../../api/testAgent.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { NodeHealth } from '../../contract/status.ts';
-import type { Verdicts } from './conditions.ts';
+import type { VerdictsByNode } from './conditions.ts';
 import { createDebouncer, examineNodes, examineWithoutView } from './health.ts';
 import { member, silent, threeNodes, viewOf } from './testCluster.ts';
 
 const well: NodeHealth = { outages: [], tunnel: [], containers: [] };
-const codesOf = (verdicts: Verdicts): readonly string[] =>
+const codesOf = (verdicts: VerdictsByNode): readonly string[] =>
   [...verdicts.values()].map((each) => (each === 'healthy' ? each : each.code));
 
 function examinerOn(runDir: string) {
@@ -58,8 +58,8 @@ test("no Node is healthy while the manager's own agent is down", async () => {
 test("a Node's problem is reported only after a grace period, and its recovery immediately", () => {
   const { nodes } = viewOf([], ['a']);
   const grace = createDebouncer();
-  const down: Verdicts = new Map([['a', { code: 'agent-down', message: '' }]]);
-  const up: Verdicts = new Map([['a', 'healthy']]);
+  const down: VerdictsByNode = new Map([['a', { code: 'agent-down', message: '' }]]);
+  const up: VerdictsByNode = new Map([['a', 'healthy']]);
   const shown = [down, down, down, up, down].map((verdicts, at) =>
     codesOf(grace.settle(verdicts, nodes, 15_000 * at)).join(),
   );

@@ -7,20 +7,20 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { Nodes } from '../kubernetes/index.ts';
-import type { Commands, Finding, Verdicts } from './conditions.ts';
+import type { AdvisedCommands, Finding, VerdictsByNode } from './conditions.ts';
 import { type TrafficResult, testTraffic } from './traffic.ts';
-import type { View } from './view.ts';
+import type { ManagerView } from './view.ts';
 
 /** What the examination needs. */
 export interface HealthContext {
   readonly runDir: string;
-  readonly commands: Commands;
+  readonly commands: AdvisedCommands;
   /** The Node that the manager runs on. */
   readonly nodeName: string | undefined;
 }
 
 /** What the manager has found out by other means. */
-export interface Evidence {
+export interface HealthEvidence {
   /** The members that were just asked for their alarms, and whether each answered. */
   readonly pollResults: ReadonlyMap<MemberId, boolean>;
   /** The Nodes that must be examined although their member was not asked. */
@@ -29,13 +29,13 @@ export interface Evidence {
 }
 
 /** A finding is shown once it has lasted this long, so that a restart of an agent shows none. */
-const graceMs = 25_000;
+const findingDebounceMs = 25_000;
 /** How many Nodes are examined at once. */
 const batchSize = 16;
 
-/** Holds back each finding for `graceMs`. Meanwhile its Node is a suspect, and keeps its condition. */
+/** Holds back each finding for `findingDebounceMs`. Meanwhile its Node is a suspect, and keeps its condition. */
 export function createDebouncer(): {
-  settle(verdicts: Verdicts, nodes: Nodes, nowMs: number): Verdicts;
+  settle(verdicts: VerdictsByNode, nodes: Nodes, nowMs: number): VerdictsByNode;
   suspects(): ReadonlySet<string>;
 } {
   const sinceMs = new Map<string, number>();
@@ -47,7 +47,7 @@ export function createDebouncer(): {
         else if (!sinceMs.has(name)) sinceMs.set(name, nowMs);
       }
       const isSettled = (name: string): boolean =>
-        nowMs - (sinceMs.get(name) ?? -graceMs) >= graceMs;
+        nowMs - (sinceMs.get(name) ?? -findingDebounceMs) >= findingDebounceMs;
       return new Map([...verdicts].filter(([name]) => isSettled(name)));
     },
     suspects: () => new Set(sinceMs.keys()),
@@ -55,7 +55,10 @@ export function createDebouncer(): {
 }
 
 /** The verdicts while the manager has no view of the members. */
-export async function examineWithoutView(context: HealthContext, nodes: Nodes): Promise<Verdicts> {
+export async function examineWithoutView(
+  context: HealthContext,
+  nodes: Nodes,
+): Promise<VerdictsByNode> {
   const { runDir, commands, nodeName } = context;
   const status = await callAgent(runDir, 'GET /v1/status');
   const message = `The manager cannot ask the agents. Run \`${commands.managerLog}\`.`;
@@ -71,9 +74,9 @@ export async function examineWithoutView(context: HealthContext, nodes: Nodes): 
 /** The verdicts on the Nodes. In a large cluster, it omits those whose members are not connected and not due. */
 export async function examineNodes(
   context: HealthContext,
-  view: View,
-  evidence: Evidence,
-): Promise<Verdicts> {
+  view: ManagerView,
+  evidence: HealthEvidence,
+): Promise<VerdictsByNode> {
   const { status, nodes } = view;
   const unconnected = new Set(
     status.peers.filter((peer) => peer.apart).map(({ member }) => member),
@@ -93,10 +96,12 @@ export async function examineNodes(
     if (!connected && !unconnected.has(member)) return agentDownFinding(context, name);
     const health = await callAgent(context.runDir, 'GET /v1/node/health', { member });
     if (!health.ok)
-      return evidence.pollResults.get(member) ? tooOldFinding : agentDownFinding(context, name);
+      return evidence.pollResults.get(member)
+        ? agentTooOldFinding
+        : agentDownFinding(context, name);
     const knownFinding = health.value.outages[0] ?? evidence.runtimes.get(name);
     if (knownFinding !== undefined || member === status.member) return knownFinding;
-    const traffic = await testTraffic(health.value, portOf(view));
+    const traffic = await testTraffic(health.value, agentPortOf(view));
     if (traffic !== 'untested') trafficResults.push(traffic);
     return trafficFinding(view, traffic, `from ${status.name} to the pods of ${name}`);
   };
@@ -112,18 +117,18 @@ export async function examineNodes(
 }
 
 /** The present member of each Node. Of several with one name, a connected one counts. */
-function membersByNode({ members, deleted }: View): ReadonlyMap<string, MemberReport> {
+function membersByNode({ members, deleted }: ManagerView): ReadonlyMap<string, MemberReport> {
   const present = members.filter(({ member, isGone }) => !isGone && !deleted.has(member));
   const sorted = present.toSorted((a, b) => Number(a.connected) - Number(b.connected));
   return new Map(sorted.map((each) => [each.name, each]));
 }
 
 /** All agents listen on one port. */
-function portOf({ status }: View): number {
+function agentPortOf({ status }: ManagerView): number {
   return Number(/\/tcp\/(\d+)/.exec(status.listen.join())?.[1] ?? 0);
 }
 
-const tooOldFinding: Finding = {
+const agentTooOldFinding: Finding = {
   code: 'not-checked',
   message:
     "This Node's agent or the manager's is too old to report its health. Finish the upgrade.",
@@ -141,7 +146,7 @@ function noMemberFinding({ commands }: HealthContext, name: string): Finding {
 }
 
 function trafficFinding(
-  { status }: View,
+  { status }: ManagerView,
   traffic: TrafficResult,
   direction: string,
 ): Finding | undefined {

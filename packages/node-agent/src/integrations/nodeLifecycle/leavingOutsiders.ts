@@ -4,14 +4,14 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
-import type { View } from './view.ts';
+import type { ManagerView } from './view.ts';
 
-const maxQueried = 16;
+const maxQueriedMembers = 16;
 
 /** Returns the present members that are in `knownLeaving`, or now report that they leave. A leave cannot be undone. */
 export async function findLeavingOutsiders(
   runDir: string,
-  { members, nodes }: View,
+  { members, nodes }: ManagerView,
   knownLeaving: ReadonlySet<MemberId>,
 ): Promise<ReadonlySet<MemberId>> {
   const present = members.filter(({ isGone }) => !isGone);
@@ -23,7 +23,7 @@ export async function findLeavingOutsiders(
     present.map(({ member }) => member).filter((each) => knownLeaving.has(each)),
   );
   await Promise.all(
-    outsiders.slice(0, maxQueried).map(async ({ member }) => {
+    outsiders.slice(0, maxQueriedMembers).map(async ({ member }) => {
       const health = await callAgent(runDir, 'GET /v1/node/health', { member });
       if (health.ok && health.value.isLeaving) leaving.add(member);
     }),

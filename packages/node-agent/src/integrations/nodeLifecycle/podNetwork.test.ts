@@ -28,11 +28,14 @@ test.each([
     'pods-waiting',
   ],
   ['a pod has started after a waiting one', [primary, pod(1), pod(2, '10.244.0.2')], undefined],
-])("the check whether a Node's pods get addresses from Hedgerow gives the expected finding if %s", async (_, pods, code) => {
-  const { byNode } = must(await readPods(clientOf({ uids: [], pods })));
-  const { nodes } = viewOf([], ['a']);
-  const found = unusedNetworkFindings(byNode, nodes, [{ prefix: '10.244.0.0/16' }], 600_000, {
-    describePod: String,
-  });
-  expect(found.get('a')?.code).toBe(code);
-});
+])(
+  "the check whether a Node's pods get addresses from Hedgerow gives the expected finding if %s",
+  async (_, pods, code) => {
+    const { byNode } = must(await readPods(clientOf({ uids: [], pods })));
+    const { nodes } = viewOf([], ['a']);
+    const found = unusedNetworkFindings(byNode, nodes, [{ prefix: '10.244.0.0/16' }], 600_000, {
+      describePod: String,
+    });
+    expect(found.get('a')?.code).toBe(code);
+  },
+);

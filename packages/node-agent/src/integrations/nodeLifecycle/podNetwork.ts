@@ -2,11 +2,11 @@
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import type { PoolStatus } from '../../contract/status.ts';
 import type { NodePods, Nodes } from '../kubernetes/index.ts';
-import type { Commands, Finding } from './conditions.ts';
+import type { AdvisedCommands, Finding } from './conditions.ts';
 
 /** A pod that has had no sandbox for this long is stuck. */
 const sandboxTimeoutMs = 120_000;
-const remedy =
+const unusedNetworkRemedy =
   "Turn off any other pod network, and set paths.cniConf and paths.cniBin to the runtime's directories";
 
 /** Returns the findings by Node. The newest pod decides, because older ones keep the addresses of an earlier network. */
@@ -15,14 +15,14 @@ export function unusedNetworkFindings(
   nodes: Nodes,
   pools: readonly Pick<PoolStatus, 'prefix'>[],
   nowMs: number,
-  { describePod }: Pick<Commands, 'describePod'>,
+  { describePod }: Pick<AdvisedCommands, 'describePod'>,
 ): ReadonlyMap<string, Finding> {
   const prefixes = pools.map(({ prefix }) => prefixOf(prefix));
   const findingOf = (name: string, { newest, waiting = [] }: NodePods): Finding | undefined => {
     if (nodes.get(name)?.lacksNetwork)
-      return { code: 'network-unused', message: `it finds no pod network. ${remedy}` };
+      return { code: 'network-unused', message: `it finds no pod network. ${unusedNetworkRemedy}` };
     if (newest !== undefined && !prefixes.some((prefix) => contains(prefix, newest.address))) {
-      const message = `the newest pod, ${newest.holder}, has the address ${formatAddress(newest.address)} of no pool. If it is older than Hedgerow, delete it. Otherwise: ${remedy}`;
+      const message = `the newest pod, ${newest.holder}, has the address ${formatAddress(newest.address)} of no pool. If it is older than Hedgerow, delete it. Otherwise: ${unusedNetworkRemedy}`;
       return { code: 'network-unused', message };
     }
     const stuck = waiting.find(

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { removalStep } from '../../api/testAgent.ts';
 import type { RemovalStep } from '../../contract/departures.ts';
-import { lossProblems } from './problems.ts';
+import { lostMemberProblems } from './problems.ts';
 import { silent, threeNodes, viewOf } from './testCluster.ts';
 
 const plain = removalStep('forget', ['b']);
@@ -10,9 +10,12 @@ const force = removalStep('force-forget', ['b', 'c']);
 function problemOf(steps: RemovalStep[], stranding: string[], withoutQuorum: string[] = []) {
   const view = viewOf([silent('b'), silent('c')], ['a'], threeNodes);
   const plan = { steps, withoutQuorum, unknown: [] };
-  return lossProblems(view, plan, stranding, ({ action, members }) => `${action} ${members}`).get(
-    'a',
-  );
+  return lostMemberProblems(
+    view,
+    plan,
+    stranding,
+    ({ action, members }) => `${action} ${members}`,
+  ).get('a');
 }
 
 test('a member whose Node was deleted is reported to the operator only while it owns addresses', () => {

@@ -5,7 +5,7 @@ import type { RemovalReport, RemovalStep } from '../../contract/departures.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
 import { advisedSteps } from '../../wording/removals.ts';
-import { silentMembers, type View } from './view.ts';
+import { type ManagerView, silentMembers } from './view.ts';
 
 /** An Event has no room for a command that names more members. */
 export const maxMembersPerCommand = 30;
@@ -17,8 +17,8 @@ export type ForgetCommand = (step: RemovalStep) => string;
  * Returns the problems by Node. `deletedOwners` are the deleted members that still own addresses. Their Nodes no longer exist, so the
  * manager's Node gets that problem.
  */
-export function lossProblems(
-  view: View,
+export function lostMemberProblems(
+  view: ManagerView,
   plan: RemovalReport,
   deletedOwners: readonly MemberId[],
   forgetCommand: ForgetCommand,

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { startApi } from '../../api/server.ts';
 import { removalStep, testAgent } from '../../api/testAgent.ts';
 import type { ForgetReport } from '../../contract/departures.ts';
-import { removeDestroyed } from './removal.ts';
+import { removeDeletedMembers } from './removal.ts';
 import { type ApiState, clientOf, podOn, silent, threeNodes, viewOf } from './testCluster.ts';
 
 const force = removalStep('force-forget', ['b', 'c']);
@@ -47,7 +47,7 @@ async function ordersWith(
   const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const signForceForget = async (_: unknown, ids: readonly string[]) =>
     ok(ids.map((id) => ({ member: id, heir: 'a', by: 'key', signature: 'AAAA' })));
-  await removeDestroyed(
+  await removeDeletedMembers(
     { client: clientOf(state), runDir, log, signForceForget, revoke: vi.fn() },
     twoLost,
   );

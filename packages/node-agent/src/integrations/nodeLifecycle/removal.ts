@@ -10,7 +10,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { unattendedSteps } from '@hedgerow/core/internal/recovery';
 import type { Log } from '../../agent/index.ts';
-import { callAgent, type Encoded } from '../../api/index.ts';
+import { callAgent, type WithBase64Signature } from '../../api/index.ts';
 import type { ForgetReport, RemovalStep } from '../../contract/departures.ts';
 import type { Status } from '../../contract/status.ts';
 import { nameOrId } from '../../support/text.ts';
@@ -20,7 +20,7 @@ import {
   readNodes,
   readPodAddresses,
 } from '../kubernetes/index.ts';
-import { readPlan, readView, type View } from './view.ts';
+import { type ManagerView, readManagerView, readRemovalPlan } from './view.ts';
 
 /** What a removal needs. */
 export interface RemovalContext {
@@ -31,36 +31,36 @@ export interface RemovalContext {
   signForceForget(
     status: Status,
     members: readonly MemberId[],
-  ): Promise<Result<readonly Encoded<GiveUpOrder>[]>>;
+  ): Promise<Result<readonly WithBase64Signature<GiveUpOrder>[]>>;
   /** Revokes a member that never started, as an authority. */
   revoke(member: MemberId): Promise<Result<unknown>>;
 }
 
 /** The steps that remove the members of deleted Nodes now. Codes: those of the agent. */
-export async function dueSteps(
+export async function dueRemovalSteps(
   runDir: string,
-  view: View,
+  view: ManagerView,
 ): Promise<Result<readonly RemovalStep[]>> {
   const destroyed = new Set(view.deleted);
   for (const { member, connected } of view.members) if (connected) destroyed.delete(member);
-  const plan = await readPlan(runDir, destroyed);
+  const plan = await readRemovalPlan(runDir, destroyed);
   return plan.ok ? ok(unattendedSteps(plan.value.steps, destroyed)) : plan;
 }
 
 /** Sends the orders that are due, and returns what holds up the others. Codes: those of the client and the agent. */
-export async function removeDestroyed(
+export async function removeDeletedMembers(
   context: RemovalContext,
-  { roster }: View,
+  { roster }: ManagerView,
 ): Promise<Result<readonly string[]>> {
   const { client, runDir } = context;
   const pods = await readPodAddresses(client);
   if (!pods.ok) return pods;
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
-  const view = await readView(runDir, nodes.value, roster);
+  const view = await readManagerView(runDir, nodes.value, roster);
   if (!view.ok) return view;
   const live = pods.value.filter(({ node, isStale }) => nodes.value.has(node) && !isStale);
-  const steps = await dueSteps(runDir, view.value);
+  const steps = await dueRemovalSteps(runDir, view.value);
   if (!steps.ok) return steps;
   const results: Result<unknown>[] = [];
   for (const { action, members } of steps.value) {
@@ -92,7 +92,7 @@ async function forget(
 
 async function forceForget(
   { runDir, log, signForceForget }: RemovalContext,
-  view: View,
+  view: ManagerView,
   members: readonly MemberId[],
   live: readonly PodAddress[],
 ): Promise<Result<unknown>> {

@@ -3,12 +3,12 @@ import type { Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
-import { createAlarmPoll, createReporter } from '../controller/index.ts';
+import { createAlarmPoll, createEventReporter } from '../controller/index.ts';
 import type { KubernetesClient, NodePods, Nodes } from '../kubernetes/index.ts';
-import { type Verdicts, writeConditions } from './conditions.ts';
+import { type VerdictsByNode, writeConditions } from './conditions.ts';
 import { createDebouncer, examineNodes, examineWithoutView, type HealthContext } from './health.ts';
 import { unusedNetworkFindings } from './podNetwork.ts';
-import type { View } from './view.ts';
+import type { ManagerView } from './view.ts';
 
 /** The minimum time between writes of one series of Events. */
 const minEventIntervalMs = 60_000;
@@ -16,7 +16,7 @@ const minEventIntervalMs = 60_000;
 /** What the manager's other jobs know. */
 interface ReportInput {
   readonly nodes: Nodes;
-  readonly view: View | undefined;
+  readonly view: ManagerView | undefined;
   readonly pods: ReadonlyMap<string, NodePods>;
   readonly problems: readonly (readonly [node: string, problem: NodeAlarm])[];
 }
@@ -29,7 +29,7 @@ export function createReporting(
 ): (
   input: ReportInput,
 ) => Promise<{ readonly events: Result<void>; readonly conditions: Result<void> }> {
-  const report = createReporter(client, minEventIntervalMs);
+  const report = createEventReporter(client, minEventIntervalMs);
   const debouncer = createDebouncer();
   const pollResults = new Map<MemberId, boolean>();
   const poll = createAlarmPoll(async (member) => {
@@ -38,7 +38,7 @@ export function createReporting(
     pollResults.set(member, answer.ok);
     return answer.ok ? answer.value : undefined;
   });
-  const verdictsOf = ({ nodes, view, pods }: ReportInput): Promise<Verdicts> => {
+  const verdictsOf = ({ nodes, view, pods }: ReportInput): Promise<VerdictsByNode> => {
     if (view === undefined) return examineWithoutView(context, nodes);
     const runtimeFindings = unusedNetworkFindings(
       pods,

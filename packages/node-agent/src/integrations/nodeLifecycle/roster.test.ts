@@ -66,21 +66,33 @@ test.each([
   ['it may be on a Node that remains', ['a', 'b', 'c'], [], ['a', 'c'], []],
   ['the remaining Node has another member', ['a', 'b', 'c'], [member('c')], ['a', 'c'], ['x']],
   ['it joined from outside Kubernetes', ['a', 'b'], [member('b')], ['a', 'b'], []],
-])('a member that never started counts as deleted only if no remaining Node can be its host: %s', (_, before, started, after, deleted) => {
-  const unstarted = silent('x', { name: '' });
-  const { roster } = viewOf([unstarted], before);
-  expect([...viewOf([unstarted, ...started], after, roster).deleted]).toEqual(deleted);
-});
+])(
+  'a member that never started counts as deleted only if no remaining Node can be its host: %s',
+  (_, before, started, after, deleted) => {
+    const unstarted = silent('x', { name: '' });
+    const { roster } = viewOf([unstarted], before);
+    expect([...viewOf([unstarted, ...started], after, roster).deleted]).toEqual(deleted);
+  },
+);
 
 test.each([
   ['only its name', { machineId: 'other', address: '192.0.2.9' }, undefined, undefined],
   ['its name and machine id', { machineId: 'm', address: '192.0.2.9' }, undefined, undefined],
   ['its name, machine id and address', { machineId: 'm', address: '192.0.2.2' }, undefined, ['b2']],
   ["its name and the manager's agent", { machineId: 'other' }, 'b', ['b2']],
-])('a restored roster matches a member to a new Node only if it is the same machine: the Node has %s', (_, facts, self, uids) => {
-  const machine = { machineId: 'm', address: '192.0.2.2' };
-  const bindings = threeNodes.bindings.map((each) => ({ ...each, ...machine }));
-  const node = { uid: 'b2', isDraining: false, isOutOfService: false, isLeaving: false, ...facts };
-  const adopted = adoptRoster({ ...threeNodes, bindings }, new Map([['b', node]]), self);
-  expect(adopted?.bindings.map(({ uid }) => uid)).toEqual(uids);
-});
+])(
+  'a restored roster matches a member to a new Node only if it is the same machine: the Node has %s',
+  (_, facts, self, uids) => {
+    const machine = { machineId: 'm', address: '192.0.2.2' };
+    const bindings = threeNodes.bindings.map((each) => ({ ...each, ...machine }));
+    const node = {
+      uid: 'b2',
+      isDraining: false,
+      isOutOfService: false,
+      isLeaving: false,
+      ...facts,
+    };
+    const adopted = adoptRoster({ ...threeNodes, bindings }, new Map([['b', node]]), self);
+    expect(adopted?.bindings.map(({ uid }) => uid)).toEqual(uids);
+  },
+);

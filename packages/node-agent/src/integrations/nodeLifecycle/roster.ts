@@ -9,7 +9,7 @@ import type { Status } from '../../contract/status.ts';
 import type { Nodes } from '../kubernetes/index.ts';
 
 /** A member and its Node. */
-export interface Binding {
+export interface NodeBinding {
   readonly member: MemberId;
   readonly name: string;
   /** The Node's uid and machine id when the member last answered. */
@@ -25,7 +25,7 @@ export interface Binding {
 export interface Roster {
   readonly network: NetworkId;
   /** Includes departed members until the cluster drops them, because they can still pin blocks or be missed as guardians. */
-  readonly bindings: readonly Binding[];
+  readonly bindings: readonly NodeBinding[];
   /** The members that have not started yet, and so have no name. Each has the uids of the Nodes that it may have joined from. */
   readonly unstarted?: Readonly<Record<MemberId, readonly string[]>> | undefined;
   /** What would remain of the cluster if all its Nodes were destroyed. */
@@ -33,7 +33,7 @@ export interface Roster {
 }
 
 /** The cluster as the manager's agent reports it, and the Nodes. */
-export interface Observation {
+export interface ClusterObservation {
   readonly status: Status;
   readonly members: readonly MemberReport[];
   readonly nodes: Nodes;
@@ -48,9 +48,11 @@ export function reachableMembers({ member, peers }: Status): ReadonlySet<MemberI
 }
 
 /** The members that only share their name with the one at a Node's address, as do those of a restored copy of this Kubernetes cluster. */
-function namesakeMembers({ members, nodes }: Observation): ReadonlySet<MemberId> {
-  const atNodes = members.filter((each) => !each.isGone && !lacksNodeAddress(each, nodes));
-  const taken = new Set(atNodes.map(({ name }) => name));
+function namesakeMembers({ members, nodes }: ClusterObservation): ReadonlySet<MemberId> {
+  const membersAtNodeAddress = members.filter(
+    (each) => !each.isGone && !lacksNodeAddress(each, nodes),
+  );
+  const taken = new Set(membersAtNodeAddress.map(({ name }) => name));
   const others = members.filter((each) => taken.has(each.name) && lacksNodeAddress(each, nodes));
   return new Set(others.map(({ member }) => member));
 }
@@ -62,7 +64,7 @@ export function lacksNodeAddress({ name, dial = [] }: MemberReport, nodes: Nodes
 }
 
 /** Returns the roster after an observation. That of another cluster is discarded. */
-export function updateRoster(stored: Roster | undefined, observation: Observation): Roster {
+export function updateRoster(stored: Roster | undefined, observation: ClusterObservation): Roster {
   const { status, members, nodes } = observation;
   const before = stored?.network === status.network ? stored.bindings : [];
   const bindings = new Map(before.map((binding) => [binding.member, binding]));
@@ -86,14 +88,14 @@ export function updateRoster(stored: Roster | undefined, observation: Observatio
   }
   const storedRemainder =
     status.state !== 'ready' && before.length > 0 ? stored?.remainder : undefined;
-  const remainder = describeRemainder(status, bindings) ?? storedRemainder;
+  const remainder = describeStateBeyondNodes(status, bindings) ?? storedRemainder;
   const unstarted = unstartedMembers(stored, observation);
   return { network: status.network, bindings: [...bindings.values()], unstarted, remainder };
 }
 
 function unstartedMembers(
   stored: Roster | undefined,
-  observation: Observation,
+  observation: ClusterObservation,
 ): Roster['unstarted'] {
   const unnamed = observation.members.filter(({ name, isGone }) => name === '' && !isGone);
   if (unnamed.length === 0) return undefined;
@@ -104,7 +106,7 @@ function unstartedMembers(
 }
 
 /** The uids of the Nodes on which no member answers. */
-function nodesWithoutMember({ status, members, nodes }: Observation): readonly string[] {
+function nodesWithoutMember({ status, members, nodes }: ClusterObservation): readonly string[] {
   const reachable = reachableMembers(status);
   const occupied = new Set(
     members.filter(({ member }) => reachable.has(member)).map(({ name }) => name),
@@ -115,7 +117,7 @@ function nodesWithoutMember({ status, members, nodes }: Observation): readonly s
 /** The members that never started and never will: one of their possible Nodes was deleted, and the rest have other members. */
 function abandonedMembers(
   { unstarted = {} }: Roster,
-  observation: Observation,
+  observation: ClusterObservation,
 ): readonly MemberId[] {
   const existing = new Set([...observation.nodes.values()].map(({ uid }) => uid));
   const memberlessUids = new Set(nodesWithoutMember(observation));
@@ -125,14 +127,14 @@ function abandonedMembers(
     .map(([member]) => member);
 }
 
-function nextGeneration(bindings: readonly Binding[], name: string): number {
+function nextGeneration(bindings: readonly NodeBinding[], name: string): number {
   const sameName = bindings.filter((binding) => binding.name === name);
   return 1 + Math.max(0, ...sameName.map(({ generation }) => generation));
 }
 
-function describeRemainder(
+function describeStateBeyondNodes(
   status: Status,
-  bindings: ReadonlyMap<MemberId, Binding>,
+  bindings: ReadonlyMap<MemberId, NodeBinding>,
 ): string | undefined {
   const { peers, pools, pins = [], sharedNames, migrations = [] } = status;
   const outsider = [...peers, ...pins].find(({ member }) => !bindings.has(member));
@@ -168,12 +170,12 @@ export function adoptRoster(
 }
 
 /** True if the member's Node was deleted, whether or not a new Node has its name. */
-export function hasLostNode({ name, uid }: Binding, nodes: Nodes): boolean {
+export function hasLostNode({ name, uid }: NodeBinding, nodes: Nodes): boolean {
   return nodes.get(name)?.uid !== uid;
 }
 
 /** True if the member's Node now reports another machine id. */
-export function isReinstalled({ name, machineId }: Binding, nodes: Nodes): boolean {
+export function isReinstalled({ name, machineId }: NodeBinding, nodes: Nodes): boolean {
   const current = nodes.get(name)?.machineId ?? '';
   return machineId !== '' && current !== '' && current !== machineId;
 }
@@ -181,8 +183,8 @@ export function isReinstalled({ name, machineId }: Binding, nodes: Nodes): boole
 /** The latest member of each existing Node, if the agent does not list it. It is retired, or the agent has missed its join. */
 export function unlistedBindings(
   stored: Roster | undefined,
-  { status, members, nodes }: Observation,
-): readonly Binding[] {
+  { status, members, nodes }: ClusterObservation,
+): readonly NodeBinding[] {
   const bindings = stored?.network === status.network ? stored.bindings : [];
   const listed = new Set(members.map(({ member }) => member));
   return bindings
@@ -192,14 +194,17 @@ export function unlistedBindings(
 }
 
 /** The members whose Node was deleted, or has returned with an empty disk and so as another member. */
-export function deletedMembers(roster: Roster, observation: Observation): ReadonlySet<MemberId> {
+export function deletedMembers(
+  roster: Roster,
+  observation: ClusterObservation,
+): ReadonlySet<MemberId> {
   const { bindings } = roster;
   const { status, members, nodes } = observation;
   const reachable = reachableMembers(status);
   const connected = new Set(members.filter((each) => each.connected).map(({ member }) => member));
-  const byName = new Map<string, readonly Binding[]>();
+  const byName = new Map<string, readonly NodeBinding[]>();
   for (const each of bindings) byName.set(each.name, [...(byName.get(each.name) ?? []), each]);
-  const isReplaced = ({ member, name, generation }: Binding): boolean =>
+  const isReplaced = ({ member, name, generation }: NodeBinding): boolean =>
     !connected.has(member) &&
     (byName.get(name) ?? []).some((other) =>
       other.generation === generation

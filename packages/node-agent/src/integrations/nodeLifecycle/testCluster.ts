@@ -4,7 +4,7 @@ import { testAgent } from '../../api/testAgent.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
 import { deletedMembers, type Roster, updateRoster } from './roster.ts';
-import type { View } from './view.ts';
+import type { ManagerView } from './view.ts';
 
 /** A member whose name is the first letter of its id. `a` is the manager's own. */
 export function member(id: string, more: Partial<MemberReport> = {}): MemberReport {
@@ -30,7 +30,7 @@ export function viewOf(
   others: readonly MemberReport[],
   uids: readonly string[],
   stored?: Roster,
-): View {
+): ManagerView {
   const facts = { machineId: '', isDraining: false, isOutOfService: false, isLeaving: false };
   const nodes: Nodes = new Map(uids.map((uid) => [uid.charAt(0), { ...facts, uid }]));
   const peers = others

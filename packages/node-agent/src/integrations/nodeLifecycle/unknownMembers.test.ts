@@ -7,7 +7,7 @@ import { startApi } from '../../api/server.ts';
 import { testAgent } from '../../api/testAgent.ts';
 import { readNodes } from '../kubernetes/index.ts';
 import { clientOf, member, silent, threeNodes, viewOf } from './testCluster.ts';
-import { readView } from './view.ts';
+import { readManagerView } from './view.ts';
 
 /** What the manager sends to a ready agent that lists only `a` and `b`, and which members stay in the roster. */
 async function lookWith(
@@ -26,7 +26,9 @@ async function lookWith(
     await api.close();
     rmSync(runDir, { recursive: true });
   });
-  const view = must(await readView(runDir, must(await readNodes(clientOf({ uids }))), stored));
+  const view = must(
+    await readManagerView(runDir, must(await readNodes(clientOf({ uids }))), stored),
+  );
   return {
     sent: setRoster.mock.lastCall?.[0],
     kept: view.roster.bindings.map((each) => each.member),

@@ -8,7 +8,12 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RosterMember } from '../../contract/tokens.ts';
-import { lacksNodeAddress, type Observation, type Roster, unlistedBindings } from './roster.ts';
+import {
+  type ClusterObservation,
+  lacksNodeAddress,
+  type Roster,
+  unlistedBindings,
+} from './roster.ts';
 
 /** More members would not fit into one request. */
 const maxMembersPerRequest = 256;
@@ -17,7 +22,7 @@ const maxMembersPerRequest = 256;
 export async function findUnknownMembers(
   runDir: string,
   stored: Roster | undefined,
-  observation: Observation,
+  observation: ClusterObservation,
 ): Promise<Result<readonly MemberId[]>> {
   // All agents listen on one port.
   const port = /\/tcp\/(\d+)/.exec(observation.status.listen.join())?.[1];
@@ -38,7 +43,7 @@ export async function findUnknownMembers(
 }
 
 /** The members that are not connected, and whose Node has an address that they have not announced. */
-function movedMembers({ members, nodes }: Observation): readonly MemberReport[] {
+function movedMembers({ members, nodes }: ClusterObservation): readonly MemberReport[] {
   return members.filter((each) => !each.connected && !each.isGone && lacksNodeAddress(each, nodes));
 }
 

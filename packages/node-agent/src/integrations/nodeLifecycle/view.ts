@@ -7,8 +7,8 @@ import { callAgent } from '../../api/index.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { Nodes } from '../kubernetes/index.ts';
 import {
+  type ClusterObservation,
   deletedMembers,
-  type Observation,
   type Roster,
   reachableMembers,
   updateRoster,
@@ -16,17 +16,17 @@ import {
 import { findUnknownMembers } from './unknownMembers.ts';
 
 /** An observation, and what follows from it. */
-export interface View extends Observation {
+export interface ManagerView extends ClusterObservation {
   readonly roster: Roster;
   readonly deleted: ReadonlySet<MemberId>;
 }
 
 /** Asks the agent about the members, and compares them with the Nodes. Codes: `other-nodes`, and those of the agent. */
-export async function readView(
+export async function readManagerView(
   runDir: string,
   nodes: Nodes,
   stored: Roster | undefined,
-): Promise<Result<View>> {
+): Promise<Result<ManagerView>> {
   const status = await callAgent(runDir, 'GET /v1/status');
   if (!status.ok) return status;
   const members = await callAgent(runDir, 'GET /v1/members');
@@ -43,7 +43,7 @@ export async function readView(
 
 /** The lists of the drain order. A Node's marks apply only to the members that the roster has for it. */
 export function drainOrderOf(
-  view: View,
+  view: ManagerView,
   leavingOutsiders: ReadonlySet<MemberId>,
 ): Record<'draining' | 'cordoned' | 'deleted', readonly MemberId[]> {
   const recorded = new Set(view.roster.bindings.map(({ member }) => member));
@@ -61,7 +61,7 @@ export function drainOrderOf(
 }
 
 /** The members, also departed ones, that have had time to reconnect and have not. */
-export function silentMembers({ status, members }: Observation): ReadonlySet<MemberId> {
+export function silentMembers({ status, members }: ClusterObservation): ReadonlySet<MemberId> {
   const reachable = reachableMembers(status);
   const lastContactMs = new Map(status.peers.map((peer) => [peer.member, peer.lastHeardMs]));
   const isSilent = (member: MemberId): boolean =>
@@ -70,7 +70,7 @@ export function silentMembers({ status, members }: Observation): ReadonlySet<Mem
 }
 
 /** Asks the agent how to remove these members. Codes: those of the agent. */
-export async function readPlan(
+export async function readRemovalPlan(
   runDir: string,
   lost: ReadonlySet<MemberId>,
 ): Promise<Result<RemovalReport>> {

@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { checkFounding, divideSpace } from './divide.ts';
+import { checkGenesisLimits, divideSpace } from './divide.ts';
 import { exportFormat, type NodeExport } from './nodeExport.ts';
 
 const blocks = Array.from({ length: 16 }, (_, at) => `10.0.0.${at * 16}/28`);
@@ -115,5 +115,5 @@ it.each([
       prefix: `10.${node * 4 + (at >> 8)}.${at & 255}.0/24`,
     })),
   }));
-  expect(checkFounding({ cluster: 'c', pools }, founders).ok).toBe(fits);
+  expect(checkGenesisLimits({ cluster: 'c', pools }, founders).ok).toBe(fits);
 });

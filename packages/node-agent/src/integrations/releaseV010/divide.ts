@@ -15,7 +15,7 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import { decodeGenesis, encodeGenesis, type Founder } from '@hedgerow/core/membership';
-import { type NodeExport, type OldPool, type Part, prefixesIn } from './nodeExport.ts';
+import { type NodeExport, type OldPool, type PoolPrefix, prefixesIn } from './nodeExport.ts';
 
 /** The cluster that replaces one of release 0.1.0, with its space divided among the founders. */
 export interface SpaceDivision {
@@ -24,7 +24,7 @@ export interface SpaceDivision {
   readonly pools: readonly OldPool[];
   readonly founders: readonly (Founder & { readonly name: string })[];
   /** The space that no node's export file names. The first founder receives it. */
-  readonly unclaimed: readonly Part[];
+  readonly unclaimed: readonly PoolPrefix[];
 }
 
 type Member = Pick<NodeExport, 'member' | 'name'>;
@@ -43,14 +43,21 @@ export function divideSpace(
   if (first === undefined) return refuse('input', 'Specify the export of each host.');
   const refused =
     checkSameCluster(first, exports) ??
-    checkComplete(exports, stoppedMembers) ??
-    checkBlocks(exports);
+    checkAllMembersExported(exports, stoppedMembers) ??
+    checkNoSharedBlocks(exports);
   if (refused !== undefined) return refused;
-  const founders = exports.map(({ member, name }) => ({ member, name, prefixes: [] as Part[] }));
-  const unclaimed: Part[] = [];
+  const founders = exports.map(({ member, name }) => ({
+    member,
+    name,
+    prefixes: [] as PoolPrefix[],
+  }));
+  const unclaimed: PoolPrefix[] = [];
   for (const pool of first.pools) {
     const { shares, unassigned } = dividePool(pool, exports);
-    const partOf = (prefix: Prefix): Part => ({ pool: pool.name, prefix: formatPrefix(prefix) });
+    const partOf = (prefix: Prefix): PoolPrefix => ({
+      pool: pool.name,
+      prefix: formatPrefix(prefix),
+    });
     shares[0]?.push(...unassigned);
     unclaimed.push(...unassigned.map(partOf));
     for (const [at, share] of shares.entries())
@@ -61,7 +68,7 @@ export function divideSpace(
 }
 
 /** Refuses a cluster that exceeds the limits of a genesis on founders, prefixes or bytes. Code: `too-large`. */
-export function checkFounding(
+export function checkGenesisLimits(
   { cluster, pools }: Pick<SpaceDivision, 'cluster' | 'pools'>,
   founders: readonly Founder[],
 ): Result<unknown> {
@@ -114,7 +121,7 @@ function checkSameCluster(
  * Checks that each member has an export file or is confirmed to be off. Any other member may still run, and allocate
  * from space that the new cluster would also use.
  */
-function checkComplete(
+function checkAllMembersExported(
   exports: readonly NodeExport[],
   stoppedMembers: readonly string[],
 ): Result<never> | undefined {
@@ -152,7 +159,7 @@ function checkComplete(
   );
 }
 
-function checkBlocks(exports: readonly NodeExport[]): Result<never> | undefined {
+function checkNoSharedBlocks(exports: readonly NodeExport[]): Result<never> | undefined {
   const users = new Map<string, Member>();
   for (const each of exports) {
     for (const { prefix } of each.blocks) {

@@ -4,8 +4,8 @@
 import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes } from '@hedgerow/core/address';
 import type { Founder } from '@hedgerow/core/membership';
-import { databasePath, exportedSchema, transactDurably } from '../../store/index.ts';
-import { checkFounding } from './divide.ts';
+import { databasePath, exportedSchemaVersion, transactDurably } from '../../store/index.ts';
+import { checkGenesisLimits } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
 import { type NodeDirectories, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
@@ -19,14 +19,15 @@ export interface ExportPlan {
 /**
  * Exports what a node of release 0.1.0 owns. It first marks the database so that no old agent can start, because that
  * agent could transfer blocks and make the export wrong. With `isDryRun` it only reads. It may be repeated. Codes: those
- * of `withOldNode` and `checkFounding`.
+ * of `withOldNode` and `checkGenesisLimits`.
  */
 export function exportNode(dirs: NodeDirectories, isDryRun: boolean): Promise<Result<ExportPlan>> {
   return withOldNode(dirs, ({ database, runPaths, exported, addresses }) => {
-    const foundingCheck = checkFounding(exported, foundersSeenFrom(exported));
+    const foundingCheck = checkGenesisLimits(exported, foundersSeenFrom(exported));
     if (!foundingCheck.ok) return foundingCheck;
     if (isDryRun) return ok({ exported, addresses });
-    const markExported = (): void => database.exec(`PRAGMA user_version = ${exportedSchema}`);
+    const markExported = (): void =>
+      database.exec(`PRAGMA user_version = ${exportedSchemaVersion}`);
     const marked = transactDurably(database, databasePath(dirs.stateDir), markExported);
     const converted = marked.ok ? convertRunDirectory(runPaths, exported) : marked;
     return converted.ok ? ok({ exported, addresses }) : converted;

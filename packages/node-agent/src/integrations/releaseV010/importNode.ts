@@ -21,7 +21,7 @@ import { authorityKeyPath, type Born, initCluster, joinCluster } from '../../age
 import { nodeFiles, readBlockJournal } from '../../rundir/index.ts';
 import {
   databasePath,
-  exportedSchema,
+  exportedSchemaVersion,
   importedNameNote,
   openState,
   prepareKey,
@@ -29,24 +29,24 @@ import {
 } from '../../store/index.ts';
 import { linkDurably, removeDurably, renameDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { checkFounding, type SpaceDivision } from './divide.ts';
+import { checkGenesisLimits, type SpaceDivision } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
 import { type NodeDirectories, type OldNode, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
 
 /** A node of release 0.1.0 that has become a member of the cluster that replaces its old one. */
-export interface Imported extends Born {
+export interface ImportedNode extends Born {
   readonly name: string;
   readonly blocks: number;
   readonly addresses: number;
 }
 
 /** Founds the new cluster on this node. With `isDryRun` it only checks, and `network` is the old cluster's. */
-export function foundFromExports(
+export function foundClusterFromExports(
   dirs: NodeDirectories,
   { cluster, network, pools, founders }: SpaceDivision,
   isDryRun: boolean,
-): Promise<Result<Imported>> {
+): Promise<Result<ImportedNode>> {
   return withOldNode(dirs, (node) => {
     const { exported } = node;
     if (exported.network !== network || !founders.some(({ member }) => member === exported.member))
@@ -55,7 +55,7 @@ export function foundFromExports(
         'None of the exports is of this host. Run the command on one of their hosts. Nothing was changed.',
       );
     const genesisFounders = founders.map(({ member, prefixes }) => ({ member, prefixes }));
-    const foundingCheck = checkFounding({ cluster, pools }, genesisFounders);
+    const foundingCheck = checkGenesisLimits({ cluster, pools }, genesisFounders);
     if (!foundingCheck.ok) return foundingCheck;
     // Use an existing authority key, as `init` does. It is the operator's own, or was left by a run that was killed.
     const authorityKey = authorityKeyPath(node.stateDir);
@@ -74,7 +74,7 @@ export function joinAsFounder(
   dirs: NodeDirectories,
   token: string,
   isDryRun: boolean,
-): Promise<Result<Imported>> {
+): Promise<Result<ImportedNode>> {
   return withOldNode(dirs, (node) =>
     importNode(node, isDryRun, (stateDir) => joinCluster({ stateDir, token })),
   );
@@ -88,7 +88,7 @@ export function isAlreadyImported(stateDir: string): boolean {
   const [file, version] = [openSync(path, 'r'), Buffer.alloc(4)];
   try {
     readSync(file, version, { position: 60 });
-    return version.readUInt32BE() !== exportedSchema;
+    return version.readUInt32BE() !== exportedSchemaVersion;
   } finally {
     closeSync(file);
   }
@@ -102,7 +102,7 @@ async function importNode(
   node: OldNode,
   isDryRun: boolean,
   initialize: (stateDir: string) => Result<Born> | Promise<Result<Born>>,
-): Promise<Result<Imported>> {
+): Promise<Result<ImportedNode>> {
   const { exported, addresses } = node;
   if (!node.isExported) {
     return refuse(

@@ -9,6 +9,11 @@
  */
 export { divideSpace, type SpaceDivision } from './divide.ts';
 export { type ExportPlan, exportNode } from './exportNode.ts';
-export { foundFromExports, type Imported, isAlreadyImported, joinAsFounder } from './importNode.ts';
+export {
+  foundClusterFromExports,
+  type ImportedNode,
+  isAlreadyImported,
+  joinAsFounder,
+} from './importNode.ts';
 export { type NodeExport, readExport } from './nodeExport.ts';
 export type { NodeDirectories } from './oldNode.ts';

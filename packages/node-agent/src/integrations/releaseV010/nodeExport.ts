@@ -11,7 +11,7 @@ import { readInputText } from '../../support/inputFile.ts';
 export const exportFormat = 'hedgerow/623671a-export/1';
 
 /** A prefix of a pool. */
-export interface Part {
+export interface PoolPrefix {
   readonly pool: string;
   readonly prefix: string;
 }
@@ -33,14 +33,14 @@ export interface NodeExport {
   readonly member: string;
   readonly name: string;
   /** The blocks in which the node has live addresses, or may allocate without an agent. */
-  readonly blocks: readonly Part[];
+  readonly blocks: readonly PoolPrefix[];
   /** Space of forgotten members that is in hold-down here. */
-  readonly holdDown: readonly Part[];
+  readonly holdDown: readonly PoolPrefix[];
   /**
    * The node's reserve, including space that it granted without getting an acknowledgement. Other members may have
    * reclaimed or accepted some of it.
    */
-  readonly reserve: readonly Part[];
+  readonly reserve: readonly PoolPrefix[];
   /** Every member that the node knows of. */
   readonly members: readonly {
     readonly member: string;
@@ -49,15 +49,15 @@ export interface NodeExport {
   }[];
 }
 
-const cidr = z.string().refine((text) => parseCidr(text).ok, 'is not a prefix');
+const cidrShape = z.string().refine((text) => parseCidr(text).ok, 'is not a prefix');
 
-/** The shape of a `Part`. */
-export const partShape: z.ZodType<Part> = z.object({ pool: z.string(), prefix: cidr });
+/** The shape of a `PoolPrefix`. */
+export const partShape: z.ZodType<PoolPrefix> = z.object({ pool: z.string(), prefix: cidrShape });
 
 /** The shape of an `OldPool`. */
 export const poolShape: z.ZodType<OldPool> = z.strictObject({
   name: z.string(),
-  prefix: cidr,
+  prefix: cidrShape,
   blockLength: z.int(),
   subnet: z.enum(['pool', 'block']),
 });
@@ -93,6 +93,6 @@ export function readExport(path: string): Result<NodeExport> {
 }
 
 /** The prefixes of these parts that lie in one pool. */
-export function prefixesIn(pool: string, parts: readonly Part[]): Prefix[] {
+export function prefixesIn(pool: string, parts: readonly PoolPrefix[]): Prefix[] {
   return parts.filter((part) => part.pool === pool).map(({ prefix }) => prefixOf(prefix));
 }

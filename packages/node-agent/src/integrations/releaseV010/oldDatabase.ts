@@ -5,14 +5,20 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { readV010Members } from '@hedgerow/core/internal/releaseV010';
 import { decode } from 'cborg';
 import * as z from 'zod';
-import { exportFormat, type NodeExport, type Part, partShape, poolShape } from './nodeExport.ts';
+import {
+  exportFormat,
+  type NodeExport,
+  type PoolPrefix,
+  partShape,
+  poolShape,
+} from './nodeExport.ts';
 
 /** The state of a node, as read from a database of release 0.1.0. */
 export interface OldState {
   /** The export according to the database alone. The run directory may have more blocks than it lists. */
   readonly stored: NodeExport;
   /** Blocks that the agent had put into the run directory of this boot and not taken out. */
-  readonly published: readonly Part[];
+  readonly published: readonly PoolPrefix[];
 }
 
 const bytes = z.instanceof(Uint8Array);
@@ -43,7 +49,10 @@ export function readOldState(
   bootId: string,
 ): Result<OldState> {
   try {
-    return ok({ stored: readStored(database), published: readPublished(database, bootId) });
+    return ok({
+      stored: readExportFromDatabase(database),
+      published: readPublishedBlocks(database, bootId),
+    });
   } catch (error) {
     const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
     return refuse(
@@ -54,7 +63,7 @@ export function readOldState(
   }
 }
 
-function readStored(database: DatabaseSync): NodeExport {
+function readExportFromDatabase(database: DatabaseSync): NodeExport {
   const queryAll = (sql: string) => database.prepare(sql).all();
   const rows = queryAll('SELECT name, value FROM meta').map(({ name, value }) => [name, value]);
   const { member, network, genesis } = metaShape.parse(Object.fromEntries(rows));
@@ -70,11 +79,11 @@ function readStored(database: DatabaseSync): NodeExport {
     ...Object.keys({ ...estate.in, ...estate.out }),
     ...queryAll('SELECT owner FROM acceptors').map(({ owner }) => String(owner)),
   ]);
-  const holdingsByUse = (use: string): Part[] =>
+  const holdingsByUse = (use: string): PoolPrefix[] =>
     estate.holdings
       .filter((each) => each.use === use)
       .map(({ pool, prefix }) => ({ pool, prefix }));
-  const granted = (isInHoldDown: boolean): Part[] =>
+  const granted = (isInHoldDown: boolean): PoolPrefix[] =>
     estate.outbox
       .filter(({ rest = false }) => rest === isInHoldDown)
       .map(({ record }) => record.body);
@@ -108,7 +117,7 @@ function readEstate(database: DatabaseSync, member: string): z.infer<typeof esta
  * Reads this boot's blocks from the block journal. A row has the name `block POOL PREFIX` and the value `PHASE
  * BOOT-ID`.
  */
-function readPublished(database: DatabaseSync, bootId: string): readonly Part[] {
+function readPublishedBlocks(database: DatabaseSync, bootId: string): readonly PoolPrefix[] {
   const notes = database.prepare(`SELECT name, value FROM notes WHERE name LIKE 'block %'`).all();
   return notes.flatMap(({ name, value }) => {
     const [, pool, prefix] = String(name).split(' ');

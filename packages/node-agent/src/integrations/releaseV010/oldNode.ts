@@ -11,11 +11,11 @@ import { readBootId } from '../../rundir/index.ts';
 import {
   checkStateDirectory,
   databasePath,
-  exportedSchema,
+  exportedSchemaVersion,
   keyPath,
   openDatabase,
   readSchemaVersion,
-  v010Schema,
+  v010SchemaVersion,
 } from '../../store/index.ts';
 import type { NodeExport } from './nodeExport.ts';
 import { readOldState } from './oldDatabase.ts';
@@ -70,10 +70,10 @@ function readNode({ stateDir, runDir }: NodeDirectories, database: DatabaseSync)
   const path = databasePath(stateDir);
   const schema = readSchemaVersion(database, path);
   if (!schema.ok) return schema;
-  const isExported = schema.value === exportedSchema;
-  if (!isExported && schema.value !== v010Schema)
+  const isExported = schema.value === exportedSchemaVersion;
+  if (!isExported && schema.value !== v010SchemaVersion)
     return refuseNotOldRelease(
-      `The database ${path} has schema ${schema.value}, and 623671a wrote ${v010Schema}`,
+      `The database ${path} has schema ${schema.value}, and 623671a wrote ${v010SchemaVersion}`,
     );
   const bootId = readBootId();
   const runPaths = runPlace(runDir, bootId);

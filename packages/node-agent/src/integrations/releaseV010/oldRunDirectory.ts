@@ -16,13 +16,13 @@ import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
 import { convertLayout1 } from '@hedgerow/core/internal/releaseV010';
 import * as z from 'zod';
 import { nodeFiles, rootProblem } from '../../rundir/index.ts';
-import type { NodeExport, Part } from './nodeExport.ts';
+import type { NodeExport, PoolPrefix } from './nodeExport.ts';
 import type { OldState } from './oldDatabase.ts';
 
 /** The blocks and addresses that release 0.1.0 left in the run directory of this boot. */
 export interface OldClaims {
   /** Blocks that are open, and closing ones with live addresses. */
-  readonly blocks: readonly Part[];
+  readonly blocks: readonly PoolPrefix[];
   readonly addresses: number;
 }
 

@@ -3,10 +3,10 @@ import { must, ok, refuse } from '@hedgerow/core';
 import { expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import {
+  containerRunsToResume,
   type Exec,
   findWaitingContainers,
   type PodmanContainer,
-  runsToResume,
   startWaitingContainers,
 } from './podman.ts';
 import { StartLog } from './startLog.ts';
@@ -112,12 +112,15 @@ it.each(['always', 'unless-stopped', 'on-failure'])(
     const stopped = container('stopped', policy, { FinishedAt: late });
     const host = (state: object): Exec =>
       podman([container('web', policy, { FinishedAt: late, ...state }), stopped]).exec;
-    const recorded = must(await runsToResume(host({ Status: 'running' }), []));
+    const recorded = must(await containerRunsToResume(host({ Status: 'running' }), []));
     expect(must(await findWaitingContainers(host({}), recorded))).toMatchObject([{ Id: 'web' }]);
-    expect(must(await runsToResume(host({}), recorded)), 'still waiting').toEqual(recorded);
-    expect(must(await runsToResume(host({ StoppedByUser: true }), recorded)), 'cancelled').toEqual(
-      [],
+    expect(must(await containerRunsToResume(host({}), recorded)), 'still waiting').toEqual(
+      recorded,
     );
+    expect(
+      must(await containerRunsToResume(host({ StoppedByUser: true }), recorded)),
+      'cancelled',
+    ).toEqual([]);
     expect(
       must(await findWaitingContainers(host({ StartedAt: late }), recorded)),
       'ran and stopped',
@@ -129,5 +132,5 @@ it('running Podman containers are not recorded for resumption unless the host is
   const { exec } = podman([container('web', 'always', { Status: 'running' })], {
     system: 'running',
   });
-  expect(must(await runsToResume(exec, ['earlier']))).toEqual(['earlier']);
+  expect(must(await containerRunsToResume(exec, ['earlier']))).toEqual(['earlier']);
 });

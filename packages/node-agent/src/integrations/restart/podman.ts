@@ -36,13 +36,13 @@ interface Network {
 }
 
 /** Podman's errors for a failed network set-up, with netavark and with its CNI backend. */
-const networkFailure = /plugin "hedgerow"|plugin type=/;
+const networkFailurePattern = /plugin "hedgerow"|plugin type=/;
 /** The errors of Podman and its database for a full disk. */
-const diskFull = /no space left on device|disk is full|disk quota exceeded/i;
+const diskFullPattern = /no space left on device|disk is full|disk quota exceeded/i;
 /** The text that Podman and netavark put before the plugin's own message. */
 const netavarkPreamble = /^.*plugin "hedgerow" failed: exit code \d+, message: /s;
 
-/** Returns the containers that should run after this boot, and do not. `recorded` is the last result of `runsToResume`. */
+/** Returns the containers that should run after this boot, and do not. `recorded` is the last result of `containerRunsToResume`. */
 export async function findWaitingContainers(
   exec: Exec,
   recorded: readonly string[],
@@ -62,7 +62,7 @@ export async function findWaitingContainers(
  * or is still waiting to start since this boot. If the host is not shutting down, the user could still stop a
  * container, so the previous list, `recorded`, is returned unchanged.
  */
-export async function runsToResume(
+export async function containerRunsToResume(
   exec: Exec,
   recorded: readonly string[],
 ): Promise<Result<readonly string[]>> {
@@ -111,7 +111,7 @@ async function tryStart(
     return true;
   }
   const { message } = started.error;
-  if (networkFailure.test(message) || diskFull.test(message)) {
+  if (networkFailurePattern.test(message) || diskFullPattern.test(message)) {
     log.logWaiting(Name, message.replace(netavarkPreamble, ''));
     return false;
   }

@@ -18,7 +18,7 @@ export function blockAvailability(runDir: string): BlockAvailability {
 }
 
 /** The interval between calls of `Retry.tick`, in milliseconds. */
-export const tickMs = 1_000;
+export const retryTickMs = 1_000;
 /** The pause after a failed attempt doubles up to this many ticks. */
 const maxPauseTicks = 30;
 

@@ -15,7 +15,7 @@ const minFileBytes = 64 * 1024;
  * Reads the list of container runs that the last shutdown interrupted. A missing file reads as an empty list. Code:
  * `install`.
  */
-export function readRecord(stateDir: string): Result<readonly string[]> {
+export function readInterruptedRuns(stateDir: string): Result<readonly string[]> {
   try {
     return ok(readFileSync(join(stateDir, fileName), 'utf8').match(/.+/g) ?? []);
   } catch (error) {
@@ -25,10 +25,10 @@ export function readRecord(stateDir: string): Result<readonly string[]> {
 }
 
 /** Replaces the list of container runs that the shutdown interrupts. Code: `install`. */
-export function writeRecord(stateDir: string, runs: readonly string[]): Result<undefined> {
+export function writeInterruptedRuns(stateDir: string, runs: readonly string[]): Result<undefined> {
   const path = join(stateDir, fileName);
   try {
-    if (runs.length > 0 || existsSync(stateDir)) replace(path, runs.join('\n'));
+    if (runs.length > 0 || existsSync(stateDir)) replacePaddedFile(path, runs.join('\n'));
     return ok(undefined);
   } catch (error) {
     return refuse(
@@ -38,7 +38,7 @@ export function writeRecord(stateDir: string, runs: readonly string[]): Result<u
   }
 }
 
-function replace(path: string, text: string): void {
+function replacePaddedFile(path: string, text: string): void {
   try {
     writeDurably(path, text.padEnd(minFileBytes, '\n'), 0o600);
   } catch (error) {

@@ -22,7 +22,7 @@ import type { Store } from '../../store/index.ts';
 type Notes = Pick<Store, 'note' | 'notes' | 'putNotes'>;
 
 /** A pool, and those of its ranges that a call may allocate from. */
-export interface Source {
+export interface PoolRanges {
   readonly pool: Pool;
   readonly ranges: readonly Prefix[];
 }
@@ -73,8 +73,8 @@ export class Allocations {
     return [...this.#byAddress.values()];
   }
 
-  /** Returns the name's address in each source, and allocates all that it lacks or none. Codes: `existing`, `no-space`, `storage-...`. */
-  allocate(name: string, sources: readonly Source[]): Result<readonly RangeAllocation[]> {
+  /** Returns the name's address in each source, and allocates all that it lacks or none. Codes: `held`, `no-space`, `storage-...`. */
+  allocate(name: string, sources: readonly PoolRanges[]): Result<readonly RangeAllocation[]> {
     const all: RangeAllocation[] = [];
     for (const source of sources) {
       const chosen = this.#choose(name, source);
@@ -109,7 +109,7 @@ export class Allocations {
     this.#byAddress.set(allocation.address, Object.freeze(allocation));
   }
 
-  #choose(name: string, source: Source): Result<RangeAllocation> {
+  #choose(name: string, source: PoolRanges): Result<RangeAllocation> {
     const { pool, ranges } = source;
     const existing = this.list().find((each) => each.name === name && each.pool === pool.name);
     if (existing !== undefined) {
@@ -121,7 +121,7 @@ export class Allocations {
     }
     const cursor = this.#notes.note(cursorNotePrefix + pool.name);
     if (!cursor.ok) return cursor;
-    for (const address of roundRobin(source, cursor.value))
+    for (const address of addressesFromCursor(source, cursor.value))
       if (!this.#byAddress.has(formatAddress(address)))
         return ok(toAllocation(name, pool, address));
     return refuse(
@@ -132,7 +132,7 @@ export class Allocations {
 }
 
 /** Yields the addresses after the cursor, and then all from the start, so that a released address is not reused at once. */
-function* roundRobin({ pool, ranges }: Source, cursorText = ''): Iterable<Address> {
+function* addressesFromCursor({ pool, ranges }: PoolRanges, cursorText = ''): Iterable<Address> {
   const parsedPool = bookPool(pool);
   const sorted = ranges.toSorted(compareAddress);
   const cursor = parseAddress(cursorText);

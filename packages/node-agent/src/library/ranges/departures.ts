@@ -6,8 +6,8 @@ import { nameOrId } from '../../support/text.ts';
 import { refuseAborted, withKeyAdvice } from '../errors.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
-import { findLost, waitUntilRemoved } from '../removeReplica.ts';
-import { checkMember, checkOpen, type Peer } from './peer.ts';
+import { findLostReplica, waitUntilRemoved } from '../removeReplica.ts';
+import { checkActiveMember, checkPeerOpen, type Peer } from './peer.ts';
 
 /** Implements `Ranges.remove`. */
 export async function removePeers(
@@ -38,7 +38,7 @@ function findPeers(agent: Agent, names: readonly string[]): Result<readonly stri
     return refuse('bad-option', 'Pass the name or the id of each peer to remove, as a string.');
   const members: string[] = [];
   for (const name of names) {
-    const found = findLost(agent, name);
+    const found = findLostReplica(agent, name);
     if (!found.ok && found.error.code === 'self')
       return refuse('cannot-remove', 'A peer cannot remove itself. Call leave().');
     if (!found.ok) return found;
@@ -111,7 +111,7 @@ export async function leaveCluster(
     const { state, waiting, message = '' } = agent.leaving();
     if (state === 'left') return ok(undefined);
     if (state === 'quarantined') return refuse('quarantined', message);
-    const openCheck = checkOpen(peer);
+    const openCheck = checkPeerOpen(peer);
     return openCheck.ok ? ok(waiting[0]?.message ?? 'it is leaving.') : openCheck;
   });
 }
@@ -134,7 +134,7 @@ async function checkOthersRunning(agent: Agent): Promise<Result<void>> {
 
 function beginLeave(peer: Peer): Result<unknown> {
   const { agent, ranges } = peer;
-  const member = checkMember(peer);
+  const member = checkActiveMember(peer);
   if (!member.ok) return member;
   if (ranges.chosen.length > ranges.stored.length)
     return refuse('not-ready', 'A call of requestRange() is under way. Repeat leave() after it.');

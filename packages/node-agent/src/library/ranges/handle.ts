@@ -12,15 +12,19 @@ import { withoutUndefined } from '../withoutUndefined.ts';
 import type { Allocations } from './allocations.ts';
 import { leaveCluster, removePeers } from './departures.ts';
 import { describeRange, listRanges } from './list.ts';
-import { checkOpen, type Peer, usableRanges } from './peer.ts';
+import { checkPeerOpen, type Peer, usableRanges } from './peer.ts';
 import { selectPools } from './pools.ts';
 import { requestRanges } from './request.ts';
 import { watchRanges } from './watch.ts';
 
-const signalKind = { signal: 'an AbortSignal?' } as const;
-const requestKinds = { ...signalKind, pools: 'a list of texts?', waitMs: 'a number?' } as const;
-const scopeKinds = { pools: 'a list of texts?', ranges: 'a list of texts?' } as const;
-const removalKinds = { ...signalKind, force: 'true or false?' } as const;
+const signalOptionKind = { signal: 'an AbortSignal?' } as const;
+const requestOptionKinds = {
+  ...signalOptionKind,
+  pools: 'a list of texts?',
+  waitMs: 'a number?',
+} as const;
+const scopeOptionKinds = { pools: 'a list of texts?', ranges: 'a list of texts?' } as const;
+const removalOptionKinds = { ...signalOptionKind, force: 'true or false?' } as const;
 
 /** Creates the object that `openRanges` returns. */
 export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
@@ -31,7 +35,7 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
   }
 
   function leave(signal: AbortSignal | undefined): Promise<Result<void>> {
-    return leaveCluster(peer, () => checkUnused(allocations.list()), signal);
+    return leaveCluster(peer, () => checkNoAllocations(allocations.list()), signal);
   }
 
   const close = (): Promise<void> => agent.stop();
@@ -39,62 +43,70 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
   return {
     id: agent.member,
     agent,
-    own: (options = {}) => call(peer, options, {}, () => describeAll(usableRanges(peer))),
+    own: (options = {}) => callChecked(peer, options, {}, () => describeAll(usableRanges(peer))),
     requestRange: (options = {}) =>
-      callAndWait(peer, options, requestKinds, () =>
+      callCheckedAsync(peer, options, requestOptionKinds, () =>
         requestRanges(peer, options).then(describeAll),
       ),
     returnRange: async (cidr, options = {}) =>
-      call(peer, options, {}, () => returnRange(peer, allocations, cidr)),
-    list: (options = {}) => call(peer, options, {}, () => ok(listRanges(peer))),
+      callChecked(peer, options, {}, () => returnRange(peer, allocations, cidr)),
+    list: (options = {}) => callChecked(peer, options, {}, () => ok(listRanges(peer))),
     watch: (options = {}) =>
-      call(peer, options, signalKind, () => ok(watchRanges(peer, options.signal))),
+      callChecked(peer, options, signalOptionKind, () => ok(watchRanges(peer, options.signal))),
     allocate: async (name, options = {}) =>
-      call(peer, options, scopeKinds, () => allocate(peer, allocations, name, options)),
+      callChecked(peer, options, scopeOptionKinds, () =>
+        allocate(peer, allocations, name, options),
+      ),
     release: async (name, options = {}) =>
-      call(peer, options, {}, () => release(allocations, name)),
-    allocations: (options = {}) => call(peer, options, {}, () => ok(allocations.list())),
+      callChecked(peer, options, {}, () => release(allocations, name)),
+    allocations: (options = {}) => callChecked(peer, options, {}, () => ok(allocations.list())),
     invite: async (options = {}) =>
-      call(peer, options, { ttlMs: 'a number?' }, () =>
+      callChecked(peer, options, { ttlMs: 'a number?' }, () =>
         withKeyAdvice(createInvitation(agent, membership, withoutUndefined(options))),
       ),
     remove: (names, options = {}) =>
-      callAndWait(
+      callCheckedAsync(
         peer,
         options,
-        removalKinds,
+        removalOptionKinds,
         () => removePeers(peer, [names].flat(), options),
         'cannot-remove',
       ),
     leave: (options = {}) =>
-      callAndWait(peer, options, signalKind, () => leave(options.signal), 'cannot-remove'),
+      callCheckedAsync(
+        peer,
+        options,
+        signalOptionKind,
+        () => leave(options.signal),
+        'cannot-remove',
+      ),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
 /** Runs a method that needs no other peer, if this one is open and the options are valid. */
-function call<Options extends object, T>(
+function callChecked<Options extends object, T>(
   peer: Peer,
   options: Options,
   kinds: OptionKinds<Options>,
   method: () => Result<T>,
 ): IpamResult<T> {
-  const openCheck = checkOpen(peer);
+  const openCheck = checkPeerOpen(peer);
   if (!openCheck.ok) return withPublicCode(openCheck);
   const checked = checkStrictOptions(options, kinds);
   return withPublicCode(checked.ok ? method() : checked);
 }
 
-/** Like `call`, for a method that waits. */
-async function callAndWait<Options extends object, T>(
+/** Like `callChecked`, for a method that waits. */
+async function callCheckedAsync<Options extends object, T>(
   peer: Peer,
   options: Options,
   kinds: OptionKinds<Options>,
   method: () => Promise<Result<T>>,
   fallback?: IpamErrorCode,
 ): Promise<IpamResult<T>> {
-  const started = call(peer, options, kinds, () => ok(method()));
+  const started = callChecked(peer, options, kinds, () => ok(method()));
   return started.ok ? withPublicCode(await started.value, fallback) : started;
 }
 
@@ -133,7 +145,7 @@ function returnRange({ ranges }: Peer, allocations: Allocations, cidr: string): 
   if (!checked.ok) return checked;
   const found = findRanges(ranges.stored, [cidr]);
   if (!found.ok) return found;
-  const unusedCheck = checkUnused(
+  const unusedCheck = checkNoAllocations(
     allocations.list().filter(({ range }) => range === found.value[0]?.prefix),
   );
   return unusedCheck.ok ? ranges.drop(found.value) : unusedCheck;
@@ -157,7 +169,7 @@ function findRanges(
   return ok(found);
 }
 
-function checkUnused([first]: readonly RangeAllocation[]): Result<void> {
+function checkNoAllocations([first]: readonly RangeAllocation[]): Result<void> {
   if (first === undefined) return ok(undefined);
   return refuse(
     'held',

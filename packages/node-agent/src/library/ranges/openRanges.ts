@@ -36,7 +36,7 @@ async function open(options: RangesOptions): Promise<Result<Ranges>> {
   if (!running.ok) return running;
   const { agent } = running.value;
   const peer = { ...running.value, ranges: rangesOf(agent) };
-  const allocations = await prepare(peer, options.signal);
+  const allocations = await prepareRanges(peer, options.signal);
   if (!allocations.ok) {
     await agent.stop();
     return allocations;
@@ -51,7 +51,10 @@ function peerOptions(options: AgentOptions): AgentOptions {
   return withRangesMarker({ ...options, tuning, holdDownProbe: 'off' });
 }
 
-async function prepare(peer: Peer, signal: AbortSignal | undefined): Promise<Result<Allocations>> {
+async function prepareRanges(
+  peer: Peer,
+  signal: AbortSignal | undefined,
+): Promise<Result<Allocations>> {
   const { agent, ranges } = peer;
   const wait = { waitMs: openTimeoutMs, signal };
   if (ranges.isNew) {

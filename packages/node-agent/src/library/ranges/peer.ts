@@ -21,7 +21,7 @@ export interface WaitOptions {
 const pollIntervalMs = 25;
 
 /** Code: `stopped`. */
-export function checkOpen({ ranges }: Peer): Result<void> {
+export function checkPeerOpen({ ranges }: Peer): Result<void> {
   if (!ranges.node.shell.isStopped) return ok(undefined);
   return refuse(
     'stopped',
@@ -30,8 +30,8 @@ export function checkOpen({ ranges }: Peer): Result<void> {
 }
 
 /** Refuses a peer that waiting would not help. Codes: `stopped`, `left`, `quarantined`. */
-export function checkMember(peer: Peer): Result<void> {
-  const openCheck = checkOpen(peer);
+export function checkActiveMember(peer: Peer): Result<void> {
+  const openCheck = checkPeerOpen(peer);
   if (!openCheck.ok) return openCheck;
   const { agent, ranges } = peer;
   const { quarantined } = ranges.node.shell.state;
@@ -42,9 +42,9 @@ export function checkMember(peer: Peer): Result<void> {
   return ok(undefined);
 }
 
-/** Returns the stored ranges if the program may use them all. Codes: `not-ready`, and those of `checkMember`. */
+/** Returns the stored ranges if the program may use them all. Codes: `not-ready`, and those of `checkActiveMember`. */
 export function usableRanges(peer: Peer): Result<readonly Piece[]> {
-  const memberCheck = checkMember(peer);
+  const memberCheck = checkActiveMember(peer);
   if (!memberCheck.ok) return memberCheck;
   const { ranges } = peer;
   return ranges.areUsable(ranges.stored) ? ok(ranges.stored) : refuseNotReady(peer);
@@ -59,7 +59,7 @@ export function waitUntilUsable(
   return pollUntil(peer, wait, () => (peer.ranges.areUsable(blocks) ? ok(undefined) : undefined));
 }
 
-/** Calls `attempt` until it has an outcome. Codes: its own, `aborted`, `not-ready`, and those of `checkMember`. */
+/** Calls `attempt` until it has an outcome. Codes: its own, `aborted`, `not-ready`, and those of `checkActiveMember`. */
 export async function pollUntil<T>(
   peer: Peer,
   { waitMs, signal }: WaitOptions,
@@ -67,7 +67,7 @@ export async function pollUntil<T>(
 ): Promise<Result<T>> {
   const deadline = performance.now() + waitMs;
   for (;;) {
-    const memberCheck = checkMember(peer);
+    const memberCheck = checkActiveMember(peer);
     if (!memberCheck.ok) return memberCheck;
     if (signal?.aborted) return refuseAborted();
     const outcome = attempt();

@@ -1,10 +1,10 @@
 /** Gets new ranges. A peer requests each block as the plugin does for a container that can use none of the open ones. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
-  eligibleBlock,
-  ineligibleBlocks,
+  findChoosableBlock,
   maxPins,
   type Piece,
+  unchoosableBlocks,
 } from '@hedgerow/core/internal/offline';
 import { internalState } from '@hedgerow/core/internal/state';
 import { servesZone } from '@hedgerow/core/internal/zones';
@@ -37,14 +37,14 @@ export async function requestRanges(
     if (!pools.ok) return pools;
     if (ranges.chosen.length + pools.value.length > maxPins)
       return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
-    const blocks = pools.value.flatMap((pool) => eligibleBlock(shell.state, pool) ?? []);
+    const blocks = pools.value.flatMap((pool) => findChoosableBlock(shell.state, pool) ?? []);
     const poolsWithoutBlock = pools.value.filter(
       ({ name }) => !blocks.some(({ pool }) => pool === name),
     );
     if (poolsWithoutBlock.length === 0) return add(blocks);
     for (const pool of poolsWithoutBlock) {
-      if (isFull(peer, pool, startedAtMs)) return refuseNoSpace(pool);
-      const excluded = ineligibleBlocks(shell.state, pool);
+      if (isPoolFull(peer, pool, startedAtMs)) return refuseNoSpace(pool);
+      const excluded = unchoosableBlocks(shell.state, pool);
       shell.dispatch({ type: 'wanted', pool: pool.name, excluded });
     }
     return undefined;
@@ -67,7 +67,7 @@ function servedPools(peer: Peer, names: readonly string[] | undefined): Result<r
 }
 
 /** True if all owners of the pool have answered since `sinceMs` that they can spare no block. */
-function isFull({ ranges }: Peer, { name }: Pool, sinceMs: number): boolean {
+function isPoolFull({ ranges }: Peer, { name }: Pool, sinceMs: number): boolean {
   const { shell, env } = ranges.node;
   const sinceWallMs = (env.wallMs ?? 0) - (env.nowMs - sinceMs);
   return [...internalState(shell.state).searches.values()].some(({ pool, shortage }) => {

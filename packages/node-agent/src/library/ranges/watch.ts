@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AddressRange, RangeChange } from '../../contract/ranges.ts';
 import { listRanges } from './list.ts';
-import { checkOpen, type Peer } from './peer.ts';
+import { checkPeerOpen, type Peer } from './peer.ts';
 
 /** The ranges by their peer and prefix, so that a range that moves is `removed` and then `added`. */
 type Snapshot = ReadonlyMap<string, AddressRange>;
@@ -12,7 +12,7 @@ export async function* watchRanges(
   peer: Peer,
   signal: AbortSignal | undefined,
 ): AsyncIterableIterator<RangeChange> {
-  const hasEnded = (): boolean => signal?.aborted === true || !checkOpen(peer).ok;
+  const hasEnded = (): boolean => signal?.aborted === true || !checkPeerOpen(peer).ok;
   let seen: Snapshot = new Map();
   while (!hasEnded()) {
     const current = new Map(listRanges(peer).map((each) => [`${each.peer.id} ${each.cidr}`, each]));

@@ -1,14 +1,14 @@
 /** Answers the polls of listed replicas. The transport has checked that they have the secret. */
 import { existsSync } from 'node:fs';
 import type { Result } from '@hedgerow/core';
-import { isForRanges } from '../../agent/runtime/ownRanges.ts';
+import { isOpenedByOpenRanges } from '../../agent/runtime/ownRanges.ts';
 import { formerStatePath } from '../../agent/setup/rejoin.ts';
 import type { Agent, AgentOptions } from '../../contract/agent.ts';
-import { checkUnused } from '../../store/index.ts';
+import { checkStateDirUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';
 import { withKeyAdvice } from '../errors.ts';
 import { createInvitation } from '../invitation.ts';
-import { forceAdvice, movedVolumeAdvice, needsAloneOption } from '../quorumAdvice.ts';
+import { lostMajorityAdvice, movedVolumeAdvice, needsAloneOption } from '../quorumAdvice.ts';
 import type { RunningMember } from '../startMember.ts';
 import { type Answer, type ClusterAnswer, questionShape } from './messages.ts';
 import type { LocalReplica } from './self.ts';
@@ -24,10 +24,11 @@ export function pollService(self: LocalReplica): PollService {
     const { member, entry = '', wantsInvitation } = questionShape.parse(question);
     const { running } = self;
     const ownFields = { start, volume: self.member, entries };
-    if (running === undefined) return { ...ownFields, isEmpty: isEmpty(options.stateDir) };
+    if (running === undefined)
+      return { ...ownFields, isEmpty: hasNeverHeldMember(options.stateDir) };
     const { agent } = running;
     if (isLeavingOrRemoved(agent)) return { ...ownFields, isEmpty: false };
-    if (entries.includes(entry)) recordHolders(self, agent, [member]);
+    if (entries.includes(entry)) recordEntryHolders(self, agent, [member]);
     const cluster = {
       network: agent.network,
       member: agent.member,
@@ -42,7 +43,7 @@ export function pollService(self: LocalReplica): PollService {
 }
 
 /** Remembers that these members have held an entry, and drops those that have been removed. */
-export function recordHolders(
+export function recordEntryHolders(
   { notes }: LocalReplica,
   agent: Agent,
   members: readonly string[],
@@ -62,8 +63,8 @@ export function isRemoved(agent: Agent): boolean {
   return agent.status().alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
 }
 
-function isEmpty(stateDir: string): boolean {
-  return checkUnused(stateDir).ok && !existsSync(formerStatePath(stateDir));
+function hasNeverHeldMember(stateDir: string): boolean {
+  return checkStateDirUnused(stateDir).ok && !existsSync(formerStatePath(stateDir));
 }
 
 function hasDeparted(agent: Agent, member: string): boolean {
@@ -73,7 +74,7 @@ function hasDeparted(agent: Agent, member: string): boolean {
 
 function hasQuorum(agent: Agent, options: AgentOptions): boolean {
   const { guardians, sharedNames } = agent.status();
-  if (isForRanges(options)) return guardians.reachable >= guardians.quorum;
+  if (isOpenedByOpenRanges(options)) return guardians.reachable >= guardians.quorum;
   return sharedNames?.state === 'serving';
 }
 
@@ -84,7 +85,7 @@ function createInviter({
   let createdAtMs = 0;
   return ({ agent, membership }) => {
     if (!hasQuorum(agent, options)) {
-      const advice = needsAloneOption(agent) ? movedVolumeAdvice : forceAdvice;
+      const advice = needsAloneOption(agent) ? movedVolumeAdvice : lostMajorityAdvice;
       return { obstacle: `The cluster has no quorum. ${advice}` };
     }
     if (!last?.ok || performance.now() - createdAtMs > invitationReuseMs) {

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { firstStep, isFoundingComplete, unanimousMembers } from './decide.ts';
+import { chooseFoundOrJoin, isFoundingComplete, unanimousMembers } from './decide.ts';
 import type { Answer } from './messages.ts';
 
 const entries = ['a:1', 'b:1', 'c:1'];
@@ -31,7 +31,7 @@ function advance(replica: Replica, reach: (entry: string) => Replica | undefined
     poll.set(entry, other ? ok(answerOf(other)) : refuse('refused', 'is not running'));
     return;
   }
-  const step = firstStep(poll, start);
+  const step = chooseFoundOrJoin(poll, start);
   if (step.type === 'found') replica.network = start;
   if (step.type === 'join') replica.network = step.invitation;
   poll.clear();
@@ -102,8 +102,8 @@ it.each([
         ok({ ...answerOf({ start, network }), ...(start === 'c:1' && last) }),
       ]),
     );
-  expect(firstStep(pollOf(undefined, {}), 'a:1').type).toBe('found');
-  expect(firstStep(pollOf(undefined, change), 'a:1').type).toBe('wait');
+  expect(chooseFoundOrJoin(pollOf(undefined, {}), 'a:1').type).toBe('found');
+  expect(chooseFoundOrJoin(pollOf(undefined, change), 'a:1').type).toBe('wait');
   expect(unanimousMembers(pollOf('old', {}), 'old')).toHaveLength(3);
   expect(unanimousMembers(pollOf('old', change), 'old')).toBeUndefined();
 });

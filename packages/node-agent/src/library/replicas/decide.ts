@@ -1,28 +1,28 @@
 /** Decides what follows from a poll. `docs/explanation/protocol/replica-list.md` says why these rules are safe. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
-import type { Answer, ClusterAnswer, Poll } from './messages.ts';
+import type { Answer, ClusterAnswer, PollResults } from './messages.ts';
 
 /** The next step of a replica that is no member. */
-export type FirstStep =
+export type FoundOrJoinChoice =
   | { readonly type: 'found' }
   | { readonly type: 'join'; readonly invitation: string; readonly isFounding: boolean }
   | { readonly type: 'wait'; readonly why: string };
 
 /** The entry at which the process with this id answered. */
-export function entryOfStart(poll: Poll, startId: string): string | undefined {
+export function listEntryOfProcess(poll: PollResults, startId: string): string | undefined {
   return [...poll].find(([, answer]) => answer.ok && answer.value.start === startId)?.[0];
 }
 
 /** The answers of running members. */
-export function clusterAnswers(poll: Poll): readonly ClusterAnswer[] {
+export function clusterAnswers(poll: PollResults): readonly ClusterAnswer[] {
   return [...poll.values()].flatMap((answer) => (answer.ok && answer.value.cluster) || []);
 }
 
 /** Chooses between founding, joining and waiting, for the process with this id. */
-export function firstStep(poll: Poll, startId: string): FirstStep {
-  const wait = (why: string): FirstStep => ({ type: 'wait', why });
-  if (entryOfStart(poll, startId) === undefined)
+export function chooseFoundOrJoin(poll: PollResults, startId: string): FoundOrJoinChoice {
+  const wait = (why: string): FoundOrJoinChoice => ({ type: 'wait', why });
+  if (listEntryOfProcess(poll, startId) === undefined)
     return wait(`No entry of \`replicas\` leads to this replica. ${describeFailures(poll)}`.trim());
   const clusters = clusterAnswers(poll);
   if (new Set(clusters.map(({ network }) => network)).size > 1)
@@ -42,7 +42,7 @@ export function firstStep(poll: Poll, startId: string): FirstStep {
 
 /** The member at each entry, if all entries are held by members of this cluster that have the same list. */
 export function unanimousMembers(
-  poll: Poll,
+  poll: PollResults,
   network: string,
 ): readonly ClusterAnswer[] | undefined {
   const sameCluster = clusterAnswers(poll).filter((each) => each.network === network);
@@ -58,7 +58,7 @@ export function isFoundingComplete(
 }
 
 /** The answers, if a different volume with the same list gave one at every entry. */
-function unanimousAnswers(poll: Poll): Result<readonly Answer[]> {
+function unanimousAnswers(poll: PollResults): Result<readonly Answer[]> {
   const list = [...poll.keys()].join(', ');
   const answers: Answer[] = [];
   for (const [entry, answer] of poll) {
@@ -73,7 +73,7 @@ function unanimousAnswers(poll: Poll): Result<readonly Answer[]> {
 }
 
 /** One sentence for each entry that did not answer. */
-export function describeFailures(poll: Poll): string {
+export function describeFailures(poll: PollResults): string {
   return [...poll]
     .flatMap(([entry, answer]) => (answer.ok ? [] : `${entry} ${answer.error.message}.`))
     .join(' ');

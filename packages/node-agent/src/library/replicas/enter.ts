@@ -8,7 +8,7 @@ import { listenForPolls } from '../../transport/replicaPoll.ts';
 import { joinInvited } from '../firstStart.ts';
 import { parseInvitation } from '../invitation.ts';
 import { pollService } from './answer.ts';
-import { clusterAnswers, firstStep } from './decide.ts';
+import { chooseFoundOrJoin, clusterAnswers } from './decide.ts';
 import { addressOf } from './list.ts';
 import { pollReplicas } from './poll.ts';
 import { startOnOwnPort } from './ports.ts';
@@ -23,7 +23,7 @@ export async function enterCluster(
 ): Promise<Result<() => Promise<void>>> {
   const key = prepareKey(initOptions.stateDir);
   if (!key.ok) return key;
-  const reset = discardAttempt(self);
+  const reset = discardInterruptedAttempt(self);
   if (!reset.ok) return reset;
   self.member = key.value.member;
   const listening = await retryUntilDone(self, signal, async () => {
@@ -40,7 +40,7 @@ export async function enterCluster(
 }
 
 /** Drops what an interrupted attempt has left. Its authority key may not be that of the cluster that now exists. */
-function discardAttempt({ notes, options }: LocalReplica): Result<void> {
+function discardInterruptedAttempt({ notes, options }: LocalReplica): Result<void> {
   const path = authorityKeyPath(options.stateDir);
   try {
     if (notes.value.isFounding) removeDurably(path);
@@ -58,7 +58,7 @@ async function tryFoundOrJoin(
   const { notes, entries, start, log } = self;
   const announcedEntry = notes.value.entry;
   const poll = await pollReplicas(self, signal, { wantsInvitation: true });
-  const step = firstStep(poll, start);
+  const step = chooseFoundOrJoin(poll, start);
   if (step.type === 'wait') return step.why;
   // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
   if (announcedEntry !== notes.value.entry) return 'This replica has just found its entry.';

@@ -3,7 +3,7 @@ import type { Result } from '@hedgerow/core';
 import * as z from 'zod';
 
 /** A replica introduces itself. */
-export interface Question {
+export interface PollQuestion {
   readonly member: string;
   readonly entry?: string | undefined;
   readonly wantsInvitation: boolean;
@@ -35,10 +35,10 @@ export interface ClusterAnswer {
 }
 
 /** The outcome at each entry, in the order of the list. */
-export type Poll = ReadonlyMap<string, Result<Answer>>;
+export type PollResults = ReadonlyMap<string, Result<Answer>>;
 
 /** Validates a question. */
-export const questionShape: z.ZodType<Question> = z.object({
+export const questionShape: z.ZodType<PollQuestion> = z.object({
   member: z.string().max(64),
   entry: z.string().optional(),
   wantsInvitation: z.boolean(),

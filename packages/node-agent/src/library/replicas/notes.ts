@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 
-interface NotesContent {
+interface ReplicaNotesContent {
   /** The entry at which this replica last found itself. */
   readonly entry?: string | undefined;
   /** The list that had this entry. Release 0.4.0 did not store it. */
@@ -18,7 +18,7 @@ interface NotesContent {
   readonly holders: readonly string[];
 }
 
-const shape: z.ZodType<NotesContent> = z.object({
+const notesShape: z.ZodType<ReplicaNotesContent> = z.object({
   entry: z.string().optional(),
   list: z.array(z.string()).optional(),
   isFounding: z.boolean(),
@@ -26,18 +26,18 @@ const shape: z.ZodType<NotesContent> = z.object({
 });
 
 /** The stored notes of one replica. */
-export interface Notes {
-  readonly value: NotesContent;
+export interface ReplicaNotes {
+  readonly value: ReplicaNotesContent;
   /** Stores a change durably. Code: `storage`. */
-  update(change: Partial<NotesContent>): Result<void>;
+  update(change: Partial<ReplicaNotesContent>): Result<void>;
 }
 
 /** Reads the notes of a state directory. Code: `state-io`. */
-export function openNotes(stateDir: string): Result<Notes> {
+export function openReplicaNotes(stateDir: string): Result<ReplicaNotes> {
   const path = join(stateDir, 'replicas.json');
-  let value: NotesContent = { isFounding: false, holders: [] };
+  let value: ReplicaNotesContent = { isFounding: false, holders: [] };
   try {
-    if (existsSync(path)) value = shape.parse(JSON.parse(readFileSync(path, 'utf8')));
+    if (existsSync(path)) value = notesShape.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {
     return refuse(
       'state-io',

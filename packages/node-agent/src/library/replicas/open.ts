@@ -2,17 +2,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
-import { isForRanges } from '../../agent/runtime/ownRanges.ts';
+import { isOpenedByOpenRanges } from '../../agent/runtime/ownRanges.ts';
 import { withPortSharing } from '../../agent/runtime/portSharing.ts';
 import { archiveNames } from '../../agent/setup/archivedNames.ts';
 import { archiveMember, findStoredMember } from '../../agent/setup/rejoin.ts';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
-import { checkUnused } from '../../store/index.ts';
+import { checkStateDirUnused } from '../../store/index.ts';
 import { preloadLibp2p } from '../../transport/index.ts';
 import { withServers } from '../createAgent.ts';
 import type { Settings } from '../options.ts';
-import { forceAdvice } from '../quorumAdvice.ts';
+import { lostMajorityAdvice } from '../quorumAdvice.ts';
 import { type RunningMember, startMember } from '../startMember.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
 import { isLeavingOrRemoved, isRemoved, pollService } from './answer.ts';
@@ -28,7 +28,7 @@ import { retryUntilDone } from './waiting.ts';
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
 const removalCheckTimeoutMs = 3_000;
 /** A replica that has left keeps running for this many milliseconds, so that the others receive its last messages. */
-const lingerMs = 2_000;
+const lingerAfterLeaveMs = 2_000;
 
 /** Founds, joins or reopens, and then keeps the members in line with the list. A refusal leaves nothing running. */
 export async function openListedReplica(
@@ -37,13 +37,13 @@ export async function openListedReplica(
   options: IpamOptions,
 ): Promise<Result<RunningMember>> {
   for (;;) {
-    const opened = await openOnce(settings, list, options);
+    const opened = await tryOpenReplica(settings, list, options);
     if (opened.ok || opened.error.code !== 'just-removed') return opened;
   }
 }
 
 /** After the code `just-removed`, the state directory records the removal, so the next attempt joins anew or refuses. */
-async function openOnce(
+async function tryOpenReplica(
   settings: Settings,
   list: ReplicaList,
   { cluster = 'ipam', signal = new AbortController().signal }: IpamOptions,
@@ -55,7 +55,7 @@ async function openOnce(
   await preloadLibp2p();
   const cleared = await archiveIfRemoved(self, signal);
   if (!cleared.ok) return cleared;
-  const isNew = checkUnused(stateDir).ok;
+  const isNew = checkStateDirUnused(stateDir).ok;
   const initOptions = { stateDir, cluster, pools: settings.pools };
   const entered = isNew ? await enterCluster(self, initOptions, signal) : ok(undefined);
   if (!entered.ok) return entered;
@@ -63,7 +63,7 @@ async function openOnce(
   if (!started.ok) return started;
   self.running = started.value;
   // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
-  const agent = isForRanges(self.options)
+  const agent = isOpenedByOpenRanges(self.options)
     ? started.value.agent
     : startReconciling(self, started.value);
   const mustWait = isNew || self.notes.value.isFounding;
@@ -71,7 +71,7 @@ async function openOnce(
     ? await retryUntilDone(self, signal, () => checkJoined(self, agent, signal))
     : ok(undefined);
   if (!ready.ok) {
-    if (agent.leaving().state === 'left') await sleep(lingerMs);
+    if (agent.leaving().state === 'left') await sleep(lingerAfterLeaveMs);
     await agent.stop();
     return ready;
   }
@@ -95,7 +95,7 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
   }
   if (end === 'revoked')
     return refuse('left', 'This replica was revoked. To join as a new one, erase its `stateDir`.');
-  if (!(await isListed(self)))
+  if (!(await isInReplicaList(self)))
     return refuse(
       'left',
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
@@ -105,7 +105,7 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
   return savedNames.ok ? archiveMember(stateDir) : savedNames;
 }
 
-async function isListed(self: LocalReplica): Promise<boolean> {
+async function isInReplicaList(self: LocalReplica): Promise<boolean> {
   if (self.entries.includes(self.notes.value.entry ?? '')) return true;
   return (await replacementEntries(self)).length > 0;
 }
@@ -142,13 +142,13 @@ async function checkJoined(
   signal: AbortSignal,
 ): Promise<Result<void> | string> {
   const { entries, notes } = self;
-  if (isLeavingOrRemoved(agent)) return checkRemoval(agent);
+  if (isLeavingOrRemoved(agent)) return checkOwnRemoval(agent);
   const voters = agent.status().sharedNames?.voters ?? [];
   const isSpare = entries.length > maxVoters && voters.length >= maxVoters;
   // The peers of `openRanges` have no name log, and so no voters.
-  const needsVote = !isForRanges(self.options);
+  const needsVote = !isOpenedByOpenRanges(self.options);
   if (needsVote && !voters.includes(agent.member) && !isSpare)
-    return `This replica has joined, and a majority of the others must give it a vote. ${forceAdvice}`;
+    return `This replica has joined, and a majority of the others must give it a vote. ${lostMajorityAdvice}`;
   if (!notes.value.isFounding) return ok(undefined);
   const members = agent.members().filter(({ isGone, name }) => !isGone && name !== '').length;
   if (
@@ -163,7 +163,7 @@ async function checkJoined(
 }
 
 /** Waits for a leave to finish, because the others may still need this replica's vote. */
-function checkRemoval(agent: Agent): Result<never> | string {
+function checkOwnRemoval(agent: Agent): Result<never> | string {
   const { state, message = 'A quarantine has interrupted its leave.' } = agent.leaving();
   if (state === 'left' || isRemoved(agent))
     return refuse('just-removed', 'This replica was removed while it opened.');

@@ -1,9 +1,9 @@
 /** Asks the listed replicas what runs at their entries. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { pollReplica } from '../../transport/replicaPoll.ts';
-import { entryOfStart } from './decide.ts';
+import { listEntryOfProcess } from './decide.ts';
 import { addressOf } from './list.ts';
-import { type Answer, answerShape, type Poll, type Question } from './messages.ts';
+import { type Answer, answerShape, type PollQuestion, type PollResults } from './messages.ts';
 import type { LocalReplica } from './self.ts';
 
 /** What each failure of a dial means for an entry. */
@@ -18,14 +18,14 @@ const failureMessages: Readonly<Record<string, string>> = {
 export async function pollReplicas(
   self: LocalReplica,
   signal: AbortSignal,
-  { wantsInvitation = false }: Partial<Question> = {},
-): Promise<Poll> {
+  { wantsInvitation = false }: Partial<PollQuestion> = {},
+): Promise<PollResults> {
   const question = { member: self.member, entry: self.notes.value.entry, wantsInvitation };
   const queries = self.entries.map(
     async (entry) => [entry, await queryEntry(self, entry, question, signal)] as const,
   );
   const poll = new Map(await Promise.all(queries));
-  const entry = entryOfStart(poll, self.start);
+  const entry = listEntryOfProcess(poll, self.start);
   // The next poll repeats a failed write.
   if (entry !== undefined) self.notes.update({ entry, list: self.entries });
   return poll;
@@ -34,7 +34,7 @@ export async function pollReplicas(
 async function queryEntry(
   { keys }: LocalReplica,
   entry: string,
-  question: Question,
+  question: PollQuestion,
   signal: AbortSignal,
 ): Promise<Result<Answer>> {
   const reply = await pollReplica(addressOf(entry), keys, question, AbortSignal.any([signal]));

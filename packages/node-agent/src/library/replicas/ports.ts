@@ -37,7 +37,7 @@ export async function startOnOwnPort<T>(
   }
   if (haveSameListen) return start(first, last);
   for (const entry of entries) {
-    if (!(await isLocal(entry))) continue;
+    if (!(await isEntryOnThisHost(entry))) continue;
     started = await start(listenAddresses(entry), entry);
     if (!isPortTaken(started)) break;
   }
@@ -53,7 +53,7 @@ export async function replacementEntries(self: LocalReplica): Promise<readonly s
   for (const entry of addedEntries(self)) {
     const { host, port } = splitEntry(entry);
     if (self.options.listen?.every((address) => !address.endsWith(`/tcp/${port}`))) continue;
-    if (host !== before.host && !(await isLocal(entry))) continue;
+    if (host !== before.host && !(await isEntryOnThisHost(entry))) continue;
     if (port === before.port) found.unshift(entry);
     else found.push(entry);
   }
@@ -89,7 +89,7 @@ function isLoopback(address: string): boolean {
   return /^(127(\.\d+){3}|::1)$/.test(address);
 }
 
-async function isLocal(entry: string): Promise<boolean> {
+async function isEntryOnThisHost(entry: string): Promise<boolean> {
   const found = await lookUpHost(splitEntry(entry).host).catch(() => []);
   return found.some(({ address }) => isLoopback(address) || ownAddresses().has(address));
 }

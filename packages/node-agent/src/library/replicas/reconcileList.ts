@@ -7,7 +7,7 @@ import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { removeReplica } from '../removeReplica.ts';
 import type { RunningMember } from '../startMember.ts';
-import { isLeavingOrRemoved, recordHolders } from './answer.ts';
+import { isLeavingOrRemoved, recordEntryHolders } from './answer.ts';
 import { clusterAnswers, unanimousMembers } from './decide.ts';
 import type { ClusterAnswer } from './messages.ts';
 import { pollReplicas } from './poll.ts';
@@ -36,23 +36,24 @@ async function reconcileLoop(
 ): Promise<void> {
   const { agent } = running;
   const remove = createRemover(running, signal);
-  let holders: readonly ClusterAnswer[] | undefined;
+  let entryHolders: readonly ClusterAnswer[] | undefined;
   let lastReport = '';
   async function round(): Promise<void> {
-    if (holders && supersededMembers(self, agent, holders).length === 0) return;
+    if (entryHolders && supersededMembers(self, agent, entryHolders).length === 0) return;
     if (isLeavingOrRemoved(agent)) return;
     const recordedHolders = self.notes.value.holders;
     const poll = await pollReplicas(self, signal);
     signal.throwIfAborted();
     const sameCluster = clusterAnswers(poll).filter(({ network }) => network === agent.network);
-    recordHolders(
+    recordEntryHolders(
       self,
       agent,
       sameCluster.map(({ member }) => member),
     );
-    holders = unanimousMembers(poll, agent.network);
-    if (holders && knowsAllHolders(agent, holders)) dropUnadmitted(self, agent, recordedHolders);
-    const members = holders ? membersToRemove(self, agent, holders) : [];
+    entryHolders = unanimousMembers(poll, agent.network);
+    if (entryHolders && knowsAllEntryHolders(agent, entryHolders))
+      dropUnadmittedHolders(self, agent, recordedHolders);
+    const members = entryHolders ? membersToRemove(self, agent, entryHolders) : [];
     if (members.length === 0) return;
     const outcome = await remove(members);
     const report = outcome.ok
@@ -71,13 +72,13 @@ async function reconcileLoop(
 }
 
 /** False for a replica that has just joined, until it has received the list of members. */
-function knowsAllHolders(agent: Agent, holders: readonly ClusterAnswer[]): boolean {
+function knowsAllEntryHolders(agent: Agent, holders: readonly ClusterAnswer[]): boolean {
   const members = agent.members().map(({ member }) => member);
   return holders.every(({ member }) => members.includes(member));
 }
 
-/** Drops those of the `recordedHolders` holders that never joined. One that joins later, with a longer list, must not count as superseded. */
-function dropUnadmitted(
+/** Drops those of `recordedHolders` that never joined. One that joins later, with a longer list, must not count as superseded. */
+function dropUnadmittedHolders(
   { notes }: LocalReplica,
   agent: Agent,
   recordedHolders: readonly string[],

@@ -6,7 +6,7 @@ import { type Log, silentLog } from '../../contract/log.ts';
 import type { PollKeys } from '../../transport/types.ts';
 import type { RunningMember } from '../startMember.ts';
 import type { ReplicaList } from './list.ts';
-import { type Notes, openNotes } from './notes.ts';
+import { openReplicaNotes, type ReplicaNotes } from './notes.ts';
 
 /** What the steps of a listed replica share. */
 export interface LocalReplica {
@@ -15,7 +15,7 @@ export interface LocalReplica {
   readonly keys: PollKeys;
   /** A random id, by which the replica recognizes its own answer. */
   readonly start: string;
-  readonly notes: Notes;
+  readonly notes: ReplicaNotes;
   readonly log: Log;
   /** The replica's member id, or the one with which it will join. */
   member: string;
@@ -27,7 +27,7 @@ export function createLocalReplica(
   options: AgentOptions,
   { entries, secret }: ReplicaList,
 ): Result<LocalReplica> {
-  const notes = openNotes(options.stateDir);
+  const notes = openReplicaNotes(options.stateDir);
   if (!notes.ok) return notes;
   const derive = (purpose: string): Uint8Array =>
     new Uint8Array(hkdfSync('sha256', secret, 'hedgerow/replicas/1', purpose, 32));

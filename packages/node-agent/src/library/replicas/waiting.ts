@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
 import { rewordForLibrary } from '../../wording/libraryAdvice.ts';
-import { termsFor } from '../terms.ts';
+import { libraryWordingFor } from '../terms.ts';
 import type { LocalReplica } from './self.ts';
 
 /** After this many milliseconds, a program without a logger gets process warnings. */
@@ -31,7 +31,7 @@ export async function retryUntilDone<T>(
       lastReason !== warnedReason &&
       performance.now() - startedAtMs > warnAfterMs
     ) {
-      process.emitWarning(`${termsFor(options).openFunction} is waiting. ${lastReason}`, {
+      process.emitWarning(`${libraryWordingFor(options).openFunction} is waiting. ${lastReason}`, {
         code: 'HEDGEROW_WAITING',
       });
       warnedReason = lastReason;

@@ -8,7 +8,7 @@ import { escapeInvisible } from '../text.ts';
 import { roundingProblem } from './numbers.ts';
 
 /** A spreadsheet may turn text that matches these patterns into a formula, a number, a truth value or a date. */
-const autoConvertPatterns = [
+const spreadsheetConvertPatterns = [
   /^\P{L}/u,
   /^(true|false|wahr|falsch|vrai|faux|verdadero|falso)$/i,
   /^(jan|ene|f[eé][bv]|m[aä]r|a[pbv]r|ma[iy]|ju[iln]|aug|ago|aoû|sep|o[ck]t|nov|d[eéi][cz])\p{L}*[-\d.,/: ]+$/iu,
@@ -20,7 +20,7 @@ const autoConvertPatterns = [
  */
 export function encodeNameCell(name: string): string {
   if (escapeInvisible(name.trim()) !== name) return escapeInvisible(JSON.stringify(name));
-  return autoConvertPatterns.some((pattern) => pattern.test(name)) ? `'${name}` : name;
+  return spreadsheetConvertPatterns.some((pattern) => pattern.test(name)) ? `'${name}` : name;
 }
 
 /** The inverse of `encodeNameCell`. A cell that `encodeNameCell` never writes, such as `'t Hooft`, is the name itself. */

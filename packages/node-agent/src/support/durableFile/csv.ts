@@ -14,7 +14,7 @@ const bytesPerTurn = 16 * 1024;
 const maxIgnoredRows = 1_048_576;
 
 /** The cells of one row. */
-interface Cells {
+interface CsvRow {
   readonly row: number;
   readonly cells: readonly string[];
 }
@@ -47,7 +47,7 @@ export async function parseCsv(
   list: RowList,
 ): Promise<Result<void>> {
   let row = header.row;
-  let last: Cells | undefined;
+  let last: CsvRow | undefined;
   let previous: readonly string[] | undefined;
   for await (const record of readRecords(bytes, header)) {
     if (!record.ok) return record;
@@ -78,7 +78,7 @@ function isIgnored(header: Header, cells: readonly string[]): boolean {
 
 function addRow(
   { titles, indexes, delimiter }: Header,
-  { row, cells }: Cells,
+  { row, cells }: CsvRow,
   list: RowList,
 ): Result<void> {
   const [name = '', address = '', pool = '', cell = '', definitions = ''] = fields.map((field) =>
@@ -99,8 +99,8 @@ function addRow(
 }
 
 /** Parses one slice in each turn, from the header on. The caller must stop at a refusal. */
-async function* readRecords(bytes: Buffer, header: Header): AsyncGenerator<Result<Cells>> {
-  const records: Cells[] = [];
+async function* readRecords(bytes: Buffer, header: Header): AsyncGenerator<Result<CsvRow>> {
+  const records: CsvRow[] = [];
   let row = header.row;
   const parser = parse({
     ...dialect,

@@ -39,7 +39,7 @@ export function findHeader(start: string, columns: Columns): Result<Header> {
   const missingFields = ({ indexes }: Header): Field[] =>
     needed.filter((field) => indexes[field] < 0);
   const others: Header[] = [];
-  for (const header of candidates(start, columns)) {
+  for (const header of candidateHeaders(start, columns)) {
     if (missingFields(header).length === 0) return checkUnique(header, columns);
     if (header.titles.length > 1) others.push(header);
   }
@@ -60,13 +60,16 @@ export function findHeader(start: string, columns: Columns): Result<Header> {
   );
 }
 
-function* candidates(start: string, columns: Columns): Generator<Header> {
+function* candidateHeaders(start: string, columns: Columns): Generator<Header> {
   let offset = 0;
   for (const [index, line] of start.split(/(?<=\n|\r(?!\n))/, maxHeaderLines).entries()) {
     for (const delimiter of delimiters) {
       const options = { ...dialect, delimiter, skip_records_with_error: true };
       const [titles = []] = parse(line.slice(0, maxHeaderLength), options);
-      const found = fields.map((field) => [field, positionsOf(field, titles, columns)[0] ?? -1]);
+      const found = fields.map((field) => [
+        field,
+        columnIndexesOf(field, titles, columns)[0] ?? -1,
+      ]);
       yield { delimiter, titles, indexes: Object.fromEntries(found), row: index + 1, offset };
     }
     offset += Buffer.byteLength(line);
@@ -74,7 +77,7 @@ function* candidates(start: string, columns: Columns): Generator<Header> {
 }
 
 /** The columns that have a field's title. A column that was chosen for one field is no default for another. */
-function positionsOf(field: Field, titles: readonly string[], columns: Columns): number[] {
+function columnIndexesOf(field: Field, titles: readonly string[], columns: Columns): number[] {
   const chosen = columns[field];
   if (chosen === '') return [];
   const chosenTitles = Object.values(columns).map((title) => normalizeTitle(title ?? ''));
@@ -86,7 +89,9 @@ function positionsOf(field: Field, titles: readonly string[], columns: Columns):
 }
 
 function checkUnique(header: Header, columns: Columns): Result<Header> {
-  const duplicate = fields.find((field) => positionsOf(field, header.titles, columns).length > 1);
+  const duplicate = fields.find(
+    (field) => columnIndexesOf(field, header.titles, columns).length > 1,
+  );
   return duplicate
     ? badFile(`the header has two columns for the ${duplicate}. Rename one`)
     : ok(header);

@@ -6,7 +6,7 @@ import { eachInTurns, nextTurn, runInTurns } from '../turns.ts';
 import { formatCsv, parseCsv } from './csv.ts';
 import { findHeader } from './csvHeader.ts';
 import { decodeFile } from './decode.ts';
-import { formatJson, notAList, parseJson } from './json.ts';
+import { formatJson, notAListRefusal, parseJson } from './json.ts';
 import { maxRowBytes, RowList } from './rowList.ts';
 import type { Columns, NumberedRow, Row } from './rows.ts';
 
@@ -59,7 +59,7 @@ export async function parseFile(
 
 async function parseInto(list: RowList, bytes: Buffer, columns: Columns): Promise<Result<void>> {
   const start = bytes.toString('utf8', 0, maxRowBytes);
-  if (/^\s*{/.test(start)) return notAList;
+  if (/^\s*{/.test(start)) return notAListRefusal;
   if (/^\s*\[/.test(start)) return runInTurns(parseJson(bytes, columns, list));
   const header = findHeader(start, columns);
   if (header.ok) return parseCsv(bytes, header.value, list);

@@ -7,10 +7,12 @@ import { roundingProblem } from './numbers.ts';
 import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
 import { badFile, type Columns, fields, type Row } from './rows.ts';
 
-const example = '{"name": "laptop", "address": "10.8.0.2"}';
+const exampleEntry = '{"name": "laptop", "address": "10.8.0.2"}';
 
 /** The refusal of JSON that is not a list. */
-export const notAList: Result<never> = badFile(`it must be a list, such as [${example}]`);
+export const notAListRefusal: Result<never> = badFile(
+  `it must be a list, such as [${exampleEntry}]`,
+);
 
 /** Yields one row per line, so that two exports can be compared with `diff`. */
 export function* formatJson(rows: readonly Row[]): Generator<string> {
@@ -86,6 +88,6 @@ function addEntry(
   if (invalidField === undefined)
     return list.add({ ...(texts as Row), row, poolDefinitions }, value);
   return badFile(
-    `entry ${row} needs a string as "${columns[invalidField] ?? invalidField}", as in ${example}`,
+    `entry ${row} needs a string as "${columns[invalidField] ?? invalidField}", as in ${exampleEntry}`,
   );
 }

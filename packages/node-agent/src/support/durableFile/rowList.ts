@@ -6,9 +6,9 @@ import { badFile, type NumberedRow } from './rows.ts';
 /** The size limit of one row, with the fields that an import ignores. */
 export const maxRowBytes: number = 1024 * 1024;
 /** No valid name, address and pool have this many characters together. */
-const maxCharacters = 512;
+const maxRowCharacters = 512;
 /** The most distinct pool definitions in a file, which may be several exports that were joined. */
-const maxDefinitions = 1024;
+const maxPoolDefinitions = 1024;
 
 /** Collects the rows of a file. */
 export class RowList {
@@ -27,7 +27,7 @@ export class RowList {
     { row, name, address, pool, poolDefinitions = [] }: NumberedRow,
     value: unknown,
   ): Result<void> {
-    if (name.length + address.length + pool.length > maxCharacters)
+    if (name.length + address.length + pool.length > maxRowCharacters)
       return badFile(`row ${row} has a name, address or pool that is too long. Correct that row`);
     this.#addresses.add(address);
     // Allow each address twice, because two overlapping exports may have been joined.
@@ -39,9 +39,9 @@ export class RowList {
     const encoded = value === undefined ? ok(undefined) : encodeValue(value);
     if (!encoded.ok) return badFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
     const newDefinitions = this.#addDefinitions(poolDefinitions);
-    if (this.#definitions.size > maxDefinitions)
+    if (this.#definitions.size > maxPoolDefinitions)
       return badFile(
-        `it has more than ${maxDefinitions} pool definitions. Import one export at a time`,
+        `it has more than ${maxPoolDefinitions} pool definitions. Import one export at a time`,
       );
     const added = { row, name, address, pool, value: encoded.value };
     this.rows.push(

@@ -11,7 +11,7 @@ import { startedManager } from './manager.ts';
 const forgetEventNames = ['forget', 'wrongForget', 'forgetUnsafe'];
 
 /** Checks that only an operator's `forget` seals a register that has an open block. */
-export function openBlocksKept(): Checker {
+export function openBlocksKeptChecker(): Checker {
   return {
     invariant: 'S25',
     says: 'a drain order takes no open block',
@@ -28,7 +28,7 @@ export function openBlocksKept(): Checker {
  * Checks that an address that a draining node has released serves elsewhere only after the default cooldown. It is for
  * runs without lost messages, wrong clocks or requested addresses.
  */
-export function cooldownsFollowBlocks(): Checker {
+export function cooldownTransferChecker(): Checker {
   const released = new Map<number, { readonly node: Machine; readonly atMs: number }>();
   return {
     invariant: 'S25',
@@ -48,7 +48,7 @@ export function cooldownsFollowBlocks(): Checker {
 }
 
 /** Checks that draining nodes have handed over their guardian roles and their reserve. */
-export function drainsComplete(): Checker {
+export function drainsCompleteChecker(): Checker {
   return afterFaultsChecker(
     'L16',
     'a draining node hands over its seats and its reserve',
@@ -57,7 +57,7 @@ export function drainsComplete(): Checker {
 }
 
 /** Checks that cordons have left every node three guardians. */
-export function cordonsKeepGuardians(): Checker {
+export function cordonGuardiansChecker(): Checker {
   return afterFaultsChecker('L17', 'a cordon leaves three guardians', checkCordonGuardians);
 }
 
@@ -98,9 +98,9 @@ export function checkDrainsComplete(cluster: World): string | undefined {
       return `${name} drains, and is still a guardian of ${guardedOwner.name}`;
     const leftoverReserve = disk.register.estate.holdings.find(({ pool, prefix, use }) => {
       const { zone, durable } = state?.pools.get(pool) ?? {};
-      const mayStay =
+      const mayKeepReserve =
         zone || durable || state?.fences?.has(pool) || cluster.isTainted(pool, prefix);
-      return use === 'reserve' && !mayStay;
+      return use === 'reserve' && !mayKeepReserve;
     });
     if (leftoverReserve !== undefined)
       return `${name} drains, and still has ${leftoverReserve.prefix} in reserve`;

@@ -31,8 +31,8 @@ function drainEvent(
     draw: (random) => [random.below(1024), Math.round(random.scaled(200, 600_000))],
     play(cluster, [pick, afterMs = 0]) {
       const node = nodeAt(cluster, pick);
-      if (endangersClone(cluster)) return undefined;
-      if (startedManager(cluster) === undefined) stopAfterFaults(cluster);
+      if (leavesTooFewForClone(cluster)) return undefined;
+      if (startedManager(cluster) === undefined) stopManagerAfterFaults(cluster);
       begin(node, (step) =>
         cluster.after(afterMs, () => cluster.healedAtMs === undefined && step()),
       );
@@ -45,7 +45,7 @@ function hasClone(cluster: World): boolean {
   return cluster.nodes.some(({ member }) => cluster.nodesOf(member).length !== 1);
 }
 
-function endangersClone(cluster: World): boolean {
+function leavesTooFewForClone(cluster: World): boolean {
   if (!hasClone(cluster)) return false;
   const staying = cluster.nodes.filter(
     (node) => !node.isGone && startedManager(cluster)?.isStaying(node) !== false,
@@ -53,9 +53,9 @@ function endangersClone(cluster: World): boolean {
   return new Set(staying.map(({ member }) => member)).size <= minMembersWithClone;
 }
 
-function stopAfterFaults(cluster: World): void {
+function stopManagerAfterFaults(cluster: World): void {
   if (cluster.healedAtMs === undefined)
-    return cluster.after(10_000, () => stopAfterFaults(cluster));
+    return cluster.after(10_000, () => stopManagerAfterFaults(cluster));
   const manager = managerOf(cluster);
   cluster.after(drainSettleMs, () => {
     manager.restore(...cluster.nodes);

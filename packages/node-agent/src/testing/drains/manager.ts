@@ -14,7 +14,7 @@ import {
 const orderIntervalMs = 5_000;
 
 /** The pause after a removal order, as between the real manager's attempts. */
-const retryMs = 30_000;
+const removalRetryMs = 30_000;
 
 const managers = new WeakMap<World, Manager>();
 
@@ -133,7 +133,7 @@ export class Manager {
     for (const { action, members } of unattendedSteps(plan.steps, new Set(lost))) {
       // Simulated nodes have announced themselves before they are deleted.
       if (action === 'revoke') continue;
-      this.#removeAtMs = cluster.nowMs + retryMs;
+      this.#removeAtMs = cluster.nowMs + removalRetryMs;
       cluster.tried.add(action === 'force-forget' ? 'forgetUnsafe' : 'forget');
       cluster.say(() => `— the manager orders on ${node.name}: ${action} ${members.join(' ')}`);
       if (action === 'force-forget') tellGiveUp(node, members, true);

@@ -8,12 +8,12 @@ const slowdownInFaults = 4;
 const slowdownAfterFaults = 40;
 
 /** The present time on the name log's clock, in milliseconds. */
-export function logNowMs({ nowMs, healedAtMs = nowMs }: World): number {
+export function nameLogNowMs({ nowMs, healedAtMs = nowMs }: World): number {
   return healedAtMs / slowdownInFaults + (nowMs - healedAtMs) / slowdownAfterFaults;
 }
 
 /** Calls back after a delay on the name log's clock. */
-export function afterLogMs(cluster: World, delayMs: number, action: () => void): void {
+export function afterNameLogDelay(cluster: World, delayMs: number, action: () => void): void {
   const slowdown = cluster.healedAtMs === undefined ? slowdownInFaults : slowdownAfterFaults;
   cluster.after(delayMs * slowdown, action);
 }

@@ -6,7 +6,7 @@ import type { NameCommand } from '@hedgerow/core/internal/nameLog';
 import type { Random } from '@hedgerow/core/testing';
 import { deviceNames, devicePool } from './pool.ts';
 import type { NameReplica } from './replica.ts';
-import type { NameSafety } from './safety.ts';
+import type { NameLogSafetyChecker } from './safety.ts';
 
 const operations = ['allocate', 'allocate', 'release', 'read'] as const;
 type Operation = (typeof operations)[number];
@@ -29,10 +29,10 @@ export class Devices {
   /** The virtual time of the latest confirmed call, in milliseconds. */
   confirmedMs: number = Number.NEGATIVE_INFINITY;
   readonly #devices: readonly Device[] = deviceNames.map((name) => ({ name }));
-  readonly #safety: NameSafety;
+  readonly #safety: NameLogSafetyChecker;
   readonly #random: Random;
 
-  constructor(safety: NameSafety, random: Random) {
+  constructor(safety: NameLogSafetyChecker, random: Random) {
     this.#safety = safety;
     this.#random = random;
   }

@@ -6,10 +6,10 @@ import { type Machine, Random } from '@hedgerow/core/testing';
 import { SharedNames } from '../../agent/runtime/sharedNames.ts';
 import type { Store } from '../../store/index.ts';
 import type { Timers } from '../../support/timers.ts';
-import { afterLogMs, logNowMs } from './clock.ts';
+import { afterNameLogDelay, nameLogNowMs } from './clock.ts';
 
 /** What a replica reports to the simulation. */
-interface Ports {
+interface ReplicaCallbacks {
   send(to: string, frame: Uint8Array): void;
   /** Called when the table may have changed. */
   observe(): void;
@@ -22,12 +22,12 @@ export class NameReplica {
   /** The rows that this replica last read from its disk or wrote to it. */
   rows: ReadonlyMap<string, string>;
   readonly #state: NodeState;
-  readonly #ports: Ports;
+  readonly #ports: ReplicaCallbacks;
   readonly #random: Random;
   /** The work that waits for the end of a pause. */
   readonly #queuedActions: (() => void)[] = [];
 
-  constructor(node: Machine, state: NodeState, ports: Ports) {
+  constructor(node: Machine, state: NodeState, ports: ReplicaCallbacks) {
     const { cluster, disk, member, replica, signer } = node;
     this.node = node;
     this.rows = disk.nameLog ?? new Map();
@@ -40,7 +40,7 @@ export class NameReplica {
       replica,
       signer,
       get nowMs() {
-        return logNowMs(cluster);
+        return nameLogNowMs(cluster);
       },
     } as Env;
     const timers = this.#timers();
@@ -84,7 +84,7 @@ export class NameReplica {
   #timers(): Timers {
     const { cluster } = this.node;
     const after: Timers['after'] = (delayMs, action) =>
-      afterLogMs(cluster, delayMs, () => this.run(action));
+      afterNameLogDelay(cluster, delayMs, () => this.run(action));
     return {
       soon: (action) => cluster.after(this.#random.scaled(1, 20), () => this.run(action)),
       after,

@@ -1,15 +1,15 @@
 /** Keeps a replica of the name log running in every simulated agent, and connects the replicas. */
 import type { Machine, World } from '@hedgerow/core/testing';
 import { NameReplica } from './replica.ts';
-import type { NameSafety } from './safety.ts';
+import type { NameLogSafetyChecker } from './safety.ts';
 
 /** The name log's replicas in one simulated cluster. */
 export class NameReplicas {
   readonly #cluster: World;
-  readonly #safety: NameSafety;
+  readonly #safety: NameLogSafetyChecker;
   readonly #latest = new Map<Machine, NameReplica>();
 
-  constructor(cluster: World, safety: NameSafety) {
+  constructor(cluster: World, safety: NameLogSafetyChecker) {
     this.#cluster = cluster;
     this.#safety = safety;
   }

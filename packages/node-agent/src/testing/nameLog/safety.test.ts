@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { NameSafety } from './safety.ts';
+import { NameLogSafetyChecker } from './safety.ts';
 
 /** Of two voters, b alone applies entry 2. Then a applies it as the only voter. Returns the violations. */
 function redecide(departed: readonly string[], address: string): readonly string[] {
@@ -10,7 +10,7 @@ function redecide(departed: readonly string[], address: string): readonly string
   };
   const [a, b] = ['a', 'b'].map((member) => ({ member, name: member, replica }));
   const violated = (invariant: string) => violations.push(invariant);
-  const safety = new NameSafety({ nodes: [a, b], say() {}, violated } as never);
+  const safety = new NameLogSafetyChecker({ nodes: [a, b], say() {}, violated } as never);
   const apply = (node: unknown, index: number, voters: string[], held: string) => {
     const table = { list: () => [{ name: 'laptop', address: held }] };
     safety.observe({
@@ -55,7 +55,7 @@ function loseHalf(guardianOfB: string, continuesAlone: boolean): readonly string
     isGone: isGone(member),
   }));
   const violated = (_: string, what: string) => violations.push(what);
-  const safety = new NameSafety({ nodes, say() {}, excuse() {}, violated } as never);
+  const safety = new NameLogSafetyChecker({ nodes, say() {}, excuse() {}, violated } as never);
   const apply = (node: unknown, status: object) => {
     const names = { status: () => ({ ...status, rivals: [] }), table: { list: () => [] } };
     safety.observe({ node, names } as never);

@@ -19,7 +19,7 @@ function tableText({ voters, bindings }: TableState): string {
 }
 
 /** Checks S23 in one run. */
-export class NameSafety {
+export class NameLogSafetyChecker {
   readonly #cluster: World;
   /** The voters and names after each entry. */
   readonly #tables = new Map<number, TableState>();

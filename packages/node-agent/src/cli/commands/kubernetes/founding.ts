@@ -21,7 +21,7 @@ import { parsePools } from '../init.ts';
 import { localMembership } from '../join.ts';
 import type { CommandContext } from '../types.ts';
 import {
-  ensureKey,
+  ensureAuthorityKey,
   refuseMissingKey,
   signerFromSecret,
   syncSecrets,
@@ -30,12 +30,12 @@ import {
 import {
   appliedPoolsAnnotation,
   type KubernetesSettings,
-  routesKey,
-  tokenKey,
+  routesDataKey,
+  tokenDataKey,
 } from './settings.ts';
 
 /** The cluster that the Secret's token belongs to. */
-interface Settled {
+interface EnsuredCluster {
   readonly network: NetworkId;
   /** True if this node has just become the cluster's first member. */
   readonly isFirst: boolean;
@@ -51,12 +51,12 @@ export async function ensureCluster(
   context: CommandContext,
   settings: KubernetesSettings,
   onCreated?: (founder: Born) => Promise<unknown>,
-): Promise<Result<Settled | undefined>> {
+): Promise<Result<EnsuredCluster | undefined>> {
   const { client } = settings;
   const secret = await syncSecrets(settings);
   if (!secret.ok)
     return secret.error.code === 'conflict' ? ensureCluster(context, settings, onCreated) : secret;
-  const token = secretValue(secret.value, tokenKey);
+  const token = secretValue(secret.value, tokenDataKey);
   if (token !== undefined) return finalizeFounding(context, `${token}`);
   const pools = parsePools(context.config.newCluster.pools);
   if (!pools.ok) return pools;
@@ -67,12 +67,12 @@ export async function ensureCluster(
   if (!noAgents.ok) return noAgents;
   const noPods = await checkNoPods(context, client, pools.value);
   if (!noPods.ok) return noPods;
-  const created = await foundProvisional(context, settings, pools.value);
+  const created = await foundProvisionalCluster(context, settings, pools.value);
   if (!created.ok) return created;
   // One write stores both, so no agent starts without the mode.
   const data = {
-    [tokenKey]: btoa(created.value.token),
-    [routesKey]: newClusterRouteMode(context.config),
+    [tokenDataKey]: btoa(created.value.token),
+    [routesDataKey]: newClusterRouteMode(context.config),
   };
   const written = await updateSecret(client, secret.value, { data });
   if (written.ok) await onCreated?.(created.value);
@@ -105,22 +105,22 @@ export async function replaceCluster(
   const pods = await readPodAddresses(client);
   if (!pods.ok) return pods;
   const live = pods.value.filter(({ isStale }) => !isStale);
-  const unused = await checkUnused(live, pools.value);
-  if (!unused.ok) return unused;
+  const podCheck = await checkNoPodInPools(live, pools.value);
+  if (!podCheck.ok) return podCheck;
   const signer = await signerFromSecret(client, authoritySecret);
   if (!signer.ok) return signer;
   if (signer.value === undefined) return refuseMissingKey(settings, 'create a new cluster');
-  return foundReplacement(context, settings, pools.value, secret);
+  return foundReplacementCluster(context, settings, pools.value, secret);
 }
 
 /** It works in a folder of its own, because the agent's pod still joins with the old token, which discards a provisional cluster. */
-async function foundReplacement(
+async function foundReplacementCluster(
   context: CommandContext,
   settings: KubernetesSettings,
   pools: readonly Pool[],
   secret: Secret,
 ): Promise<Result<Born>> {
-  const [{ foundingPath }, { moveState, prepareStateDirectory }] = await Promise.all([
+  const [{ stagedClusterPath }, { moveState, prepareStateDirectory }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../../store/index.ts'),
   ]);
@@ -128,17 +128,17 @@ async function foundReplacement(
   const prepared = prepareStateDirectory(config.state);
   if (!prepared.ok) return prepared;
   const stagingDir = join(config.state, 'replacing');
-  const created = await foundProvisional(
+  const created = await foundProvisionalCluster(
     { ...context, config: { ...config, state: stagingDir } },
     settings,
     pools,
   );
   if (!created.ok) return created;
   const written = await updateSecret(settings.client, secret, {
-    data: { [tokenKey]: Buffer.from(created.value.token).toString('base64') },
+    data: { [tokenDataKey]: Buffer.from(created.value.token).toString('base64') },
     annotations: { [appliedPoolsAnnotation]: undefined },
   });
-  const moved = written.ok ? moveState(foundingPath(stagingDir), config.state) : written;
+  const moved = written.ok ? moveState(stagedClusterPath(stagingDir), config.state) : written;
   removeDurably(stagingDir, { recursive: true });
   return moved.ok ? created : moved;
 }
@@ -169,7 +169,7 @@ async function checkNoPods(
   client: KubernetesClient,
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { checkBeforeInit, earlierCluster, ignoresLiveAddresses } = await import(
+  const { checkBeforeInit, earlierClusterId, ignoresLiveAddresses } = await import(
     '../../earlierCluster.ts'
   );
   const localCheck = checkBeforeInit(context, pools);
@@ -178,7 +178,7 @@ async function checkNoPods(
   if (!pods.ok) {
     const listFailure = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
     // Only warn on a first installation. It must work with earlier manifests, which do not permit listing pods.
-    if (earlierCluster(context.config.run) === undefined) {
+    if (earlierClusterId(context.config.run) === undefined) {
       context.io.err(`warning: ${listFailure}`);
       return ok(undefined);
     }
@@ -188,16 +188,16 @@ async function checkNoPods(
         'manifests, or check the pods yourself and add --ignore-live-addresses. Nothing was changed.',
     );
   }
-  return checkUnused(pods.value, pools);
+  return checkNoPodInPools(pods.value, pools);
 }
 
 /** Refuses pools that contain the address of one of these pods. Code: `live-addresses`. */
-export async function checkUnused(
+export async function checkNoPodInPools(
   pods: readonly PodAddress[],
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { insidePools, liveAddressesText } = await import('../../earlierCluster.ts');
-  const overlapping = insidePools(pods, pools);
+  const { addressesInPools, liveAddressesText } = await import('../../earlierCluster.ts');
+  const overlapping = addressesInPools(pods, pools);
   if (overlapping.length === 0) return ok(undefined);
   return refuse(
     'live-addresses',
@@ -207,14 +207,14 @@ export async function checkUnused(
 }
 
 /** Creates a provisional cluster and returns its founder and token. A node that joins with that token may admit others. */
-async function foundProvisional(
+async function foundProvisionalCluster(
   { config }: CommandContext,
   { client, authoritySecret, ttlMs }: KubernetesSettings,
   pools: readonly Pool[],
 ): Promise<Result<Born & { readonly token: string }>> {
-  const keyStored = await ensureKey(client, authoritySecret);
+  const keyStored = await ensureAuthorityKey(client, authoritySecret);
   if (!keyStored.ok) return keyStored;
-  const [{ initStagedCluster, foundingPath }, { firstToken }] = await Promise.all([
+  const [{ initStagedCluster, stagedClusterPath }, { firstToken }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../firstToken.ts'),
   ]);
@@ -229,7 +229,7 @@ async function foundProvisional(
     const { state: stateDir } = config;
     const created = initStagedCluster({ stateDir, cluster, pools, authorities, authorityKey });
     if (!created.ok) return created;
-    const state = foundingPath(stateDir);
+    const state = stagedClusterPath(stateDir);
     const token = firstToken({ ...config, state }, pools, Date.now(), { ttlMs, role: 'operator' });
     return token.ok ? ok({ ...created.value, token: token.value }) : token;
   });
@@ -242,7 +242,7 @@ async function foundProvisional(
 async function finalizeFounding(
   { config }: CommandContext,
   text: string,
-): Promise<Result<Settled>> {
+): Promise<Result<EnsuredCluster>> {
   const [{ resolveStagedCluster }, { decodeToken }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../../identity/token/index.ts'),

@@ -14,8 +14,8 @@ import {
   threeNodes,
 } from '../../../integrations/nodeLifecycle/testCluster.ts';
 import { ensureCluster } from './founding.ts';
-import { recoverJoining } from './lostCluster.ts';
-import { checkRestored } from './restored.ts';
+import { recoverIfWithoutMember } from './lostCluster.ts';
+import { withholdTokenIfRestored } from './restored.ts';
 import type { Manager } from './settings.ts';
 
 /** Creates a cluster on the Nodes `a`, `b` and `c`. Then the API has `state`, and a manager runs on the empty Node `n`. */
@@ -51,7 +51,7 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
   Object.assign(api, state);
   const secret = async () => must(await readSecret(client, 'join'));
   const recover = async (name = 'n', isDestroyed = true) => {
-    const result = await recoverJoining(managerOn(name, isDestroyed));
+    const result = await recoverIfWithoutMember(managerOn(name, isDestroyed));
     const { dial, invitation } = must(decodeToken(`${secretValue(await secret(), 'token')}`));
     return {
       dial,
@@ -68,7 +68,7 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
     const copy = { metadata: { ...metadata, uid: 'restored' }, data };
     await client.request('PUT', '/api/v1/namespaces/hedgerow/secrets/join-roster', copy);
   };
-  const isRestored = async () => must(await checkRestored(managerOn('n', true), network));
+  const isRestored = async () => must(await withholdTokenIfRestored(managerOn('n', true), network));
   return { recover, annotate, joinWithOldToken, restore, isRestored };
 }
 

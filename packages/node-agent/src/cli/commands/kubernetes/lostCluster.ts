@@ -21,17 +21,17 @@ import {
   hasLostNode,
   isReinstalled,
   type Roster,
+  readManagerView,
   readRoster,
-  readView,
   rosterSecretName,
   writeRoster,
 } from '../../../integrations/nodeLifecycle/index.ts';
-import { checkUnused } from '../../../store/index.ts';
+import { checkStateDirUnused } from '../../../store/index.ts';
 import { formatList } from '../../../support/text.ts';
 import { localMembership } from '../join.ts';
 import { replaceCluster } from './founding.ts';
 import { sponsorAddresses } from './restored.ts';
-import { type Manager, tokenKey } from './settings.ts';
+import { type Manager, tokenDataKey } from './settings.ts';
 import { findReachableSponsor } from './sponsorCheck.ts';
 
 /** The annotation on the join Secret with which an operator confirms that nothing is left of the cluster that it names. */
@@ -42,50 +42,57 @@ const maxSponsors = 4;
  * Does nothing unless this node has no member. Returns true if it has created a new cluster. Codes: `cluster-lost`,
  * `live-addresses`, and those of the client.
  */
-export async function recoverJoining(manager: Manager): Promise<Result<boolean>> {
+export async function recoverIfWithoutMember(manager: Manager): Promise<Result<boolean>> {
   const { client, joinSecret, nodeName } = manager;
   if (nodeName === undefined) return ok(false);
   const secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
-  const token = decodeToken(`${secretValue(secret.value, tokenKey)}`);
+  const token = decodeToken(`${secretValue(secret.value, tokenDataKey)}`);
   if (!token.ok) return token;
   const { network } = token.value.invitation;
   const isConfirmed = secret.value.metadata.annotations?.[destroyedAnnotation] === network;
-  const stored = await readRoster(client, rosterSecretName(joinSecret));
-  if (!stored.ok) return stored;
-  if (!(await isWithoutMember(manager, !stored.value.isOfThisCluster))) return ok(false);
-  const roster = stored.value.roster?.network === network ? stored.value.roster : undefined;
+  const storedRoster = await readRoster(client, rosterSecretName(joinSecret));
+  if (!storedRoster.ok) return storedRoster;
+  if (!(await isWithoutMember(manager, !storedRoster.value.isOfThisCluster))) return ok(false);
+  const roster =
+    storedRoster.value.roster?.network === network ? storedRoster.value.roster : undefined;
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   if (!nodes.value.has(nodeName)) return ok(false);
-  const remaining = (roster?.bindings ?? []).filter(
+  const remainingBindings = (roster?.bindings ?? []).filter(
     (each) =>
       each.name !== nodeName &&
       !hasLostNode(each, nodes.value) &&
       !isReinstalled(each, nodes.value),
   );
-  if (remaining.length > 0) {
-    const written = await redirectToken(manager, secret.value, token.value, remaining, nodes.value);
+  if (remainingBindings.length > 0) {
+    const written = await redirectToken(
+      manager,
+      secret.value,
+      token.value,
+      remainingBindings,
+      nodes.value,
+    );
     return written.ok ? ok(false) : written;
   }
   const agents = await readAgentNodes(client);
   if (!agents.ok) return agents;
   if (agents.value.length > 0) return ok(false);
   const sponsors = sponsorAddresses(token.value.dial);
-  const recorded = (roster?.bindings ?? []).flatMap(({ address }) => address ?? []);
+  const rosterAddresses = (roster?.bindings ?? []).flatMap(({ address }) => address ?? []);
   const reachableAddress = await findReachableSponsor(token.value, [
     ...sponsors,
-    ...agentMultiaddrs(sponsors, recorded),
+    ...agentMultiaddrs(sponsors, rosterAddresses),
   ]);
   if (reachableAddress !== undefined) {
-    const isUsable =
-      !stored.value.isOfThisCluster ||
+    const isTokenUsable =
+      !storedRoster.value.isOfThisCluster ||
       sponsors.some((multiaddr) => multiaddr.startsWith(reachableAddress));
-    if (isUsable) return ok(false);
+    if (isTokenUsable) return ok(false);
     const written = await setTokenAddresses(manager, secret.value, token.value, [reachableAddress]);
     return written.ok ? ok(false) : written;
   }
-  const survivalReason = whyClusterMaySurvive(manager, roster, stored.value.isOfThisCluster);
+  const survivalReason = whyClusterMaySurvive(manager, roster, storedRoster.value.isOfThisCluster);
   if (survivalReason === undefined || isConfirmed)
     return replaceLostCluster(manager, secret.value, network);
   const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedAnnotation}=${network}`;
@@ -97,7 +104,7 @@ export async function recoverJoining(manager: Manager): Promise<Result<boolean>>
 
 /** True if this node has no member. With `mayArchive`, it first moves away one that has left, as after a restore. */
 async function isWithoutMember({ context }: Manager, mayArchive: boolean): Promise<boolean> {
-  if (checkUnused(context.config.state).ok) return true;
+  if (checkStateDirUnused(context.config.state).ok) return true;
   if (!mayArchive) return false;
   const membership = await localMembership(context);
   return membership.ok && membership.value === undefined && archiveMember(context.config.state).ok;
@@ -167,14 +174,14 @@ async function setTokenAddresses(
   const text = tokenText({ ...token, dial });
   if (!text.ok) return text;
   log.info({ dial }, 'pointing the join token at the remaining members');
-  return writeValue(client, secret, tokenKey, text.value);
+  return writeValue(client, secret, tokenDataKey, text.value);
 }
 
 /**
  * Refuses while the roster has members that this node does not know, because its token would lead new nodes away from them.
  * An unreadable roster is no obstacle: the token must not expire for that. Code: `not-ready`.
  */
-export async function checkKnowsRoster({
+export async function checkRosterMembersKnown({
   client,
   context,
   joinSecret,
@@ -182,7 +189,7 @@ export async function checkKnowsRoster({
   const stored = await readRoster(client, rosterSecretName(joinSecret));
   const nodes = await readNodes(client);
   if (!stored.ok || !nodes.ok) return ok(undefined);
-  const view = await readView(context.config.run, nodes.value, stored.value.roster);
+  const view = await readManagerView(context.config.run, nodes.value, stored.value.roster);
   if (!view.ok) return ok(undefined);
   const { roster, unknown = [] } = view.value;
   const names = roster.bindings.flatMap(({ member, name }) =>

@@ -23,16 +23,21 @@ import {
   updateSecret,
 } from '../../../integrations/kubernetes/index.ts';
 import { waitFor } from '../../agentCalls.ts';
-import { publish } from '../../authority.ts';
+import { publishEntries } from '../../authority.ts';
 import { ignoresLiveAddresses } from '../../earlierCluster.ts';
 import { installFile } from '../../installFile.ts';
 import { hostWarnings } from '../../poolWarnings.ts';
 import { addedPrefixPools, growPool } from '../poolSpace.ts';
-import { checkUnused, ensureCluster } from './founding.ts';
-import { checkKnowsRoster, recordFounder, recoverJoining } from './lostCluster.ts';
+import { checkNoPodInPools, ensureCluster } from './founding.ts';
+import { checkRosterMembersKnown, recordFounder, recoverIfWithoutMember } from './lostCluster.ts';
 import { runNodeDuties } from './nodeDuties.ts';
-import { allSponsorsUnreachable, hasMovedSponsor, isRenewalDue, promoteAll } from './renewal.ts';
-import { checkRestored, restoredProblem } from './restored.ts';
+import {
+  allSponsorsUnreachable,
+  hasMovedSponsor,
+  isRenewalDue,
+  promoteAllMembers,
+} from './renewal.ts';
+import { restoredClusterRefusal, withholdTokenIfRestored } from './restored.ts';
 import {
   checkKeyOffline,
   refuseMissingKey,
@@ -40,7 +45,7 @@ import {
   syncSecrets,
   withAuthorityKeyFile,
 } from './secrets.ts';
-import { appliedPoolsAnnotation, type Manager, tokenKey } from './settings.ts';
+import { appliedPoolsAnnotation, type Manager, tokenDataKey } from './settings.ts';
 
 const roundIntervalMs = 5_000;
 /** The longer pause after the refusal `live-addresses`, because each such round lists all pods. */
@@ -102,17 +107,17 @@ async function runRound(manager: Manager): Promise<Result<unknown>> {
     return recordFounder(manager, founder);
   });
   if (!cluster.ok) return cluster;
-  const isRestored = await checkRestored(manager, cluster.value?.network);
+  const isRestored = await withholdTokenIfRestored(manager, cluster.value?.network);
   if (!isRestored.ok) return isRestored;
   if (isRestored.value) {
-    const isReplaced = await recoverJoining(manager);
+    const isReplaced = await recoverIfWithoutMember(manager);
     if (!isReplaced.ok) return isReplaced;
-    if (!isReplaced.value) return restoredProblem();
+    if (!isReplaced.value) return restoredClusterRefusal();
   }
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) {
     if (status.error.code !== 'agent-down') return status;
-    const recovered = await recoverJoining(manager);
+    const recovered = await recoverIfWithoutMember(manager);
     if (!recovered.ok) return recovered;
     return refuse(
       'agent-down',
@@ -128,15 +133,15 @@ async function runRound(manager: Manager): Promise<Result<unknown>> {
   }
   return withAuthorityKeyFile(client, authoritySecret, async (keyFile) => {
     // One failure must not hold up the other duties: an unusable key or a bad pool never stops the renewal of the token.
-    const signer = await loadKeyAndPromote(manager, network, keyFile);
+    const signer = await loadKeyAndPromoteMembers(manager, network, keyFile);
     const renewed = await renewToken(manager, member);
-    const pools = await applyPools(manager, signer.ok ? signer.value : undefined);
+    const pools = await applyConfiguredPools(manager, signer.ok ? signer.value : undefined);
     return [signer, renewed, pools].find((result) => !result.ok) ?? ok(undefined);
   });
 }
 
 /** Checks the authority key, and makes new members operators with it. Undefined if the key is deliberately kept elsewhere. */
-async function loadKeyAndPromote(
+async function loadKeyAndPromoteMembers(
   manager: Manager,
   network: NetworkId,
   keyFile: string | undefined,
@@ -155,7 +160,7 @@ async function loadKeyAndPromote(
       `${secret} contains the key ${signer.member}, which is not an authority of this cluster. Replace it with one that "hedgerow authority ls" lists.`,
     );
   }
-  const promoted = await promoteAll(config, network, keyFile);
+  const promoted = await promoteAllMembers(config, network, keyFile);
   return promoted.ok ? ok(signer) : promoted;
 }
 
@@ -165,14 +170,14 @@ async function renewToken(manager: Manager, self: string): Promise<Result<unknow
   if (!secret.ok) return secret;
   const members = await callAgent(context.config.run, 'GET /v1/members');
   if (!members.ok) return members;
-  const token = decodeToken(`${secretValue(secret.value, tokenKey) ?? ''}`);
+  const token = decodeToken(`${secretValue(secret.value, tokenDataKey) ?? ''}`);
   const others = members.value.filter(({ member }) => member !== self);
-  const isUsable =
+  const isTokenUsable =
     token.ok &&
     !allSponsorsUnreachable(token.value, members.value) &&
     !hasMovedSponsor(token.value, members.value);
-  if (isUsable && !isRenewalDue(token.value, others, ttlMs, Date.now())) return ok(undefined);
-  const rosterCheck = await checkKnowsRoster(manager);
+  if (isTokenUsable && !isRenewalDue(token.value, others, ttlMs, Date.now())) return ok(undefined);
+  const rosterCheck = await checkRosterMembersKnown(manager);
   if (!rosterCheck.ok) return rosterCheck;
   const ttlSeconds = Math.floor(ttlMs / 1000);
   const created = await callAgent(context.config.run, 'POST /v1/tokens', { ttlSeconds });
@@ -189,7 +194,10 @@ const poolAdditionTimeoutMs = 5_000;
  * Adds, grows and changes pools until the cluster has those of the configuration. `signer` is undefined while the
  * authority key is not in its Secret.
  */
-async function applyPools(manager: Manager, signer: Signer | undefined): Promise<Result<void>> {
+async function applyConfiguredPools(
+  manager: Manager,
+  signer: Signer | undefined,
+): Promise<Result<void>> {
   const { client, joinSecret, context } = manager;
   let secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
@@ -238,7 +246,7 @@ async function changePool(
   const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
   if (!plan.ok) return plan;
   if (signer === undefined) return refuseMissingKey(manager, `change pool ${pool.name}`);
-  const published = await publish(config, [signProperties(signer, plan.value.change)]);
+  const published = await publishEntries(config, [signProperties(signer, plan.value.change)]);
   if (!published.ok) return published;
   manager.log.info({}, `changed pool ${pool.name}: ${changes.join(', ')}`);
   for (const warning of plan.value.warnings) manager.log.warn({}, warning);
@@ -258,22 +266,27 @@ async function addPool(
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
     const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
-    const unused = pods.ok ? await checkUnused(pods.value, [pool]) : pods;
-    if (!unused.ok) return unused;
+    const podCheck = pods.ok ? await checkNoPodInPools(pods.value, [pool]) : pods;
+    if (!podCheck.ok) return podCheck;
     for (const warning of [
       ...poolWarnings([pool]),
       ...rangeWarnings(pool),
       ...(await hostWarnings([pool], false)),
     ])
       log.warn({}, warning);
-    const published = await publish(context.config, [signAddition(signer, plan.value.addition)]);
+    const published = await publishEntries(context.config, [
+      signAddition(signer, plan.value.addition),
+    ]);
     if (!published.ok) return published;
   }
-  const last = await waitFor(fetchPlan, () => false, poolAdditionTimeoutMs);
-  if (last.ok)
-    return refuse('timeout', `Pool ${pool.name} is not added yet: it waits ${last.value.waits}.`);
-  if (last.error.code === 'same') log.info({}, `added pool ${spec}`);
-  return last;
+  const additionWait = await waitFor(fetchPlan, () => false, poolAdditionTimeoutMs);
+  if (additionWait.ok)
+    return refuse(
+      'timeout',
+      `Pool ${pool.name} is not added yet: it waits ${additionWait.value.waits}.`,
+    );
+  if (additionWait.error.code === 'same') log.info({}, `added pool ${spec}`);
+  return additionWait;
 }
 
 async function widenPool(
@@ -289,7 +302,7 @@ async function widenPool(
   if (!plan.value.isAsked) {
     const added = addedPrefixPools(plan.value);
     const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
-    const unused = pods.ok ? await checkUnused(pods.value, added) : pods;
+    const unused = pods.ok ? await checkNoPodInPools(pods.value, added) : pods;
     if (!unused.ok) return unused;
     for (const warning of [...(await hostWarnings(added)), ...plan.value.warnings])
       log.warn({}, warning);

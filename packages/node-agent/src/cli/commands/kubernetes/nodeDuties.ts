@@ -12,9 +12,9 @@ import {
   rosterSecretName,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { shortId } from '../../../support/text.ts';
-import { encodeOrder, publish } from '../../authority.ts';
+import { encodeOrder, publishEntries } from '../../authority.ts';
 import { mountedKeyFile } from '../../config/paths.ts';
-import { orderFromSecret, signerFromSecret } from './secrets.ts';
+import { orderSignerFromSecret, signerFromSecret } from './secrets.ts';
 import type { Manager } from './settings.ts';
 
 /** Runs the duties until `stopped` resolves and this node's own drain is done. Code: `no-pod`. */
@@ -50,7 +50,7 @@ export async function runNodeDuties(
     nodeName,
     deletedMeansDestroyed,
     forgetDeletedAfterMs,
-    order: orderFromSecret(client, authoritySecret, runDir),
+    order: orderSignerFromSecret(client, authoritySecret, runDir),
     otherProblems,
     commands: {
       managerLog: `kubectl --namespace ${client.namespace} logs deployment/hedgerow-manager`,
@@ -73,7 +73,7 @@ export async function runNodeDuties(
       const plan = await callAgent(runDir, 'GET /v1/members/revocation', { member });
       if (!plan.ok) return plan;
       log.info({ member }, 'revoking a member whose Node was deleted before its agent started');
-      return publish(context.config, [signRevocation(key.value, plan.value.revocation)]);
+      return publishEntries(context.config, [signRevocation(key.value, plan.value.revocation)]);
     },
   });
   const finished = stopped.then(nodeWatcher.finishOwnDrain).finally(() => shutdown.abort());

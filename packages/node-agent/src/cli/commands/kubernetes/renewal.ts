@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
 import type { MemberReport } from '../../../contract/members.ts';
 import { waitFor } from '../../agentCalls.ts';
-import { createAdmission, publish } from '../../authority.ts';
+import { createAdmission, publishEntries } from '../../authority.ts';
 import type { CommandContext } from '../types.ts';
 
 interface Token {
@@ -80,7 +80,7 @@ export async function renewedToken(
   const promoted =
     authorityKey === undefined
       ? ok(undefined)
-      : await promoteAll(config, status.value.value.network, authorityKey);
+      : await promoteAllMembers(config, status.value.value.network, authorityKey);
   if (!promoted.ok) return promoted;
   const ttlSeconds = Math.floor(ttlMs / 1000);
   const created = await callAgent(config.run, 'POST /v1/tokens', { ttlSeconds });
@@ -88,7 +88,7 @@ export async function renewedToken(
 }
 
 /** Makes every plain member an operator. Codes: those of the key file and of the agent. */
-export async function promoteAll(
+export async function promoteAllMembers(
   config: CommandContext['config'],
   network: string,
   authorityKey: string,
@@ -106,5 +106,5 @@ export async function promoteAll(
       createAdmission(signer, { network, member, role: 'operator' }),
     ),
   );
-  return publish(config, entries);
+  return publishEntries(config, entries);
 }

@@ -21,22 +21,22 @@ import {
   rosterSecretName,
   writeRoster,
 } from '../../../integrations/nodeLifecycle/index.ts';
-import { orderFromSecret } from './secrets.ts';
-import { type Manager, tokenKey } from './settings.ts';
+import { orderSignerFromSecret } from './secrets.ts';
+import { type Manager, tokenDataKey } from './settings.ts';
 
 /** No node can join with a token whose addresses begin with this. The addresses are not signed. */
-const withheldPrefix = 'withheld-after-restore:';
+const withheldAddressMarker = 'withheld-after-restore:';
 
 /** A token's addresses, whether or not they are withheld. */
 export function sponsorAddresses(dial: readonly string[]): readonly string[] {
-  return dial.map((multiaddr) => multiaddr.replace(withheldPrefix, ''));
+  return dial.map((multiaddr) => multiaddr.replace(withheldAddressMarker, ''));
 }
 
 /**
  * Returns true if the roster of the cluster `network` describes another Kubernetes cluster, and keeps the nodes of this one
  * out for as long as it does. Codes: those of the client.
  */
-export async function checkRestored(
+export async function withholdTokenIfRestored(
   manager: Manager,
   network: NetworkId | undefined,
 ): Promise<Result<boolean>> {
@@ -47,7 +47,7 @@ export async function checkRestored(
 }
 
 /** The problem that the manager shows meanwhile. Code: `restored`. */
-export function restoredProblem(): Result<never> {
+export function restoredClusterRefusal(): Result<never> {
   return refuse(
     'restored',
     'The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To replace that cluster, power its machines off. To run both, install Hedgerow here with new Secrets and other pools',
@@ -82,14 +82,14 @@ async function setTokenWithheld(
 ): Promise<Result<void>> {
   const secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
-  const token = decodeToken(`${secretValue(secret.value, tokenKey) ?? ''}`);
+  const token = decodeToken(`${secretValue(secret.value, tokenDataKey) ?? ''}`);
   if (!token.ok) return ok(undefined);
   const dial = sponsorAddresses(token.value.dial).map((multiaddr) =>
-    isWithheld ? withheldPrefix + multiaddr : multiaddr,
+    isWithheld ? withheldAddressMarker + multiaddr : multiaddr,
   );
   if (dial.join() === token.value.dial.join()) return ok(undefined);
   const text = tokenText({ ...token.value, dial });
-  return text.ok ? writeValue(client, secret.value, tokenKey, text.value) : text;
+  return text.ok ? writeValue(client, secret.value, tokenDataKey, text.value) : text;
 }
 
 /**
@@ -112,7 +112,7 @@ async function evictJoinedNodes(
   const joined = reachable.filter(
     (each) => each.member !== self && !recorded.has(each.member) && runsOn(nodes, each),
   );
-  const sign = orderFromSecret(client, authoritySecret, run);
+  const sign = orderSignerFromSecret(client, authoritySecret, run);
   for (const { member, name } of joined) {
     const signed = await sign(member, 'leave');
     const body = { member, ...(signed.ok ? signed.value : {}) };

@@ -22,13 +22,13 @@ import type { CommandContext } from '../types.ts';
 import {
   appliedPoolsAnnotation,
   type KubernetesSettings,
-  offlineAnnotation,
-  routesKey,
-  tokenKey,
+  keyOfflineAnnotation,
+  routesDataKey,
+  tokenDataKey,
 } from './settings.ts';
 
 /** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
-const fileName = 'authority.key';
+const authorityKeyFileName = 'authority.key';
 
 /**
  * Runs `work` with the path of a temporary file that has the authority key, or with undefined if its Secret has none.
@@ -40,11 +40,11 @@ export async function withAuthorityKeyFile<T>(
 ): Promise<Result<T>> {
   const secret = await readSecret(client, name);
   if (!secret.ok) return secret.error.code === 'not-found' ? work(undefined) : secret;
-  const bytes = secretValue(secret.value, fileName);
+  const bytes = secretValue(secret.value, authorityKeyFileName);
   if (bytes === undefined) return work(undefined);
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-'));
   try {
-    const path = join(folder, fileName);
+    const path = join(folder, authorityKeyFileName);
     writeFileSync(path, bytes, { mode: 0o600 });
     return await work(path);
   } finally {
@@ -66,7 +66,7 @@ export async function signerFromSecret(
 }
 
 /** Returns a function that signs an order with the key in this Secret. Without a key, it leaves the order to the agent. */
-export function orderFromSecret(
+export function orderSignerFromSecret(
   client: KubernetesClient,
   name: string,
   runDir: string,
@@ -79,12 +79,20 @@ export function orderFromSecret(
 }
 
 /** Creates the authority key if the Secret has none. If several pods try at once, the first write wins. */
-export async function ensureKey(client: KubernetesClient, name: string): Promise<Result<void>> {
+export async function ensureAuthorityKey(
+  client: KubernetesClient,
+  name: string,
+): Promise<Result<void>> {
   const secret = await readSecret(client, name);
   if (!secret.ok) return secret;
-  if (secretValue(secret.value, fileName) !== undefined) return ok(undefined);
+  if (secretValue(secret.value, authorityKeyFileName) !== undefined) return ok(undefined);
   const { createKey, keyToBytes } = await import('../../../identity/keys/index.ts');
-  const written = await writeValue(client, secret.value, fileName, keyToBytes(createKey()));
+  const written = await writeValue(
+    client,
+    secret.value,
+    authorityKeyFileName,
+    keyToBytes(createKey()),
+  );
   return written.ok || written.error.code !== 'conflict' ? written : ok(undefined);
 }
 
@@ -98,13 +106,13 @@ export async function checkKeyOffline({
 }: KubernetesSettings): Promise<Result<undefined>> {
   const secret = await readSecret(client, authoritySecret);
   if (!secret.ok && secret.error.code !== 'not-found') return secret;
-  if (secret.ok && secret.value.metadata.annotations?.[offlineAnnotation] === 'offline')
+  if (secret.ok && secret.value.metadata.annotations?.[keyOfflineAnnotation] === 'offline')
     return ok(undefined);
   return refuse(
     'key-missing',
     `The Secret ${authoritySecret} has no authority key, so pools cannot change and new nodes may not become operators. ` +
       'Restore the key from your copy; see docs/how-to/kubernetes.md. If you keep it elsewhere on purpose, run: ' +
-      `kubectl --namespace ${client.namespace} annotate secret ${authoritySecret} ${offlineAnnotation}=offline`,
+      `kubectl --namespace ${client.namespace} annotate secret ${authoritySecret} ${keyOfflineAnnotation}=offline`,
   );
 }
 
@@ -124,7 +132,7 @@ export function refuseMissingKey(
 // manager then restores them from the backup.
 
 /** The annotation on a Secret that has a backup. Replacing the Secret removes it, but editing the data does not. */
-const backupKey = 'hedgerow.dev/backup';
+const hasBackupAnnotation = 'hedgerow.dev/backup';
 
 /**
  * Restores the join and authority Secrets from the backup Secret where needed, and updates the backup. Returns the join
@@ -146,9 +154,16 @@ export async function syncSecrets(settings: KubernetesSettings): Promise<Result<
   }
   const authority = await openSecret(client, authoritySecret);
   if (!authority.ok) return authority;
-  const token = reconcile(join.value, backup.value, tokenKey, appliedPoolsAnnotation);
-  const key = reconcile(authority.value, backup.value, 'authority.key', offlineAnnotation);
-  const routes = { [routesKey]: join.value.data?.[routesKey] ?? backup.value.data?.[routesKey] };
+  const token = reconcileWithBackup(join.value, backup.value, tokenDataKey, appliedPoolsAnnotation);
+  const key = reconcileWithBackup(
+    authority.value,
+    backup.value,
+    'authority.key',
+    keyOfflineAnnotation,
+  );
+  const routes = {
+    [routesDataKey]: join.value.data?.[routesDataKey] ?? backup.value.data?.[routesDataKey],
+  };
   const saved = await updateSecret(client, backup.value, {
     data: { ...token.copy.data, ...key.copy.data, ...routes },
     annotations: { ...token.copy.annotations, ...key.copy.annotations },
@@ -173,39 +188,41 @@ export function storeToken(
   token: string,
 ): Promise<Result<Secret>> {
   const mode = recordedRoutes(config.state, io.env);
-  const data = { [tokenKey]: btoa(token), ...(mode && { [routesKey]: btoa(mode) }) };
+  const data = { [tokenDataKey]: btoa(token), ...(mode && { [routesDataKey]: btoa(mode) }) };
   return updateSecret(client, secret, { data });
 }
 
-type Fields = Parameters<typeof updateSecret>[2];
+type SecretUpdate = Parameters<typeof updateSecret>[2];
 
 /** Computes what a Secret and its backup must each have under `dataKey` and in the annotation `annotationKey`. */
-function reconcile(
+function reconcileWithBackup(
   live: Secret,
   backup: Secret,
   dataKey: string,
   annotationKey: string,
-): { readonly live: Fields; readonly copy: Fields } {
+): { readonly live: SecretUpdate; readonly copy: SecretUpdate } {
   const { annotations = {} } = live.metadata;
-  const isReplaced = annotations[backupKey] === undefined;
+  const isSecretReplaced = annotations[hasBackupAnnotation] === undefined;
   const saved = backup.data?.[dataKey];
   const annotation =
     annotations[annotationKey] ??
-    (isReplaced ? backup.metadata.annotations?.[annotationKey] : undefined);
-  const isOffline = annotationKey === offlineAnnotation && annotation === 'offline';
+    (isSecretReplaced ? backup.metadata.annotations?.[annotationKey] : undefined);
+  const isOffline = annotationKey === keyOfflineAnnotation && annotation === 'offline';
   // Restore the authority key only if its Secret was replaced. An operator may empty the Secret first and annotate it
   // next, and the key must not return in between.
   const mayRestore =
-    dataKey === tokenKey || (isReplaced && annotations[annotationKey] !== 'offline');
+    dataKey === tokenDataKey || (isSecretReplaced && annotations[annotationKey] !== 'offline');
   const value = live.data?.[dataKey] || (mayRestore ? saved : undefined);
-  const copy = value || (isOffline ? undefined : saved);
+  const backupValue = value || (isOffline ? undefined : saved);
   const backupAnnotation =
-    (copy ?? annotation) === undefined ? {} : { [backupKey]: backup.metadata.name };
+    (backupValue ?? annotation) === undefined
+      ? {}
+      : { [hasBackupAnnotation]: backup.metadata.name };
   return {
     live: {
       data: { [dataKey]: value },
       annotations: { [annotationKey]: annotation, ...backupAnnotation },
     },
-    copy: { data: { [dataKey]: copy }, annotations: { [annotationKey]: annotation } },
+    copy: { data: { [dataKey]: backupValue }, annotations: { [annotationKey]: annotation } },
   };
 }

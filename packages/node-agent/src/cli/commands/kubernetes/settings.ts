@@ -7,13 +7,13 @@ import { parseDuration } from '../../config/index.ts';
 import type { CommandContext } from '../types.ts';
 
 /** The key of the join token in its Secret, and the name of the file that pods see. */
-export const tokenKey = 'token';
+export const tokenDataKey = 'token';
 /** The key in the same Secret that has the route mode for `routes: installed`. */
-export const routesKey = 'routes';
+export const routesDataKey = 'routes';
 /** The annotation on the join Secret that has the last applied declaration of each pool, one per line. */
 export const appliedPoolsAnnotation = 'hedgerow.dev/applied-pools';
 /** The annotation on the authority Secret whose value `offline` says that the key is kept elsewhere. */
-export const offlineAnnotation = 'hedgerow.dev/key';
+export const keyOfflineAnnotation = 'hedgerow.dev/key';
 
 interface Flags {
   readonly joinSecret: string;
@@ -40,7 +40,7 @@ export interface Manager extends KubernetesSettings {
 }
 
 /** Adds the flags that name the Kubernetes Secrets. */
-export function secretOptions(command: Command): void {
+export function addSecretOptions(command: Command): void {
   command
     .option(
       '--join-secret <name>',

@@ -7,21 +7,21 @@ import type { Result } from '@hedgerow/core';
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { forceCommand } from '../../../wording/removals.ts';
 import { defaultStateDir } from '../../config/paths.ts';
-import type { Host, Member } from '../../system/host.ts';
+import type { Host, LocalMember } from '../../system/host.ts';
 import { parseRanges, type UsedRange } from '../../system/ranges.ts';
 
-const poolsFile = join(defaultStateDir, 'abandoned-pools');
+const abandonedPoolsFile = join(defaultStateDir, 'abandoned-pools');
 
 /** Returns the pools that a new cluster on this host must not pick by default. */
 export function abandonedRanges(host: Host): readonly UsedRange[] {
-  return parseRanges(host.read(poolsFile), 'an earlier cluster');
+  return parseRanges(host.read(abandonedPoolsFile), 'an earlier cluster');
 }
 
 /** Adds the pools of this host's cluster to `abandonedRanges`. */
-export async function recordPools(host: Host): Promise<Result<void>> {
-  const earlier = host.read(poolsFile).split('\n').filter(Boolean);
+export async function recordAbandonedPools(host: Host): Promise<Result<void>> {
+  const earlier = host.read(abandonedPoolsFile).split('\n').filter(Boolean);
   const prefixes = new Set([...earlier, ...(await knownPools(host)).map(({ prefix }) => prefix)]);
-  return host.write(poolsFile, `${[...prefixes].join('\n')}\n`);
+  return host.write(abandonedPoolsFile, `${[...prefixes].join('\n')}\n`);
 }
 
 /** Returns the containers' addresses in routed pools, including those whose records the run directory has lost. */
@@ -43,6 +43,6 @@ async function knownPools({
  * Returns the command with which another host reclaims this member's space. If only one other host remains, it has no
  * quorum, so the command is a force-forget.
  */
-export function reclaimCommand({ member }: Member, peerCount: number | undefined): string {
+export function reclaimCommand({ member }: LocalMember, peerCount: number | undefined): string {
   return peerCount === 1 ? forceCommand([member], false) : `hedgerow forget ${member}`;
 }

@@ -11,7 +11,11 @@ import type { Step } from './runner.ts';
  * Returns the step of `up` that starts the agent and waits until it can allocate. Without the systemd service, the user
  * must start the agent, and Docker's driver if a runtime needs it.
  */
-export function agentStep(isService: boolean, runtimes: readonly Runtime[], hasDns: boolean): Step {
+export function startAgentStep(
+  isService: boolean,
+  runtimes: readonly Runtime[],
+  hasDns: boolean,
+): Step {
   if (isService)
     return {
       title: 'Start the service hedgerow',
@@ -22,7 +26,7 @@ export function agentStep(isService: boolean, runtimes: readonly Runtime[], hasD
   return {
     title: 'Check that "hedgerow agent" runs',
     explanation: '; without systemd, you start it',
-    run: (host) => checkStarted(host, needsDriver, hasDns),
+    run: (host) => checkDaemonsRunning(host, needsDriver, hasDns),
   };
 }
 
@@ -32,7 +36,7 @@ async function startService(host: Host): Promise<Result<unknown>> {
   return waitForReadyAgent(host, ' See "journalctl -u hedgerow", then repeat "hedgerow up".');
 }
 
-async function checkStarted(
+async function checkDaemonsRunning(
   host: Host,
   needsDriver: boolean,
   hasDns: boolean,
@@ -50,11 +54,11 @@ async function checkStarted(
 }
 
 async function waitForReadyAgent(host: Host, advice = ''): Promise<Result<unknown>> {
-  const versionCheck = await checkVersion(host);
+  const versionCheck = await checkSameAgentVersion(host);
   if (!versionCheck.ok) return versionCheck;
   const ready = await host.node.waitUntilReady({ unlessStuck: true });
   // An agent that was still starting has not told its version yet.
-  if (ready.ok) return checkVersion(host);
+  if (ready.ok) return checkSameAgentVersion(host);
   if (ready.error.code === 'forgotten') return removedRefusal;
   // The alarm has the next command.
   if (ready.error.code === 'quarantined') return ready;
@@ -62,7 +66,7 @@ async function waitForReadyAgent(host: Host, advice = ''): Promise<Result<unknow
 }
 
 /** Refuses an agent of another version, because `up` could never read its report on the firewall rules. */
-async function checkVersion(host: Host): Promise<Result<void>> {
+async function checkSameAgentVersion(host: Host): Promise<Result<void>> {
   const agentVersion = await host.node.agentVersion();
   if (agentVersion === undefined || agentVersion === version) return ok(undefined);
   const restart = hasService(host)

@@ -4,7 +4,7 @@ import { authorityKeyPath } from '../../../agent/index.ts';
 import { printResult } from '../../output.ts';
 import type { Host } from '../../system/host.ts';
 import { recordRuntimes } from '../../system/runtimeRecord.ts';
-import { durableOption } from '../departures.ts';
+import { parseReleaseDurable } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';
 import { archivePath, planDown } from './downPlan.ts';
@@ -35,7 +35,7 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
   if (!outcome.ok) return explainFailure(context, outcome.error);
   if (outcome.value === 'dry-run') return outcome;
-  await syncSettings(host);
+  await flushEtcToDisk(host);
   const recorded = recordRuntimes(host, facts.value.runtimes, skip);
   if (!recorded.ok) return recorded;
   return printUpReport(context, facts.value, request.value);
@@ -47,7 +47,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   const flags = readCommonFlags(context);
   if (!flags.ok) return flags;
   const { timeout, skip, yes, dryRun } = flags.value;
-  const request = durableOption(context);
+  const request = parseReleaseDurable(context);
   if (!request.ok) return request;
   const host = realHost(context, timeout);
   const { force = false } = context.command.opts<{ force?: boolean }>();
@@ -61,22 +61,22 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   if (outcome.value === 'dry-run') return outcome;
   if (outcome.value === 'empty')
     return printResult(context, { changed: false }, () => 'This host is already down.');
-  await syncSettings(host);
+  await flushEtcToDisk(host);
   const { member, peerCount } = facts.value;
   const lines = ['This host is down. IP forwarding stays on until the next boot.'];
   const key = member && authorityKeyPath(archivePath(member));
   if (key && host.exists(key)) lines.push(`The cluster's authority key is now ${key}.`);
   const isAbandoned = force && member && !member.end && peerCount !== 0;
-  const forget = isAbandoned ? reclaimCommand(member, peerCount) : undefined;
-  if (forget)
+  const forgetCommand = isAbandoned ? reclaimCommand(member, peerCount) : undefined;
+  if (forgetCommand)
     lines.push(
-      `The other hosts still count it as a member. Unless it was a copy of a host that stays, run on one of them:\n  ${forget}`,
+      `The other hosts still count it as a member. Unless it was a copy of a host that stays, run on one of them:\n  ${forgetCommand}`,
     );
-  return printResult(context, { changed: true, forget }, () => lines.join('\n'));
+  return printResult(context, { changed: true, forget: forgetCommand }, () => lines.join('\n'));
 }
 
 /** Makes durable what other programs wrote for the steps, such as the links of `systemctl enable` and Podman's network. */
-async function syncSettings(host: Host): Promise<void> {
+async function flushEtcToDisk(host: Host): Promise<void> {
   const synced = await host.exec('sync', '-f', '/etc');
   if (!synced.ok)
     host.notify(

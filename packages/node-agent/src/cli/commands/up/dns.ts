@@ -21,12 +21,12 @@ interface DnsPlan extends Plan {
   readonly settings: Settings;
 }
 
-const unit = 'hedgerow-dns.service';
+const dnsUnitName = 'hedgerow-dns.service';
 
 const startStep: Step = {
   title: 'Start the service hedgerow-dns',
   detail: `, which resolves containers as NAME.${dnsDomain}`,
-  run: (host) => systemctl(host, 'enable', '--now', unit),
+  run: (host) => systemctl(host, 'enable', '--now', dnsUnitName),
 };
 
 const stopStep: Step = { title: 'Stop the service hedgerow-dns', run: stopDns };
@@ -65,7 +65,7 @@ export function planDns(settings: Settings, facts: DnsFacts): DnsPlan {
 
 /** Returns true if systemd starts dnsmasq at each boot. */
 export function isDnsEnabled(host: Host): boolean {
-  return host.exists(`/etc/systemd/system/multi-user.target.wants/${unit}`);
+  return host.exists(`/etc/systemd/system/multi-user.target.wants/${dnsUnitName}`);
 }
 
 /** Stops and disables the service that runs dnsmasq, if it is enabled, and removes systemd-resolved's route to it. */
@@ -75,5 +75,5 @@ export async function stopDns(host: Host): Promise<Result<unknown>> {
     const stopped = await systemctl(host, 'stop', 'hedgerow-resolved.service');
     if (!stopped.ok) return stopped;
   }
-  return systemctl(host, 'disable', '--now', unit);
+  return systemctl(host, 'disable', '--now', dnsUnitName);
 }

@@ -1,6 +1,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import { expect, test } from 'vitest';
-import { backendOptions, checkBackend } from '../../system/dockerFirewall.ts';
+import { backendOptions, checkNetworkFitsBackend } from '../../system/dockerFirewall.ts';
 import type { Host } from '../../system/host.ts';
 
 /** A program without an output fails. */
@@ -17,11 +17,11 @@ test.each([{ docker: 'nftables' }, { docker: 'nftables+firewalld' }, { nft: 'tab
   async (outputs) => {
     const host = hostWith(outputs);
     expect(await backendOptions(host)).toEqual(['gateway_mode_ipv4=nat-unprotected']);
-    expect(await checkBackend(host, { Name: 'old' })).toMatchObject({
+    expect(await checkNetworkFitsBackend(host, { Name: 'old' })).toMatchObject({
       error: { message: expect.stringContaining('docker network rm old') },
     });
     const Options = { 'com.docker.network.bridge.gateway_mode_ipv4': 'nat-unprotected' };
-    expect((await checkBackend(host, { Name: 'new', Options })).ok).toBe(true);
+    expect((await checkNetworkFitsBackend(host, { Name: 'new', Options })).ok).toBe(true);
   },
 );
 
@@ -29,6 +29,6 @@ test.each([{ docker: 'iptables' }, {}])(
   "without Docker's nftables backend, up keeps Docker's default gateway mode: %o",
   async (outputs) => {
     expect(await backendOptions(hostWith(outputs))).toEqual([]);
-    expect((await checkBackend(hostWith(outputs), { Name: 'old' })).ok).toBe(true);
+    expect((await checkNetworkFitsBackend(hostWith(outputs), { Name: 'old' })).ok).toBe(true);
   },
 );

@@ -2,7 +2,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
-import { tunnelDevice } from '../../../host/network/index.ts';
+import { tunnelDeviceName } from '../../../host/network/index.ts';
 import { gatherDownFacts } from './facts.ts';
 import {
   down,
@@ -191,7 +191,7 @@ it('down does not warn of missing CNI plugins', async () => {
 });
 
 it("down removes firewalld's backups of the cluster's zone, and no others", async () => {
-  const backup = `/etc/firewalld/zones/${tunnelDevice('cluster-a')}.xml.old`;
+  const backup = `/etc/firewalld/zones/${tunnelDeviceName('cluster-a')}.xml.old`;
   host.write(backup, '');
   host.write('/etc/firewalld/zones/public.xml.old', '');
   host.state.programs.add('firewall-cmd');
@@ -201,9 +201,9 @@ it("down removes firewalld's backups of the cluster's zone, and no others", asyn
 
 it("down names the saved rulesets that have this cluster's rules, and no others", async () => {
   host.write('/etc/nftables.conf', 'include "/etc/nftables.d/*"');
-  host.write('/etc/nftables.d/saved', `table inet ${tunnelDevice('cluster-a')}_dns {}`);
-  host.write('/etc/iptables/rules.v4', `:${tunnelDevice('cluster-a')}-pools - [0:0]`);
-  host.write('/etc/iptables/rules.v6', `:${tunnelDevice('another')}-pools - [0:0]`);
+  host.write('/etc/nftables.d/saved', `table inet ${tunnelDeviceName('cluster-a')}_dns {}`);
+  host.write('/etc/iptables/rules.v4', `:${tunnelDeviceName('cluster-a')}-pools - [0:0]`);
+  host.write('/etc/iptables/rules.v6', `:${tunnelDeviceName('another')}-pools - [0:0]`);
   must(await down(host));
   const named = host.err.flatMap((line) => /^warning: (\S+) has a copy/.exec(line)?.[1] ?? []);
   expect(named.toSorted()).toEqual(['/etc/iptables/rules.v4', '/etc/nftables.d/saved']);

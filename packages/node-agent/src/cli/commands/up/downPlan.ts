@@ -5,10 +5,10 @@ import { defaultRunDir } from '@hedgerow/core/claims';
 import { formatList, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/paths.ts';
 import { isPluginNeeded } from '../../system/cni.ts';
-import { type Host, hasService, type Member, systemctl } from '../../system/host.ts';
+import { type Host, hasService, type LocalMember, systemctl } from '../../system/host.ts';
 import { removeOwnFiles } from '../../system/ownFiles.ts';
 import { networkName } from '../../system/runtime.ts';
-import { recordPools } from './abandon.ts';
+import { recordAbandonedPools } from './abandon.ts';
 import { stopDns } from './dns.ts';
 import type { DownFacts } from './facts.ts';
 import { removeFirewalldLeftovers } from './firewalldLeftovers.ts';
@@ -21,13 +21,13 @@ import { warnOfSavedRules } from './savedRules.ts';
  * Returns the path of a file which records that this is the cluster's last member. Only a running agent knows that. A
  * second run of `down` needs the file on a host without systemd, where the user stops the agent between the two runs.
  */
-function lastMemberMarkerPath({ member }: Member): string {
+function lastMemberMarkerPath({ member }: LocalMember): string {
   // The marker lies outside the run directory, which is removed before the state is archived.
   return `${defaultRunDir}-last-node-${member.slice(-8)}`;
 }
 
 /** Returns the directory to which `down` moves the member's state and keys. */
-export function archivePath({ member }: Member): string {
+export function archivePath({ member }: LocalMember): string {
   return join(defaultStateDir, `down-${member.slice(-8)}`);
 }
 
@@ -38,10 +38,10 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   const { member, runtimes, ownPaths, cni } = facts;
   const containerCheck = checkNoContainers(facts.containers);
   if (!containerCheck.ok) return containerCheck;
-  const detached = checkDetached(facts);
-  if (!detached.ok) return detached;
-  const confirmed = checkDurable(request, facts);
-  if (!confirmed.ok) return confirmed;
+  const stoppedCheck = checkNoStoppedContainers(facts);
+  if (!stoppedCheck.ok) return stoppedCheck;
+  const durableCheck = checkDurableRelease(request, facts);
+  if (!durableCheck.ok) return durableCheck;
   if (facts.canLeave?.ok === false) return facts.canLeave;
   const notices = runtimes.flatMap(({ name, obstacle, isUnreachable }) =>
     isUnreachable
@@ -58,9 +58,9 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   if (member && !member.end) {
     if (!request.force && facts.canLeave === undefined)
       steps.unshift(leaveCheckStep(request, member));
-    steps.push(request.force ? abandonStep : leaveStep(request, member, facts));
+    steps.push(request.force ? abandonClusterStep : leaveStep(request, member, facts));
   }
-  if (member) steps.push(retireStep(member));
+  if (member) steps.push(stopAndArchiveStep(member));
   if (facts.hasLostState) steps.push(cleanupStep);
   if (ownPaths.length > 0) {
     steps.push(removeFilesStep(ownPaths.filter((path) => !isPluginNeeded(cni, path))));
@@ -81,7 +81,7 @@ function checkNoContainers(names: readonly string[]): Result<void> {
 }
 
 /** Refuses while a network has stopped containers, which could not start again without it. */
-function checkDetached({ attached }: DownFacts): Result<void> {
+function checkNoStoppedContainers({ attached }: DownFacts): Result<void> {
   if (attached.length === 0) return ok(undefined);
   const lines = attached.map(
     ({ program, names }) =>
@@ -98,7 +98,7 @@ function checkDetached({ attached }: DownFacts): Result<void> {
  * Refuses `down`, before any network is removed, if it would release durable allocations without confirmation.
  * If the agent does not answer now, `leaveCheckStep` makes this check later.
  */
-function checkDurable(
+function checkDurableRelease(
   { releaseDurable, force }: DownRequest,
   {
     member,
@@ -117,24 +117,29 @@ function checkDurable(
 
 function leaveStep(
   request: DownRequest,
-  member: Member,
+  member: LocalMember,
   { peerCount, keepsDurable, durableCount }: DownFacts,
 ): Step {
   const { releaseDurable: count = 0 } = request;
   const handoverText = keepsDurable
     ? `, and pass ${plural(durableCount, 'durable address')} to another host`
     : '';
-  const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : handoverText;
+  const releaseText =
+    count > 0 ? `, and release ${plural(count, 'durable address')}` : handoverText;
   const run: Step['run'] = (host) => leave(host, member, request);
   if (peerCount !== undefined && peerCount < 1)
-    return { title: 'End the cluster', detail: `, because this is its last host${release}`, run };
+    return {
+      title: 'End the cluster',
+      detail: `, because this is its last host${releaseText}`,
+      run,
+    };
   const outcome =
     peerCount === undefined
       ? 'If the stopped agent knows no other host, the cluster ends'
       : `The cluster continues with ${plural(peerCount, 'host')}`;
   return {
     title: 'Leave the cluster permanently',
-    detail: `${release}, after the address cooldown (30 s by default). ${outcome}`,
+    detail: `${releaseText}, after the address cooldown (30 s by default). ${outcome}`,
     run,
   };
 }
@@ -143,12 +148,12 @@ function leaveStep(
  * True if an earlier `down` found this member to be the last, and its agent has stopped since. That happens only
  * without systemd, where the user stops the agent.
  */
-async function hasClusterEnded(host: Host, member: Member): Promise<boolean> {
+async function hasClusterEnded(host: Host, member: LocalMember): Promise<boolean> {
   return host.exists(lastMemberMarkerPath(member)) && !(await host.node.isRunning());
 }
 
 /** Makes the checks that the plan could not make, because the agent was stopped. */
-function leaveCheckStep(request: DownRequest, member: Member): Step {
+function leaveCheckStep(request: DownRequest, member: LocalMember): Step {
   return {
     title: 'Check that this host can leave',
     explanation: ', which needs its agent to run',
@@ -163,7 +168,7 @@ function leaveCheckStep(request: DownRequest, member: Member): Step {
         );
       const leaveCheck = await host.node.checkLeave();
       if (!leaveCheck.ok) return leaveCheck;
-      return checkDurable(request, {
+      return checkDurableRelease(request, {
         member,
         durableCount: await host.node.durableCount(),
         keepsDurable: await host.node.keepsDurable(),
@@ -172,15 +177,15 @@ function leaveCheckStep(request: DownRequest, member: Member): Step {
   };
 }
 
-const abandonStep: Step = {
+const abandonClusterStep: Step = {
   title: 'Abandon the cluster without telling the other hosts',
   detail: ". They cannot use this host's address space until they forget it",
-  run: recordPools,
+  run: recordAbandonedPools,
 };
 
 async function leave(
   host: Host,
-  member: Member,
+  member: LocalMember,
   { releaseDurable }: DownRequest,
 ): Promise<Result<unknown>> {
   const { node } = host;
@@ -189,24 +194,24 @@ async function leave(
   const current = await node.lastMember();
   if (current.ok && current.value?.end) return ok(undefined);
   const request = releaseDurable === undefined ? {} : { releaseDurable };
-  const first = await node.leave(request);
-  if (!isAlone(first)) return first;
+  const firstAttempt = await node.leave(request);
+  if (!isAloneRefusal(firstAttempt)) return firstAttempt;
   // Wait and try again before concluding that this node is the last: a new member knows no others until it is ready.
   const ready = await node.waitUntilReady();
   if (!ready.ok) return ready;
-  const second = await node.leave(request);
-  if (!isAlone(second)) return second;
+  const secondAttempt = await node.leave(request);
+  if (!isAloneRefusal(secondAttempt)) return secondAttempt;
   return hasService(host) ? ok(undefined) : host.write(lastMemberMarkerPath(member), '');
 }
 
-function isAlone(left: Result<unknown>): boolean {
+function isAloneRefusal(left: Result<unknown>): boolean {
   return !left.ok && left.error.code === 'alone';
 }
 
 const unknownClusterWarning =
   'warning: the cluster id was lost with the database, so a tunnel and its rules may stay until the next boot. If firewalld has a policy or a zone whose name begins with "hedgerow", delete it.';
 
-function retireStep(member: Member): Step {
+function stopAndArchiveStep(member: LocalMember): Step {
   const archive = archivePath(member);
   return {
     title: 'Stop the agent',
@@ -236,7 +241,7 @@ function retireStep(member: Member): Step {
   };
 }
 
-/** Takes the place of `retireStep` on a host that has lost its state. */
+/** Takes the place of `stopAndArchiveStep` on a host that has lost its state. */
 const cleanupStep: Step = {
   title: 'Clean up after the former member',
   detail: ', whose state is missing. Unless it has left, the other hosts must forget it',

@@ -10,12 +10,12 @@ import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
 import { mergeSettings, type Settings, storeSettings } from './settings.ts';
 
-function encrypts(settings: Settings): boolean {
+function isEncryptedRouteMode(settings: Settings): boolean {
   return routeModeOf({ routes: String(settings['routes']).toLowerCase() }).encrypts;
 }
 
 /** True if the host gets the default tunnel, and neither this command nor a file of the user asks for it. */
-function hasDefaultMode({ flags, env }: UpRequest, { settings }: UpFacts): boolean {
+function usesDefaultRouteMode({ flags, env }: UpRequest, { settings }: UpFacts): boolean {
   const { userOptions, upOptions, isEdited } = settings;
   if (flags['routes'] || env[envVariableName('routes')] || 'routes' in userOptions || isEdited)
     return false;
@@ -25,7 +25,7 @@ function hasDefaultMode({ flags, env }: UpRequest, { settings }: UpFacts): boole
 /** Tells the user about encryption before a new cluster is created without it. */
 export function encryptionNotices(request: UpRequest, facts: UpFacts): readonly string[] {
   const isFounding = request.token === undefined && facts.membership.cluster === undefined;
-  if (!isFounding || !hasDefaultMode(request, facts)) return [];
+  if (!isFounding || !usesDefaultRouteMode(request, facts)) return [];
   return [
     'note: traffic between hosts will not be encrypted. To encrypt it, run "hedgerow up --routes wireguard"',
   ];
@@ -39,11 +39,11 @@ export async function checkEncryption(
 ): Promise<Result<void>> {
   const settings = mergeSettings(request, facts);
   if (!settings.ok) return settings;
-  if (!encrypts({ ...settings.value, ...facts.userOptions })) return ok(undefined);
+  if (!isEncryptedRouteMode({ ...settings.value, ...facts.userOptions })) return ok(undefined);
   const obstacle = await wireguardObstacle(host);
   if (obstacle !== undefined) return refuse('install', `${obstacle} Nothing was changed.`);
   const isModeChange =
-    membership.hasAgentRun && !encrypts({ ...facts.upOptions, ...facts.userOptions });
+    membership.hasAgentRun && !isEncryptedRouteMode({ ...facts.upOptions, ...facts.userOptions });
   if (!isModeChange || (await host.node.mustEncrypt())) return ok(undefined);
   return host.node.checkMembersCanEncrypt();
 }
@@ -52,13 +52,13 @@ export async function checkEncryption(
  * Extends the step that starts the agent: if other members encrypt, this host does too. Only the running agent knows
  * that. Until then it sends them no container traffic.
  */
-export function withEncryptionAdoption(
+export function withEncryptionIfRequired(
   start: Step,
   settings: Settings,
   request: UpRequest,
   facts: UpFacts,
 ): Step {
-  if (!hasDefaultMode(request, facts)) return start;
+  if (!usesDefaultRouteMode(request, facts)) return start;
   return {
     ...start,
     async run(host) {

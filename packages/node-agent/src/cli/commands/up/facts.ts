@@ -1,7 +1,7 @@
 /** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { dnsObstacle } from '../../system/dnsmasq.ts';
-import { type Host, hasService, type Member } from '../../system/host.ts';
+import { type Host, hasService, type LocalMember } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
 import { hasLostState } from '../../system/lostState.ts';
 import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
@@ -44,7 +44,7 @@ interface AttachedContainers {
 
 /** The facts from which `planDown` plans. Those about the node are documented at the methods of `LocalNode`. */
 export interface DownFacts extends NetworkFacts {
-  readonly member: Member | undefined;
+  readonly member: LocalMember | undefined;
   readonly hasLostState: boolean;
   readonly containers: readonly string[];
   /** The containers, running or not, on each network that `down` would remove. */
@@ -111,7 +111,10 @@ export async function gatherDownFacts(
 }
 
 /** Returns the member that `down` removes. A member with a damaged database cannot leave, so it needs `force`. */
-async function memberToRemove({ node }: Host, force: boolean): Promise<Result<Member | undefined>> {
+async function memberToRemove(
+  { node }: Host,
+  force: boolean,
+): Promise<Result<LocalMember | undefined>> {
   const member = await node.lastMember();
   if (member.ok) return member;
   const damaged = node.damagedMember();

@@ -13,7 +13,7 @@ import type { Step } from './runner.ts';
 import type { SettingsFacts } from './settings.ts';
 
 /** The systemd unit that runs the firewall script of 0.2.0 at boot. */
-const scriptUnit = 'hedgerow-forwarding.service';
+const legacyScriptUnit = 'hedgerow-forwarding.service';
 
 /**
  * Returns the step of `up` that waits for the agent's forwarding rules, and removes the firewall script of 0.2.0.
@@ -26,7 +26,7 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
       detail: ', which stays in charge of the firewall because you edited it',
       async run(host) {
         const result = await host.exec('sh', scriptFile);
-        return result.ok ? markDone(host) : result;
+        return result.ok ? writeUpDoneFile(host) : result;
       },
     };
   }
@@ -40,9 +40,9 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
     async run(host) {
       const written = await host.node.waitForForwarding();
       if (!written.ok) return written;
-      const marked = markDone(host);
+      const marked = writeUpDoneFile(host);
       if (!marked.ok) return marked;
-      return removesScript ? retireScript(host) : marked;
+      return removesScript ? removeLegacyScript(host) : marked;
     },
   };
 }
@@ -61,7 +61,7 @@ function describeForwarding(option: unknown): { readonly title: string; readonly
   };
 }
 
-function markDone(host: Host): Result<void> {
+function writeUpDoneFile(host: Host): Result<void> {
   return writeOwnFiles(host, { [upDoneFile]: '"hedgerow up" has finished on this host.\n' });
 }
 
@@ -69,10 +69,12 @@ function markDone(host: Host): Result<void> {
  * Removes the firewall script of 0.2.0 and its unit. The script is removed last, so that an interrupted run is
  * repeated. It stays if an edited unit needs it.
  */
-async function retireScript(host: Host): Promise<Result<unknown>> {
-  const unitFiles = ownPaths(host).filter((path) => basename(path) === scriptUnit);
+async function removeLegacyScript(host: Host): Promise<Result<unknown>> {
+  const unitFiles = ownPaths(host).filter((path) => basename(path) === legacyScriptUnit);
   if (unitFiles.some((path) => isUserFile(host, path))) {
-    host.notify(`warning: kept ${scriptFile}, because you edited ${scriptUnit}, which runs it`);
+    host.notify(
+      `warning: kept ${scriptFile}, because you edited ${legacyScriptUnit}, which runs it`,
+    );
     return ok(undefined);
   }
   const stopped = await removeScriptRules(host);

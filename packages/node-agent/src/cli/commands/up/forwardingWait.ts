@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   differencesFrom,
   type KernelAccess,
-  type PartName,
+  type KernelPartName,
   publishedState,
   realKernel,
 } from '../../../host/network/index.ts';
@@ -15,7 +15,7 @@ import { waitFor } from '../../agentCalls.ts';
  */
 export const minWaitMs = 40_000;
 
-const forwardingParts: readonly PartName[] = [
+const forwardingParts: readonly KernelPartName[] = [
   'IPv4 firewall rules',
   'IPv6 firewall rules',
   'firewalld policy',

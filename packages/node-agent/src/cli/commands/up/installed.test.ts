@@ -18,13 +18,16 @@ it.each([
   ['dnf', '"dnf install iproute"', 'dnf install containernetworking-plugins'],
   ['pacman', '"pacman -S iproute2"', 'pacman -S cni-plugins'],
   ['unknown', 'install iproute2 with', 'install cni-plugins with'],
-])('up names the packages to install for missing programs, with the package manager %s', async (manager, forIp, forPlugins) => {
-  host.state.programs.add(manager);
-  host.remove('/usr/lib/cni/portmap');
-  expect(must(await upPlan(host)).notices.join()).toContain(forPlugins);
-  host.state.programs.delete('ip');
-  expect(refusalOf(await upPlan(host))).toContain(forIp);
-});
+])(
+  'up names the packages to install for missing programs, with the package manager %s',
+  async (manager, forIp, forPlugins) => {
+    host.state.programs.add(manager);
+    host.remove('/usr/lib/cni/portmap');
+    expect(must(await upPlan(host)).notices.join()).toContain(forPlugins);
+    host.state.programs.delete('ip');
+    expect(refusalOf(await upPlan(host))).toContain(forIp);
+  },
+);
 
 it('up writes the CNI version that older plugins support, and warns that they are too old for Podman', async () => {
   host.state.cniVersions = ['0.3.1', '0.4.0'];

@@ -17,9 +17,9 @@ export function liveMapLines(
     ({ code, args }) => code === 'server-down' && args?.['option'] === 'ui',
   );
   if (problem !== undefined) return [`warning: ${warningText(problem)}`];
-  const place = parseEndpoint(ui);
-  if (hidesToken || place.port === 0)
+  const uiEndpoint = parseEndpoint(ui);
+  if (hidesToken || uiEndpoint.port === 0)
     return ['The agent logs the URL of the live map: journalctl -u hedgerow --grep "live map"'];
   const token = readToken(state);
-  return [token.ok ? `The live map is at ${mapUrl(place, token.value)}` : token.error.message];
+  return [token.ok ? `The live map is at ${mapUrl(uiEndpoint, token.value)}` : token.error.message];
 }

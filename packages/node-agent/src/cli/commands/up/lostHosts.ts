@@ -4,16 +4,16 @@ import { formatList, nameOrId } from '../../../support/text.ts';
 import { outageActions } from '../../../wording/outageSteps.ts';
 import { commandOf, sameNameNotes } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
-import type { Diagnosed } from '../../doctor/findings.ts';
+import type { FindingWithCheckName } from '../../doctor/findings.ts';
 import { keyLostAdvice, keyNeededAdvice, storedKeyPath } from '../../forgetAdvice.ts';
 import { fetchRemovalSteps } from '../../outageSteps.ts';
-import type { Roster } from '../../roster.ts';
+import type { OutageMembers } from '../../roster.ts';
 import type { CallerContext } from '../types.ts';
 
 /** Returns the `forget` commands, and the lines that present them. Both are empty if all hosts answer. */
 export async function lostHostAdvice(
   caller: CallerContext,
-  roster: Roster,
+  roster: OutageMembers,
 ): Promise<{ readonly commands: readonly string[]; readonly lines: readonly string[] }> {
   const { unreachable } = roster;
   const isKeyStored = (await storedKeyPath(caller)) !== undefined;
@@ -42,7 +42,7 @@ export function withoutLostHosts({ problems, findings: all, recovery }: Diagnosi
   return { problems, warnings, findings, ...(recovery && isPlanNeeded && { recovery }) };
 }
 
-function isAboutLostHost(finding: Diagnosed): boolean {
+function isAboutLostHost(finding: FindingWithCheckName): boolean {
   const { code, cause } = finding;
   if (code === 'peer' && cause === 'unreachable') return true;
   return code === 'space-unreachable' || isCausedByOutage(finding);

@@ -57,7 +57,7 @@ export async function gatherMembership(
       hasAgentRun: false,
       abandoned: abandonedRanges(host),
       formerCluster: node.lastCluster(),
-      wasMember: hadMember(host, runtimes),
+      wasMember: hadMemberWithoutDown(host, runtimes),
     });
   const last = await node.lastMember();
   return ok({
@@ -68,7 +68,7 @@ export async function gatherMembership(
 }
 
 /** True if a host without a member had one and has not run `down`, also if it was set up without `up`. */
-function hadMember(host: Host, runtimes: readonly Runtime[]): boolean {
+function hadMemberWithoutDown(host: Host, runtimes: readonly Runtime[]): boolean {
   if (hasLostState(host) || host.node.lastCluster() !== undefined) return true;
   // Only a member can create a Docker network with the driver. But one can outlast `down`, which leaves its archive.
   if (host.list(defaultStateDir).some((name) => name.startsWith('down-'))) return false;
@@ -104,13 +104,13 @@ export function planMembership(
     title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${shortClusterId(cluster)}`,
     async run(host) {
       if (mustJoin) {
-        const joined = await joinWith(host, token.text, waitMs);
+        const joined = await joinWithToken(host, token.text, waitMs);
         if (!joined.ok) return joined;
         // The sandbox of a running driver still has the former state directory. If this fails, `doctor` reports it.
         if (facts.formerCluster) await systemctl(host, 'try-restart', 'hedgerow-docker.service');
       } else if (token !== undefined) await host.node.reconnect(token.text);
-      const isKnown = facts.hasAgentRun || facts.formerCluster === cluster;
-      return isKnown ? ok(undefined) : checkStoredPools(host, used);
+      const isKnownCluster = facts.hasAgentRun || facts.formerCluster === cluster;
+      return isKnownCluster ? ok(undefined) : checkStoredPools(host, used);
     },
   };
   return ok({ notices, steps: [step] });
@@ -128,7 +128,7 @@ const staleTokenCodes = [
   'failed',
 ];
 
-async function joinWith(host: Host, token: string, waitMs: number): Promise<Result<unknown>> {
+async function joinWithToken(host: Host, token: string, waitMs: number): Promise<Result<unknown>> {
   const joined = await host.node.join(token, waitMs);
   if (joined.ok) return joined;
   if (!staleTokenCodes.includes(joined.error.code)) return joined;

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { explainMissedToken } from './missedToken.ts';
+import { explainMissingToken } from './missedToken.ts';
 import { FakeHost, hostThatIsUp, refusalOf, upPlan } from './testHost.ts';
 
 it('up notices an empty or misnamed token variable', () => {
-  expect(explainMissedToken({ HEDGEROW_TOKEN: '' })).toContain('empty');
-  expect(explainMissedToken({ HEDGEROW_TOKEN_FILE: '/a' })).toContain('HEDGEROW_TOKEN_FILE');
-  expect(explainMissedToken({ HEDGEROW_ZONE: 'a' })).toBeUndefined();
+  expect(explainMissingToken({ HEDGEROW_TOKEN: '' })).toContain('empty');
+  expect(explainMissingToken({ HEDGEROW_TOKEN_FILE: '/a' })).toContain('HEDGEROW_TOKEN_FILE');
+  expect(explainMissingToken({ HEDGEROW_ZONE: 'a' })).toBeUndefined();
 });
 
 it('up notices a token variable that sudo dropped, even through a shell', () => {
@@ -15,9 +15,9 @@ it('up notices a token variable that sudo dropped, even through a shell', () => 
     ['/proc/7/comm', 'sudo\n'],
   ]);
   const read = (path: string): string => files.get(path) ?? '';
-  expect(explainMissedToken({ SUDO_USER: 'ann' }, read)).toBeUndefined();
+  expect(explainMissingToken({ SUDO_USER: 'ann' }, read)).toBeUndefined();
   files.set('/proc/7/environ', 'A=b\0HEDGEROW_TOKEN=secret\0');
-  expect(explainMissedToken({ SUDO_USER: 'ann' }, read)).toContain('sudo -E');
+  expect(explainMissingToken({ SUDO_USER: 'ann' }, read)).toContain('sudo -E');
 });
 
 it('a token that did not reach up stops a new host from founding a cluster, and does not affect a member', async () => {

@@ -2,16 +2,19 @@
 import { textOrEmpty } from '../../../support/files.ts';
 import type { Io } from '../../io.ts';
 
-type Read = (path: string) => string;
+type ReadFile = (path: string) => string;
 
 /** How many parent processes to search for sudo. A few shells may stand between it and this process. */
-const maxAncestors = 4;
+const maxParentProcesses = 4;
 
 /**
  * Explains how a token that was meant for `up` got lost. Undefined if nothing suggests that the user wanted to join.
  * Call it only if there is no token.
  */
-export function explainMissedToken(env: Io['env'], read: Read = textOrEmpty): string | undefined {
+export function explainMissingToken(
+  env: Io['env'],
+  read: ReadFile = textOrEmpty,
+): string | undefined {
   if (env['HEDGEROW_TOKEN'] !== undefined) return 'HEDGEROW_TOKEN is set, but empty';
   const similar = Object.keys(env).find((name) => /^HEDGEROW_.*TOKEN/i.test(name));
   if (similar !== undefined) return `${similar} is set, but "up" reads only HEDGEROW_TOKEN`;
@@ -23,9 +26,9 @@ export function explainMissedToken(env: Io['env'], read: Read = textOrEmpty): st
  * True if sudo removed HEDGEROW_TOKEN from the environment. It looks only for the variable's name, because using the
  * value would bypass the policy of sudo.
  */
-function isDroppedBySudo(read: Read): boolean {
+function isDroppedBySudo(read: ReadFile): boolean {
   let pid = 'self';
-  for (let depth = 0; depth < maxAncestors; depth++) {
+  for (let depth = 0; depth < maxParentProcesses; depth++) {
     pid = /^PPid:\s*(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1] ?? '0';
     if (read(`/proc/${pid}/comm`).trim() !== 'sudo') continue;
     return read(`/proc/${pid}/environ`)

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
 import { publishedState, realKernel } from '../../../host/network/index.ts';
-import { showRows } from '../../../host/network/kernel/access.ts';
+import { readShowCommandRows } from '../../../host/network/kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../../../host/network/tunnel/device.ts';
 import { waitFor } from '../../agentCalls.ts';
 import { minWaitMs } from './forwardingWait.ts';
@@ -27,6 +27,6 @@ export async function networkMtu(
       'install',
       'The agent has not set up its tunnel in time. Repeat "hedgerow up" with a longer --timeout.',
     );
-  const mtu = mtuOf(device, await showRows<LinkRow>(realKernel, 'ip address show'));
+  const mtu = mtuOf(device, await readShowCommandRows<LinkRow>(realKernel, 'ip address show'));
   return ok(mtu < defaultMtu ? mtu : undefined);
 }

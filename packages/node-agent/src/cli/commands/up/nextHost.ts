@@ -4,24 +4,24 @@ import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../../contract/members.ts';
 import { decodeToken } from '../../../identity/token/index.ts';
 import { nameOrId } from '../../../support/text.ts';
-import { isFounder, type Roster } from '../../roster.ts';
+import { isFounder, type OutageMembers } from '../../roster.ts';
 
 /** The smallest cluster size at which ownership is replicated. `up` gives this many hosts the operator role. */
 export const minSafeClusterSize = 3;
 
 /** The join token that `up` prints for the next host. */
-export interface NextHost {
+export interface NextHostToken {
   readonly token?: string;
   readonly admitsOperator?: boolean;
 }
 
 /** The role that a token grants, and how many hosts may join with it if that is limited. */
-export interface TokenTerms {
+export interface TokenRoleAndUses {
   readonly role: 'operator' | 'member';
   readonly uses?: number;
 }
 
-interface TokenChoice {
+interface TokenChoiceInputs {
   /** True for `--json`, because scripts use one token for several hosts. */
   readonly isForScript: boolean;
   /** The token with which this host joined, if `up` may print it. */
@@ -29,7 +29,7 @@ interface TokenChoice {
 }
 
 /** Returns the operators that answer. */
-export function runningOperators({ members, unreachable }: Roster): readonly MemberReport[] {
+export function runningOperators({ members, unreachable }: OutageMembers): readonly MemberReport[] {
   return members.filter((each) => each.role === 'operator' && !unreachable.includes(each));
 }
 
@@ -38,15 +38,18 @@ export function runningOperators({ members, unreachable }: Roster): readonly Mem
  * history is spent. Only the founder creates and accepts tokens that admit operators. While the founder runs, the
  * second host can therefore only pass on the token with which it joined.
  */
-export async function nextToken(
-  roster: Roster,
-  obtainToken: (terms: TokenTerms) => Promise<Result<string>>,
-  choice: TokenChoice,
-): Promise<NextHost> {
+export async function chooseNextHostToken(
+  roster: OutageMembers,
+  obtainToken: (terms: TokenRoleAndUses) => Promise<Result<string>>,
+  choice: TokenChoiceInputs,
+): Promise<NextHostToken> {
   const operators = runningOperators(roster);
-  const missing = minSafeClusterSize - operators.length;
-  if (missing > 0 && operators.some(isFounder)) {
-    const token = await obtainToken({ role: 'operator', uses: choice.isForScript ? missing : 1 });
+  const missingOperatorCount = minSafeClusterSize - operators.length;
+  if (missingOperatorCount > 0 && operators.some(isFounder)) {
+    const token = await obtainToken({
+      role: 'operator',
+      uses: choice.isForScript ? missingOperatorCount : 1,
+    });
     if (token.ok) return { token: token.value, admitsOperator: true };
     if (roster.members.length < minSafeClusterSize) return reuseOwnToken(choice);
   }
@@ -57,7 +60,7 @@ export async function nextToken(
 }
 
 /** Returns the second host's own token, if it can admit the third operator. */
-function reuseOwnToken({ ownJoinToken = '', isForScript }: TokenChoice): NextHost {
+function reuseOwnToken({ ownJoinToken = '', isForScript }: TokenChoiceInputs): NextHostToken {
   const decoded = decodeToken(ownJoinToken);
   if (!decoded.ok || decoded.value.invitation.role !== 'operator') return {};
   const usesLeft = (decoded.value.invitation.uses?.max ?? Infinity) - 1;
@@ -66,7 +69,7 @@ function reuseOwnToken({ ownJoinToken = '', isForScript }: TokenChoice): NextHos
 }
 
 /** Such as ", within 24 h". Empty if this host's clock leaves the token less than half an hour. */
-function deadlineText(token: string): string {
+function tokenDeadlineText(token: string): string {
   const decoded = decodeToken(token);
   const hours = decoded.ok
     ? Math.round((decoded.value.invitation.expiresAtMs - Date.now()) / 3_600_000)
@@ -79,8 +82,8 @@ function deadlineText(token: string): string {
  * of `up` that the new host needs too.
  */
 export function nextHostLines(
-  roster: Roster,
-  { token, admitsOperator }: NextHost,
+  roster: OutageMembers,
+  { token, admitsOperator }: NextHostToken,
   flags: readonly string[],
 ): readonly string[] {
   const operators = runningOperators(roster);
@@ -88,7 +91,7 @@ export function nextHostLines(
   if (token !== undefined) {
     const promotionAdvice = `Such a host needs authority.key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
     return [
-      `On the next host${deadlineText(token)} (this line works once; keep it secret):`,
+      `On the next host${tokenDeadlineText(token)} (this line works once; keep it secret):`,
       `  hedgerow up ${[...flags, token].join(' ')}`,
       ...(needsOperators && !admitsOperator ? [promotionAdvice] : []),
     ];

@@ -5,11 +5,11 @@ import { parseDuration } from '@hedgerow/core/pool';
 type Options = Readonly<Record<string, unknown>>;
 
 /** The sentence with which `up --dry-run` announces that it turns on offline blocks. */
-export const offlineText =
+export const offlineBlocksNotice =
   'With pinned offline blocks, this host starts its containers even if it boots alone, except those in small pools or with fixed addresses outside these blocks. "--offline-blocks 0" turns offline blocks off';
 
 /** The options that `up` adds on a new host: pinned offline blocks, as far as the given options leave that open. */
-export function offlineDefaults(options: Options): Options {
+export function offlineBlockDefaults(options: Options): Options {
   if (!suitsOfflineBlocks(options)) return {};
   return {
     ...(!('offline-blocks' in options) && { 'offline-blocks': 'auto' }),

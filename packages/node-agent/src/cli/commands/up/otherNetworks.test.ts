@@ -69,17 +69,20 @@ it.each([
   ['24.0.9', false],
   ['26.1.5', true],
   ['29.1.0', false],
-])('up reconnects stopped containers to its network with their settings, on Docker %s', async (version, losesMac) => {
-  const host = await hostThatIsUp();
-  const changes = withStoppedContainers(host, version);
-  const [docker] = await gatherRuntimes(host, host.state.pools);
-  expect(docker?.disconnected).toEqual(['broken', 'db']);
-  must(await up(host));
-  const EndpointConfig = { ...settings, MacAddress: mac };
-  expect(changes).toEqual([['/networks/hedgerow/connect', { Container: 'db', EndpointConfig }]]);
-  expect(host.err.join()).toContain('cannot reconnect the stopped container broken');
-  expect(host.err.join().includes(`drops the MAC address ${mac}`)).toBe(losesMac);
-});
+])(
+  'up reconnects stopped containers to its network with their settings, on Docker %s',
+  async (version, losesMac) => {
+    const host = await hostThatIsUp();
+    const changes = withStoppedContainers(host, version);
+    const [docker] = await gatherRuntimes(host, host.state.pools);
+    expect(docker?.disconnected).toEqual(['broken', 'db']);
+    must(await up(host));
+    const EndpointConfig = { ...settings, MacAddress: mac };
+    expect(changes).toEqual([['/networks/hedgerow/connect', { Container: 'db', EndpointConfig }]]);
+    expect(host.err.join()).toContain('cannot reconnect the stopped container broken');
+    expect(host.err.join().includes(`drops the MAC address ${mac}`)).toBe(losesMac);
+  },
+);
 
 const [formerId, currentId] = ['a'.repeat(64), 'b'.repeat(64)];
 const current = { Id: currentId, ...bridge('hedgerow', '10.1.0.0/16') };

@@ -13,7 +13,7 @@ import { runProgram } from '../../../support/programs.ts';
 import { isSocketListening } from '../../../support/sockets.ts';
 import { readFileConfig } from '../../config/load.ts';
 import { installFile } from '../../installFile.ts';
-import { type Content, type Host, searchPath } from '../../system/host.ts';
+import { type FileContent, type Host, searchPath } from '../../system/host.ts';
 import { bundledProgramPath } from '../install.ts';
 import type { CallerContext } from '../types.ts';
 import { watchAgent } from './agentWatch.ts';
@@ -65,13 +65,13 @@ async function exec(
   return refuse('install', `"${program} ${args.join(' ')}" failed: ${why}`);
 }
 
-function contentAt(path: string): Content | undefined {
+function contentAt(path: string): FileContent | undefined {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return undefined;
   return stat.isSymbolicLink() ? { link: readlinkSync(path) } : textOrEmpty(path);
 }
 
-function write(path: string, content: Content): Result<void> {
+function write(path: string, content: FileContent): Result<void> {
   mkdirDurably(dirname(path), 0o755);
   if (typeof content === 'string') return installFile(path, Buffer.from(content), 0o644);
   symlinkDurably(content.link, path);

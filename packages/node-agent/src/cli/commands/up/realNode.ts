@@ -8,11 +8,11 @@ import { authorityKeyPath, findStoredMember, liveHolders } from '../../../agent/
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { removeClaims } from '../../../host/dns/claimsFile.ts';
 import { removeCopies } from '../../../host/dns/copiesFile.ts';
-import { clearKernel, OwnForwarding } from '../../../host/network/index.ts';
+import { AgentEnabledForwarding, clearKernel } from '../../../host/network/index.ts';
 import { readBootId } from '../../../rundir/index.ts';
 import {
   archiveDamagedState,
-  checkUnused,
+  checkStateDirUnused,
   damagedState,
   moveState,
   openState,
@@ -24,11 +24,11 @@ import { type OnWait, retryAcrossRestart } from '../../agentCalls.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
 import { readRunDirPools } from '../../doctor/gatherHost.ts';
-import { earlierCluster } from '../../earlierCluster.ts';
+import { earlierClusterId } from '../../earlierCluster.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
 import { removalAlarmCode, waitUntilReady } from '../../readiness.ts';
 import { reconnectWithToken } from '../../reconnect.ts';
-import type { LocalNode, Member } from '../../system/host.ts';
+import type { LocalMember, LocalNode } from '../../system/host.ts';
 import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
 import { joinIfNeeded, localMembership } from '../join.ts';
@@ -56,11 +56,11 @@ export function realNode(
     lastMember: () => withRetry(() => lastMember(config)),
     damagedMember() {
       const damaged = damagedState(state);
-      return damaged && { member: damaged.member, network: earlierCluster(run) ?? '' };
+      return damaged && { member: damaged.member, network: earlierClusterId(run) ?? '' };
     },
-    hasState: () => !checkUnused(state).ok,
-    hasRunSinceBoot: () => earlierCluster(run) !== undefined,
-    lastCluster: () => earlierCluster(run) || undefined,
+    hasState: () => !checkStateDirUnused(state).ok,
+    hasRunSinceBoot: () => earlierClusterId(run) !== undefined,
+    lastCluster: () => earlierClusterId(run) || undefined,
     isRunning: () => isSocketListening(apiSocketPath(run)),
     async agentVersion() {
       const status = await callAgent(run, 'GET /v1/status');
@@ -78,7 +78,7 @@ export function realNode(
     },
     mustEncrypt: () => mustEncrypt(run),
     checkMembersCanEncrypt: () => checkMembersCanEncrypt(run),
-    durableCount: () => durableCount(run),
+    durableCount: () => countDurableAddresses(run),
     async keepsDurable() {
       const report = await callAgent(run, 'GET /v1/leave');
       return report.ok && report.value.keepsDurable === true;
@@ -100,9 +100,9 @@ export function realNode(
     waitForForwarding: () => waitForForwarding(run, timeoutMs),
     networkMtu: () => withRetry(() => networkMtu(run, timeoutMs)),
     removeRouting: (cluster) =>
-      clearKernel(cluster, readRunDirPools(run), new OwnForwarding(run, readBootId())),
+      clearKernel(cluster, readRunDirPools(run), new AgentEnabledForwarding(run, readBootId())),
     removeRunDirectory: () => removeDurably(run, { recursive: true }),
-    archive: (directory) => archive(config, directory),
+    archive: (directory) => archiveNodeState(config, directory),
   };
 }
 
@@ -112,7 +112,7 @@ async function mustEncrypt(run: string): Promise<boolean> {
   return !encrypted && inOtherMode.length > 0;
 }
 
-async function lastMember({ state, run }: Config): Promise<Result<Member | undefined>> {
+async function lastMember({ state, run }: Config): Promise<Result<LocalMember | undefined>> {
   const node = await callAgent(run, 'GET /v1/status');
   if (!node.ok) return findStoredMember({ stateDir: state, runDir: run, replaceableEnds: [] });
   return ok({ ...node.value, end: removalAlarmCode(node.value) });
@@ -137,7 +137,7 @@ async function containerNames(runDir: string): Promise<readonly string[]> {
  * Removes the run directory, and moves the keys and state into `directory`. The state moves last, so that after an
  * interruption the next `down` still finds the member and repeats this step.
  */
-function archive({ run, state }: Config, directory: string): Result<unknown> {
+function archiveNodeState({ run, state }: Config, directory: string): Result<unknown> {
   removeDurably(run, { recursive: true });
   removeClaims(state);
   removeCopies(state);
@@ -155,7 +155,7 @@ function archive({ run, state }: Config, directory: string): Result<unknown> {
  * Counts the durable addresses that this node must pass on or release when it leaves. Addresses of `durable=only` pools
  * count only if it is the last member.
  */
-async function durableCount(run: string): Promise<number> {
+async function countDurableAddresses(run: string): Promise<number> {
   const [all, status] = await Promise.all([
     callAgent(run, 'GET /v1/durable'),
     callAgent(run, 'GET /v1/status'),

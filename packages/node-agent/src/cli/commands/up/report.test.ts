@@ -10,7 +10,7 @@ import type { AgentHandle } from '../../../api/index.ts';
 import { startApi } from '../../../api/server.ts';
 import { removalStep } from '../../../api/testAgent.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
-import { type Finding, fault } from '../../doctor/findings.ts';
+import { type Finding, faultFinding } from '../../doctor/findings.ts';
 import type { CallerContext } from '../types.ts';
 import { explainFailure, printClosingLines } from './report.ts';
 import type { UpRequest } from './request.ts';
@@ -158,8 +158,8 @@ it('up does not suggest down --force during an outage', async () => {
 function outage(...more: readonly Finding[]): Partial<Diagnosis> {
   const context = { nameOf: String, isOperator: true, holdDownMs: 1000 };
   const findings = [
-    fault('peer', 'isolated', {}),
-    fault('peer', 'unreachable', { target: 'alder', detail: 'no answer' }),
+    faultFinding('peer', 'isolated', {}),
+    faultFinding('peer', 'unreachable', { target: 'alder', detail: 'no answer' }),
     ...more,
   ];
   return {
@@ -179,7 +179,7 @@ it('up reports a dead host once, and keeps the whole diagnosis in JSON', async (
 });
 
 it('beside a dead host, up still prints another problem and the recovery steps that it refers to', async () => {
-  const diagnosis = outage(fault('no-allocation', 'no-block', { hasPlan: true }));
+  const diagnosis = outage(faultFinding('no-allocation', 'no-block', { hasPlan: true }));
   expect(await printed(await serve({ dead: 'alder' }), 'member', {}, 1, diagnosis)).toMatch(
     /doctor: 1 problem\n.*steps below.*\nrecovery steps\n/s,
   );

@@ -11,15 +11,15 @@ import {
   scriptFile,
   scriptState,
 } from '../../../host/network/index.ts';
-import { isCausedByOutage, isUnanswered } from '../../../support/outage.ts';
+import { isCausedByOutage, isUnansweredDial } from '../../../support/outage.ts';
 import { formatList, nameOrId, plural } from '../../../support/text.ts';
 import { retryAcrossRestart, waitFor } from '../../agentCalls.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
 import { runbookPath } from '../../manual.ts';
-import { alreadyPrinted, printResult } from '../../output.ts';
-import { isFounder, type Roster, readRoster } from '../../roster.ts';
+import { alreadyPrintedCode, printResult } from '../../output.ts';
+import { isFounder, type OutageMembers, readRoster } from '../../roster.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { CallerContext, CommandContext } from '../types.ts';
@@ -28,10 +28,10 @@ import { liveMapLines } from './liveMap.ts';
 import { lostHostAdvice, withoutLostHosts } from './lostHosts.ts';
 import { shortClusterId } from './membership.ts';
 import {
+  chooseNextHostToken,
   minSafeClusterSize,
-  type NextHost,
+  type NextHostToken,
   nextHostLines,
-  nextToken,
   runningOperators,
 } from './nextHost.ts';
 import { hostToDiagnose } from './realHost.ts';
@@ -47,7 +47,7 @@ const hiddenTokenNote =
 /** How long the final report of `up` waits for an agent that restarts, in milliseconds. */
 const restartTimeoutMs = 60_000;
 
-/** Prints the final report of `up`. Fails if `diagnosis` finds a problem, or if no runtime got a network. */
+/** Prints the final report of `up`. Fails if `doctor` finds a problem, or if no runtime got a network. */
 export async function printUpReport(
   context: CommandContext,
   facts: UpFacts,
@@ -78,8 +78,8 @@ export async function printClosingLines(
   const read = await retryAcrossRestart(() => readRoster(config.run), restartTimeoutMs);
   if (!read.ok) return read;
   const roster = read.value;
-  const next = await tokenToShow(caller, roster, request);
-  const lost = await lostHostAdvice(caller, roster);
+  const nextHostToken = await tokenToShow(caller, roster, request);
+  const lostAdvice = await lostHostAdvice(caller, roster);
   const { member, network, routes } = roster.status;
   const flags = [
     ...(routes === defaultUpMode.name ? [] : [`--routes ${routes}`]),
@@ -90,13 +90,13 @@ export async function printClosingLines(
   const todo = remainingSetupSteps(roster, await storedKeyPath(caller));
   const entryOutcome = request.token ? 'joined' : 'founded';
   const outcome = membership.state === 'member' ? 'remained' : entryOutcome;
-  const hasLostHosts = lost.lines.length > 0;
+  const hasLostHosts = lostAdvice.lines.length > 0;
   const resilienceAdvice = `To prepare for the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
   const lines = [
     doctorParagraph(diagnosis, hasLostHosts, io),
     clusterText(outcome, roster),
     isReady
-      ? await upText(config.run, roster.status)
+      ? await hostIsUpText(config.run, roster.status)
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
     ...emptyPoolLines(roster.status),
     ...liveMapLines(config, roster.status, request.hidesToken),
@@ -104,9 +104,9 @@ export async function printClosingLines(
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
-    ...(hasLostHosts ? lost.lines : [resilienceAdvice]),
+    ...(hasLostHosts ? lostAdvice.lines : [resilienceAdvice]),
     '',
-    ...nextHostLines(roster, next, flags),
+    ...nextHostLines(roster, nextHostToken, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
     ...(isReady && existsSync(dnsProbePath(config.run)) ? dnsNotes() : []),
@@ -117,14 +117,14 @@ export async function printClosingLines(
     network,
     outcome,
     hosts,
-    token: next.token,
-    forget: lost.commands,
+    token: nextHostToken.token,
+    forget: lostAdvice.commands,
     todo,
     examples,
     doctor: diagnosis,
   };
   const printed = printResult(caller, result, () => lines.join('\n'));
-  return isReady ? printed : refuse(alreadyPrinted, 'the host is not ready');
+  return isReady ? printed : refuse(alreadyPrintedCode, 'the host is not ready');
 }
 
 /**
@@ -149,10 +149,10 @@ export async function explainFailure(
 
 function waitsOnlyForHosts({ state, alarms, waiting }: Status): boolean {
   if (state !== 'joining' || alarms.length > 0) return false;
-  return waiting.every((each) => isUnanswered(each) || isCausedByOutage(each));
+  return waiting.every((each) => isUnansweredDial(each) || isCausedByOutage(each));
 }
 
-/** The findings of `diagnosis`. Empty if the lines about lost hosts cover them all. */
+/** The findings of `doctor`. Empty if the lines about lost hosts cover them all. */
 function doctorParagraph(
   diagnosis: Diagnosis,
   hasLostHosts: boolean,
@@ -163,7 +163,7 @@ function doctorParagraph(
   return `\ndoctor: ${doctorText(shown, io)}\n`;
 }
 
-async function upText(runDir: string, { pools }: Status): Promise<string> {
+async function hostIsUpText(runDir: string, { pools }: Status): Promise<string> {
   const known = await callAgent(runDir, 'GET /v1/pools');
   const chosen = networkPools(known.ok ? known.value : []);
   const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
@@ -188,7 +188,7 @@ function emptyPoolLines({ pools }: Status): readonly string[] {
 
 function clusterText(
   outcome: 'founded' | 'joined' | 'remained',
-  { status, members, unreachable }: Roster,
+  { status, members, unreachable }: OutageMembers,
 ): string {
   const others = members
     .filter(({ member }) => member !== status.member)
@@ -206,12 +206,12 @@ function clusterText(
  */
 async function tokenToShow(
   { config }: CallerContext,
-  roster: Roster,
+  roster: OutageMembers,
   { token, hidesToken }: Pick<UpRequest, 'token' | 'hidesToken'>,
-): Promise<NextHost> {
+): Promise<NextHostToken> {
   if (hidesToken && !config.json) return {};
   const ownJoinToken = hidesToken ? undefined : token?.text;
-  return nextToken(roster, (terms) => reuseOrCreateToken(config, terms), {
+  return chooseNextHostToken(roster, (terms) => reuseOrCreateToken(config, terms), {
     isForScript: config.json,
     ownJoinToken,
   });
@@ -242,7 +242,10 @@ async function runDoctor(
   return ok(diagnoseSetUp(facts, hasAgentRun));
 }
 
-function remainingSetupSteps({ members }: Roster, key: string | undefined): readonly string[] {
+function remainingSetupSteps(
+  { members }: OutageMembers,
+  key: string | undefined,
+): readonly string[] {
   const todo: string[] = [];
   const operators = members.filter(({ role }) => role === 'operator');
   if (members.length < minSafeClusterSize)

@@ -9,7 +9,7 @@ import type { Io } from '../../io.ts';
 import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
 import { optionValues } from '../../options.ts';
 import type { CommandContext } from '../types.ts';
-import { explainMissedToken } from './missedToken.ts';
+import { explainMissingToken } from './missedToken.ts';
 
 /** The flags that `up` and `down` share. */
 interface CommonFlags {
@@ -43,7 +43,7 @@ export interface DownRequest {
   readonly force?: boolean;
 }
 
-const skippable = ['docker', 'podman', 'containerd', 'nomad'];
+const skippableRuntimes = ['docker', 'podman', 'containerd', 'nomad'];
 
 /**
  * Reads the flags that `up` and `down` share, and checks that the command may manage this host. Codes: `usage`,
@@ -58,7 +58,7 @@ export function readCommonFlags(context: CommandContext): Result<CommonFlags> {
   } = context.command.opts<Partial<CommonFlags> & { timeout: string }>();
   if (parseDuration(timeout) === undefined) return badTimeout(timeout);
   const skip = lists.flatMap((names) => names.toLowerCase().split(','));
-  const unknown = skip.find((name) => !skippable.includes(name));
+  const unknown = skip.find((name) => !skippableRuntimes.includes(name));
   if (unknown !== undefined)
     return refuse('usage', `--skip takes docker, podman, containerd or nomad, not "${unknown}".`);
   const pathCheck = checkRootAndPaths(context);
@@ -84,7 +84,7 @@ export async function readUpRequest({
     command.args.length > 0 ||
     'tokenFile' in command.opts() ||
     tokenInEnvironment(io) !== undefined;
-  if (!hasToken) return ok({ ...request, missedToken: explainMissedToken(io.env) });
+  if (!hasToken) return ok({ ...request, missedToken: explainMissingToken(io.env) });
   const text = await readTokenInput(command, io);
   if (!text.ok) return text;
   const token = decodeToken(text.value);

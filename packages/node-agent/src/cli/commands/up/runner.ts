@@ -43,18 +43,18 @@ export async function runPlan(
   if (steps.length === 0) return ok('empty');
   const print = json ? io.err : io.out;
   if (dryRun) {
-    const plan = steps.map(fullText);
+    const plan = steps.map(fullStepText);
     print(planText(plan));
     io.out(json ? JSON.stringify({ plan }, undefined, 2) : 'Nothing was changed.');
     return ok('dry-run');
   }
   if (mustConfirm) {
-    print(planText(steps.map(shortText)));
+    print(planText(steps.map(shortStepText)));
     const confirmed = await confirm(io, 'yes');
     if (!confirmed.ok) return confirmed;
   }
   for (const [at, step] of steps.entries()) {
-    print(`Step ${at + 1} of ${steps.length}: ${mustConfirm ? step.title : shortText(step)}`);
+    print(`Step ${at + 1} of ${steps.length}: ${mustConfirm ? step.title : shortStepText(step)}`);
     const done = await runStep(host, step);
     if (!done.ok) return done;
   }
@@ -65,13 +65,13 @@ function planText(lines: readonly string[]): string {
   return ['Plan:', ...lines.map((line, at) => `  ${at + 1}. ${line}`)].join('\n');
 }
 
-function shortText({ title, detail = '' }: Step): string {
+function shortStepText({ title, detail = '' }: Step): string {
   return `${title}${detail}`;
 }
 
 /** Describes a step as a dry run prints it. */
-export function fullText(step: Step): string {
-  return `${shortText(step)}${step.explanation ?? ''}`;
+export function fullStepText(step: Step): string {
+  return `${shortStepText(step)}${step.explanation ?? ''}`;
 }
 
 /** Runs one step, and turns a failed system call into a refusal. Any other exception is a bug. */

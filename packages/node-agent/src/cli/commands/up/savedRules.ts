@@ -1,11 +1,11 @@
 /** Warns of the rules that `down` cannot remove, because the user has saved them in a file. */
-import { tunnelDevice } from '../../../host/network/index.ts';
+import { tunnelDeviceName } from '../../../host/network/index.ts';
 import { rulesetsWithPrefix } from '../../doctor/firewall/savedRuleset.ts';
 import type { Host } from '../../system/host.ts';
 
 /** Names each saved ruleset that has this cluster's rules. */
 export function warnOfSavedRules(host: Host, cluster: string): void {
-  for (const path of rulesetsWithPrefix(host, tunnelDevice(cluster)))
+  for (const path of rulesetsWithPrefix(host, tunnelDeviceName(cluster)))
     host.notify(
       `warning: ${path} has a copy of Hedgerow's firewall rules, which would return at the next boot. Save your ruleset to that file again.`,
     );

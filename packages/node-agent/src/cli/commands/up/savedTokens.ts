@@ -10,7 +10,7 @@ import { type DecodedToken, decodeToken, encodeToken } from '../../../identity/t
 import { removeDurably, writeDurably } from '../../../support/disk.ts';
 import { textOrEmpty } from '../../../support/files.ts';
 import type { Config } from '../../config/index.ts';
-import type { TokenTerms } from './nextHost.ts';
+import type { TokenRoleAndUses } from './nextHost.ts';
 
 /** A token with less time left is not printed again: 12 hours, half of its lifetime. */
 const minLifetimeMs = 12 * 3_600_000;
@@ -23,19 +23,19 @@ interface UsableToken extends DecodedToken {
 /** Returns a kept token that has exactly these terms left, or else a new one. Fails like `POST /v1/tokens`. */
 export async function reuseOrCreateToken(
   { run, state }: Pick<Config, 'run' | 'state'>,
-  terms: TokenTerms,
+  terms: TokenRoleAndUses,
 ): Promise<Result<string>> {
   const reports = await callAgent(run, 'GET /v1/tokens');
   if (!reports.ok) return reports;
-  const open = readUsableTokens(state, reports.value);
-  const reusable = open.find((token) => isReusable(token, terms, Date.now()));
+  const usableTokens = readUsableTokens(state, reports.value);
+  const reusable = usableTokens.find((token) => isReusable(token, terms, Date.now()));
   const created = await callAgent(
     run,
     'POST /v1/tokens',
-    reusable ? reprintRequest(reusable) : terms,
+    reusable ? sameInvitationRequest(reusable) : terms,
   );
   if (!created.ok) return created;
-  if (!reusable) saveTokens(state, [...open.map(encodeToken), created.value.token]);
+  if (!reusable) saveTokens(state, [...usableTokens.map(encodeToken), created.value.token]);
   return ok(created.value.token);
 }
 
@@ -65,7 +65,7 @@ function readUsableTokens(
 
 function isReusable(
   { invitation, usesLeft }: UsableToken,
-  terms: TokenTerms,
+  terms: TokenRoleAndUses,
   nowMs: number,
 ): boolean {
   const { role, madeAtMs, expiresAtMs } = invitation;
@@ -74,7 +74,7 @@ function isReusable(
 }
 
 /** Asks for the same invitation with the agent's current addresses and pre-shared key, which may have changed. */
-function reprintRequest({ signed, bearer }: DecodedToken): TokenRequest {
+function sameInvitationRequest({ signed, bearer }: DecodedToken): TokenRequest {
   const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
   return { prepared: { signed: base64(signed), ...(bearer && { bearer: base64(bearer) }) } };
 }

@@ -13,7 +13,7 @@ import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/p
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { isUserFile, writeOwnFiles } from '../../system/ownFiles.ts';
-import { offlineDefaults, offlineText } from './offlineBlocks.ts';
+import { offlineBlockDefaults, offlineBlocksNotice } from './offlineBlocks.ts';
 import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
 
@@ -61,7 +61,7 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
  * This step makes the agent manage forwarding if `up` cannot store the option `forwarding`, because the user edited
  * up.yaml. It writes an empty firewall script. The option then defaults to on, as after an upgrade from release 0.2.0.
  */
-const emptyScriptStep: Step = {
+const forwardingViaScriptStep: Step = {
   title: `Write ${scriptFile}`,
   detail: `, which asks the agent for forwarding, because you edited ${upConfigFile}`,
   run: (host) =>
@@ -75,7 +75,7 @@ const emptyScriptStep: Step = {
 /** Returns the steps that store the agent's options in up.yaml. There are none if the stored options are current. */
 export function settingsSteps(settings: Settings, facts: SettingsFacts): readonly Step[] {
   const isForwardingUnset = !('forwarding' in { ...settings, ...facts.userOptions });
-  if (isForwardingUnset && facts.script === 'absent') return [emptyScriptStep];
+  if (isForwardingUnset && facts.script === 'absent') return [forwardingViaScriptStep];
   const text = settingsText(settings);
   if (facts.upFileText === text || facts.isEdited) return [];
   const values = Object.entries(settings).map(([key, value]) => `${key}: ${value}`);
@@ -83,7 +83,7 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
   return [
     {
       title: `Write the agent's options to ${upConfigFile}`,
-      explanation: ` (${values.join(', ') || 'none'})${enablesPinning ? `. ${offlineText}` : ''}`,
+      explanation: ` (${values.join(', ') || 'none'})${enablesPinning ? `. ${offlineBlocksNotice}` : ''}`,
       run: (host) => storeSettings(host, settings),
     },
   ];
@@ -133,7 +133,10 @@ export function mergeSettings(
     }
     settings[sameAs] = value;
   }
-  return ok({ ...settings, ...(isNewHost && offlineDefaults({ ...settings, ...userOptions })) });
+  return ok({
+    ...settings,
+    ...(isNewHost && offlineBlockDefaults({ ...settings, ...userOptions })),
+  });
 }
 
 /** Returns the text of up.yaml. The same options give the same text, whether they came from flags or from the file. */

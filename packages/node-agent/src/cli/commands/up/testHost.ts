@@ -9,16 +9,16 @@ import { version } from '../../../support/version.ts';
 import { parseConfigFile } from '../../config/load.ts';
 import { upConfigFile, upDoneFile } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
-import type { Content, Host, LocalNode, Member } from '../../system/host.ts';
+import type { FileContent, Host, LocalMember, LocalNode } from '../../system/host.ts';
 import { writeOwnFiles } from '../../system/ownFiles.ts';
 import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import type { DownRequest, UpRequest } from './request.ts';
-import { fullText, type Plan, type RunOptions, runPlan } from './runner.ts';
+import { fullStepText, type Plan, type RunOptions, runPlan } from './runner.ts';
 import { planUp } from './upPlan.ts';
 
-const member = { member: 'member-12345678', network: 'cluster-a' } as Member;
+const member = { member: 'member-12345678', network: 'cluster-a' } as LocalMember;
 const done = ok('');
 const agentDown = refuse('agent-down', 'No agent answers.');
 
@@ -27,7 +27,7 @@ export const token = { text: 'secret', cluster: 'cluster-a' };
 
 /** The state of a fake host that persists from one command to the next. */
 class State {
-  files = new Map<string, Content>([
+  files = new Map<string, FileContent>([
     ['/run/systemd/system', ''],
     ['/usr/lib/systemd/system/hedgerow.service', ''],
     ...['loopback', 'ptp', 'portmap'].map((name) => [`/usr/lib/cni/${name}`, ''] as const),
@@ -45,7 +45,7 @@ class State {
   routes: object[] = [];
   containers: string[] = [];
   stopped: Record<'docker' | 'podman', string[]> = { docker: [], podman: [] };
-  member: Member | undefined;
+  member: LocalMember | undefined;
   pools: readonly Pool[] = [];
   peers = 0;
   durable = 0;
@@ -145,7 +145,7 @@ export class FakeHost implements Host {
     return typeof content === 'string' ? content : this.read(content.link);
   }
 
-  write(path: string, content: Content): Result<void> {
+  write(path: string, content: FileContent): Result<void> {
     this.change();
     this.state.files.set(path, content);
     return ok(undefined);
@@ -307,7 +307,7 @@ export async function hostWithScript(): Promise<FakeHost> {
 
 /** The steps as a dry run prints them. */
 export function linesOf(plan: Result<Plan>): readonly string[] {
-  return must(plan).steps.map(fullText);
+  return must(plan).steps.map(fullStepText);
 }
 
 /** The code and message of a refusal. */

@@ -5,9 +5,9 @@ import { checkModules } from '../../system/kernelModules.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
-import { agentStep } from './agentStep.ts';
+import { startAgentStep } from './agentStep.ts';
 import { planDns } from './dns.ts';
-import { encryptionNotices, withEncryptionAdoption } from './encryption.ts';
+import { encryptionNotices, withEncryptionIfRequired } from './encryption.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
 import { planMembership, stillMemberText } from './membership.ts';
@@ -38,22 +38,22 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
     ...foreignRanges(request, facts),
   ]);
   if (!membership.ok) return membership;
-  const usable = runtimes.filter(({ obstacle }) => obstacle === undefined);
+  const usableRuntimes = runtimes.filter(({ obstacle }) => obstacle === undefined);
   const dns = planDns(settings.value, facts);
-  const start = agentStep(facts.hasService, usable, dns.isOn);
+  const start = startAgentStep(facts.hasService, usableRuntimes, dns.isOn);
   return ok({
     notices: [
       ...membership.value.notices,
-      ...warnings(facts),
+      ...setupWarnings(facts),
       ...dns.notices,
       ...encryptionNotices(request, facts),
     ],
     steps: [
       ...membership.value.steps,
       ...settingsSteps(dns.settings, facts.settings),
-      withEncryptionAdoption(start, dns.settings, request, facts),
+      withEncryptionIfRequired(start, dns.settings, request, facts),
       ...dns.steps,
-      ...networkSteps(usable, usedRanges, dns.isOn),
+      ...networkSteps(usableRuntimes, usedRanges, dns.isOn),
       forwardingStep(forwardingOption, facts.settings),
     ],
   });
@@ -72,7 +72,7 @@ function foreignRanges(
   return hostRanges.filter(({ device }) => device === undefined || !ownBridges.has(device));
 }
 
-function warnings({ cni, runtimes }: UpFacts): readonly string[] {
+function setupWarnings({ cni, runtimes }: UpFacts): readonly string[] {
   return [
     ...cni.unreadable.map(
       ({ path, why }) =>
@@ -105,8 +105,8 @@ function networkSteps(
         const usable = checkExistingNetworks(host, runtimes, all.value);
         if (!usable.ok) return usable;
       }
-      const free = checkNoOverlap(pools.value, usedRanges, stillMemberText);
-      if (!free.ok) return free;
+      const overlapCheck = checkNoOverlap(pools.value, usedRanges, stillMemberText);
+      if (!overlapCheck.ok) return overlapCheck;
       if (at === 0 && host.isInstalled('firewall-cmd')) {
         // Let the agent finish with firewalld, which the runtimes also change when they create a network.
         const written = await host.node.waitForForwarding();

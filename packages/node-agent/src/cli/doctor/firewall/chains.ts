@@ -8,10 +8,12 @@ import { withPrefixLength } from '../../../support/addresses.ts';
 /**
  * Whether a firewall condition holds for all, none or some of the packets that open a connection between containers.
  */
-export type Match = 'yes' | 'no' | 'maybe';
+export type ConditionMatch = 'yes' | 'no' | 'maybe';
 
 /** A test of the source or destination address, or a condition that does not depend on the pool. */
-export type Condition = Match | { readonly prefixes: readonly string[]; readonly not: boolean };
+export type Condition =
+  | ConditionMatch
+  | { readonly prefixes: readonly string[]; readonly not: boolean };
 
 /** A firewall rule that can decide what happens to a packet. Other rules, such as those that only log, are left out. */
 export interface Rule {
@@ -41,7 +43,7 @@ export interface ForwardChain {
 }
 
 /** These documentation addresses stand for machines outside the pools in a prediction. No packet is sent to them. */
-export const outsidePrefix: Readonly<Record<4 | 6, Prefix>> = {
+export const sampleOutsideAddress: Readonly<Record<4 | 6, Prefix>> = {
   4: prefixOf('203.0.113.255/32'),
   6: prefixOf('2001:db8:ffff::/128'),
 };
@@ -54,30 +56,30 @@ export function predictVerdict(
   chain: ForwardChain,
   pool: Prefix,
 ): 'accepted' | 'doubtful' | 'dropped' {
-  const outcomeCache = new Map<string, ReadonlySet<Outcome>>();
-  const enterChain = (name = ''): ReadonlySet<Outcome> => {
+  const outcomeCache = new Map<string, ReadonlySet<ChainOutcome>>();
+  const enterChain = (name = ''): ReadonlySet<ChainOutcome> => {
     const found =
-      outcomeCache.get(name) ?? outcomesOf(chain.chains.get(name) ?? [], pool, enterChain);
+      outcomeCache.get(name) ?? possibleOutcomes(chain.chains.get(name) ?? [], pool, enterChain);
     outcomeCache.set(name, found);
     return found;
   };
-  const outcomes = [...outcomesOf(chain.rules, pool, enterChain)];
+  const outcomes = [...possibleOutcomes(chain.rules, pool, enterChain)];
   const verdicts = new Set(outcomes.map((one) => (one === 'return' ? chain.policy : one)));
   if (!verdicts.has('drop')) return 'accepted';
   return verdicts.has('accept') ? 'doubtful' : 'dropped';
 }
 
-type Outcome = 'accept' | 'drop' | 'return';
+type ChainOutcome = 'accept' | 'drop' | 'return';
 
 /**
  * Lists what a chain may do with a packet, following its jumps. The recursion ends, because the kernel refuses loops.
  */
-function outcomesOf(
+function possibleOutcomes(
   rules: readonly Rule[],
   pool: Prefix,
-  enterChain: (name?: string) => ReadonlySet<Outcome>,
-): ReadonlySet<Outcome> {
-  const found = new Set<Outcome>();
+  enterChain: (name?: string) => ReadonlySet<ChainOutcome>,
+): ReadonlySet<ChainOutcome> {
+  const found = new Set<ChainOutcome>();
   for (const { conditions, action, chain } of rules) {
     const matches = conditions.map((condition) => evaluateCondition(condition, pool));
     if (matches.includes('no')) continue;
@@ -91,7 +93,7 @@ function outcomesOf(
 }
 
 /** Evaluates a condition for packets whose source and destination are both in the pool. */
-export function evaluateCondition(condition: Condition, pool: Prefix): Match {
+export function evaluateCondition(condition: Condition, pool: Prefix): ConditionMatch {
   if (typeof condition === 'string') return condition;
   const parsed = condition.prefixes.map(withPrefixLength).map(parsePrefix);
   if (parsed.some((one) => one.ok && covers(one.value, pool))) return negated('yes', condition.not);
@@ -99,17 +101,17 @@ export function evaluateCondition(condition: Condition, pool: Prefix): Match {
   return negated('no', condition.not);
 }
 
-function negated(match: 'yes' | 'no', isNegated: boolean): Match {
+function negated(match: 'yes' | 'no', isNegated: boolean): ConditionMatch {
   return (match === 'yes') === isNegated ? 'no' : 'yes';
 }
 
 /** Evaluates a rule's test of the connection state for the first packet of a connection, whose state is `new`. */
-export function stateMatch(states: readonly string[], isNegated: boolean): Match {
+export function stateMatch(states: readonly string[], isNegated: boolean): ConditionMatch {
   return negated(states.some((state) => state.toLowerCase() === 'new') ? 'yes' : 'no', isNegated);
 }
 
 /** Evaluates a rule's test of an interface for traffic between nodes, which never passes Docker's own bridges. */
-export function interfaceMatch(name: string, isNegated: boolean): Match {
+export function interfaceMatch(name: string, isNegated: boolean): ConditionMatch {
   const isLocalOnly = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
   return isLocalOnly ? negated('no', isNegated) : 'maybe';
 }
@@ -120,7 +122,7 @@ export function dropsAddress(chain: ForwardChain, address: string): boolean {
   if (!chain.families.includes(target.family)) return false;
   const mentionsTarget = (condition: Condition): boolean =>
     evaluateCondition(condition, target) === 'yes' &&
-    evaluateCondition(condition, outsidePrefix[target.family]) === 'no';
+    evaluateCondition(condition, sampleOutsideAddress[target.family]) === 'no';
   return [chain.rules, ...chain.chains.values()]
     .flat()
     .some(

@@ -7,7 +7,7 @@ import {
   stateMatch,
 } from './chains.ts';
 
-const verdicts: ReadonlyMap<string, Rule['action']> = new Map([
+const actionByTarget: ReadonlyMap<string, Rule['action']> = new Map([
   ['ACCEPT', 'accept'],
   ['DROP', 'drop'],
   ['REJECT', 'drop'],
@@ -48,7 +48,7 @@ function parseRule(
     return [parseCondition(word, words[at + 1] ?? '', words[at - 1] === '!')];
   });
   const target = words[end + 1] ?? '';
-  const verdict = verdicts.get(target);
+  const verdict = actionByTarget.get(target);
   if (verdict !== undefined) return [{ conditions, action: verdict, text: words.join(' ') }];
   const action = words[end] === '-g' ? 'goto' : 'jump';
   return chains.has(target) ? [{ conditions, action, chain: target }] : [];

@@ -12,7 +12,7 @@ interface TableRef {
   readonly table: string;
 }
 
-interface Item {
+interface RulesetItem {
   readonly chain?: TableRef & {
     readonly name: string;
     readonly hook?: string;
@@ -25,16 +25,16 @@ interface Item {
   };
 }
 
-interface Key {
+interface MatchedField {
   readonly payload?: { readonly protocol?: string; readonly field?: string };
   readonly ct?: { readonly key: string };
   readonly meta?: { readonly key: string };
 }
 
 interface Statement {
-  readonly match?: { readonly op: string; readonly left: Key; readonly right: unknown };
+  readonly match?: { readonly op: string; readonly left: MatchedField; readonly right: unknown };
   readonly vmap?: {
-    readonly key: Key;
+    readonly key: MatchedField;
     readonly data: { readonly set?: readonly (readonly [unknown, Statement])[] };
   };
   /** An extension of iptables. Older versions of nft do not name it. */
@@ -51,7 +51,7 @@ const ipFamilies: Readonly<Record<string, readonly (4 | 6)[]>> = {
 
 /** All chains on the forward hook. Throws if the text is not JSON. */
 export function parseNftables(text: string): readonly ForwardChain[] {
-  const items: readonly Item[] = JSON.parse(text).nftables;
+  const items: readonly RulesetItem[] = JSON.parse(text).nftables;
   return items.flatMap(({ chain }): readonly ForwardChain[] => {
     const families = chain?.hook === 'forward' ? ipFamilies[chain.family] : undefined;
     if (chain === undefined || families === undefined) return [];
@@ -59,7 +59,7 @@ export function parseNftables(text: string): readonly ForwardChain[] {
     let usesSets = false;
     for (const { rule } of items) {
       if (rule?.family !== chain.family || rule.table !== chain.table) continue;
-      usesSets ||= rule.expr.some(isLookup);
+      usesSets ||= rule.expr.some(isSetLookup);
       const rules = chains.get(rule.chain) ?? [];
       rules.push(...rulesOf(rule.expr).map((each) => ({ ...each, text: `handle ${rule.handle}` })));
       chains.set(rule.chain, rules);
@@ -71,7 +71,7 @@ export function parseNftables(text: string): readonly ForwardChain[] {
   });
 }
 
-function isLookup({ match }: Statement): boolean {
+function isSetLookup({ match }: Statement): boolean {
   return String(match?.right).startsWith('@') || 'set' in Object(match?.right);
 }
 
@@ -79,15 +79,15 @@ function isLookup({ match }: Statement): boolean {
 function rulesOf(statements: readonly Statement[]): readonly Rule[] {
   const conditions = statements.slice(0, -1).map(conditionOf);
   const last = statements.at(-1) ?? {};
-  if (last.vmap === undefined) return withVerdict(conditions, last);
+  if (last.vmap === undefined) return rulesForVerdict(conditions, last);
   const { key: left, data } = last.vmap;
   if (data.set === undefined) return [{ conditions: ['maybe'], action: 'accept' }];
   return data.set.flatMap(([right, verdict]) =>
-    withVerdict([...conditions, conditionOf({ match: { op: '==', left, right } })], verdict),
+    rulesForVerdict([...conditions, conditionOf({ match: { op: '==', left, right } })], verdict),
   );
 }
 
-function withVerdict(conditions: readonly Condition[], last: Statement): readonly Rule[] {
+function rulesForVerdict(conditions: readonly Condition[], last: Statement): readonly Rule[] {
   if (last.jump) return [{ conditions, action: 'jump', chain: last.jump.target }];
   if (last.goto) return [{ conditions, action: 'goto', chain: last.goto.target }];
   if ('reject' in last || last.xt?.name === 'REJECT') return [{ conditions, action: 'drop' }];

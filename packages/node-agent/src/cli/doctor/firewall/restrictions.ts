@@ -6,7 +6,7 @@ import type { Prefix } from '@hedgerow/core/address';
 import { evaluateCondition, type ForwardChain, predictVerdict, type Rule } from './chains.ts';
 
 /** A rule that drops packets of a pool. */
-interface Restriction {
+interface DropRule {
   readonly chain: string;
   readonly rule: string;
   /** The command that deletes the rule. */
@@ -14,27 +14,31 @@ interface Restriction {
 }
 
 /** Returns a restriction that drops all packets within the pool, if no earlier rule accepts them. */
-export function blockingRestriction(forward: ForwardChain, pool: Prefix): Restriction | undefined {
-  const [first] = restrictions(forward, pool, (rule) => isReached(forward, pool, rule));
+export function findBlockingDropRule(forward: ForwardChain, pool: Prefix): DropRule | undefined {
+  const [first] = suspectDropRules(forward, pool, (rule) => dropsPoolByItself(forward, pool, rule));
   return first;
 }
 
 /** Lists the rules that may drop packets of the pool, and either name the pool or are in DOCKER-USER. */
-export function restrictions(
+export function suspectDropRules(
   forward: ForwardChain,
   pool: Prefix,
   isWanted: (rule: Rule) => boolean = () => true,
-): readonly Restriction[] {
+): readonly DropRule[] {
   // Skip the tables of firewalld and of the agent, which would restore a deleted rule.
   if (/firewalld|hedgerow/.test(forward.label)) return [];
   return [...forward.chains].flatMap(([name, rules]) =>
     rules
-      .filter((rule) => isRestriction(name, rule, pool) && isWanted(rule))
-      .map((rule) => describe(forward, name, rule)),
+      .filter((rule) => isSuspectDropRule(name, rule, pool) && isWanted(rule))
+      .map((rule) => describeDropRule(forward, name, rule)),
   );
 }
 
-function isRestriction(chain: string, { action, conditions, text }: Rule, pool: Prefix): boolean {
+function isSuspectDropRule(
+  chain: string,
+  { action, conditions, text }: Rule,
+  pool: Prefix,
+): boolean {
   const isOwn = /^hedgerow[\da-f]{6}-/.test(chain) || /--comment "?hedgerow/.test(text ?? '');
   if (action !== 'drop' || isOwn) return false;
   if (conditions.some((each) => evaluateCondition(each, pool) === 'no')) return false;
@@ -45,7 +49,7 @@ function isRestriction(chain: string, { action, conditions, text }: Rule, pool: 
 }
 
 /** True if the pool's packets would still be dropped if the policy and every other dropping rule accepted them. */
-function isReached(forward: ForwardChain, pool: Prefix, suspectRule: Rule): boolean {
+function dropsPoolByItself(forward: ForwardChain, pool: Prefix, suspectRule: Rule): boolean {
   const relaxRules = (rules: readonly Rule[]): readonly Rule[] =>
     rules.map((rule) =>
       rule.action === 'drop' && rule !== suspectRule ? { ...rule, action: 'accept' } : rule,
@@ -59,11 +63,11 @@ function isReached(forward: ForwardChain, pool: Prefix, suspectRule: Rule): bool
   );
 }
 
-function describe(
+function describeDropRule(
   { program, label }: ForwardChain,
   name: string,
   { text = '' }: Rule,
-): Restriction {
+): DropRule {
   if (program !== 'nft')
     return { chain: `${name} of ${program}`, rule: text, command: `${program} -D ${name} ${text}` };
   const [family, table] = label.split(' ');

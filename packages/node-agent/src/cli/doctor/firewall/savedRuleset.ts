@@ -3,23 +3,23 @@
  * IPv6 masquerading, and it loads a ruleset whole or not at all.
  */
 import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
-import { unloadableRule } from '../../../host/network/index.ts';
+import { unloadableDnsRulePattern } from '../../../host/network/index.ts';
 import { shellQuote } from '../../../support/text.ts';
 import type { Host } from '../../system/host.ts';
 import type { Facts } from '../facts.ts';
-import { type Finding, fault } from '../findings.ts';
+import { type Finding, faultFinding } from '../findings.ts';
 
 const unloadableMasquerade: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
 /** nft 1.1.7 prints the comment of an iptables rule before the counter, but reads it only at the end. */
 const misplacedComment: RegExp = /\scomment "hedgerow[^"]*"(.* counter)/;
 const unloadablePatterns: readonly RegExp[] = [
-  unloadableRule,
+  unloadableDnsRulePattern,
   unloadableMasquerade,
   misplacedComment,
 ];
 
 /** The files that the distributions load at boot. */
-const bootFiles: readonly string[] = [
+const bootRulesetFiles: readonly string[] = [
   '/etc/nftables.conf',
   '/etc/sysconfig/nftables.conf',
   '/etc/nftables.nft',
@@ -36,7 +36,7 @@ const iptablesFiles: readonly string[] = [
 
 /** Returns the boot files, and the files that they include, that hold such a rule. */
 export function unloadableRulesets(host: Pick<Host, 'read' | 'list'>): readonly string[] {
-  return findMatchingFiles(host, bootFiles, (text) =>
+  return findMatchingFiles(host, bootRulesetFiles, (text) =>
     unloadablePatterns.some((pattern) => pattern.test(text)),
   );
 }
@@ -46,7 +46,9 @@ export function rulesetsWithPrefix(
   host: Pick<Host, 'read' | 'list'>,
   prefix: string,
 ): readonly string[] {
-  return findMatchingFiles(host, [...bootFiles, ...iptablesFiles], (text) => text.includes(prefix));
+  return findMatchingFiles(host, [...bootRulesetFiles, ...iptablesFiles], (text) =>
+    text.includes(prefix),
+  );
 }
 
 function findMatchingFiles(
@@ -75,10 +77,10 @@ export function checkSavedRulesets({
   return unloadableRulesets.map((path) => {
     const edits = [
       `s/${misplacedComment.source}/\\1/`,
-      `/${unloadableRule.source}/d`,
+      `/${unloadableDnsRulePattern.source}/d`,
       `s/${unloadableMasquerade.source}/\\1masquerade/`,
     ];
     const command = `sed -Ei '${edits.join('; ')}' ${shellQuote(path)}`;
-    return fault('saved-ruleset', 'unloadable', { path, command });
+    return faultFinding('saved-ruleset', 'unloadable', { path, command });
   });
 }

@@ -1,7 +1,11 @@
 /** Reports the packets that the agent has dropped because this host routes only for its own containers, VMs and VPN clients. */
 import { defaultBackend } from '../../../host/network/firewall/iptables/backends.ts';
-import { type KernelAccess, type KernelState, tunnelDevice } from '../../../host/network/index.ts';
-import { type Finding, fault } from '../findings.ts';
+import {
+  type KernelAccess,
+  type KernelState,
+  tunnelDeviceName,
+} from '../../../host/network/index.ts';
+import { type Finding, faultFinding } from '../findings.ts';
 
 /** A rule of the agent that has dropped packets. */
 export interface TransitDrop {
@@ -19,7 +23,7 @@ export async function gatherTransitDrops(
   state: Pick<KernelState, 'network' | 'ownForwarding'> | undefined,
 ): Promise<readonly TransitDrop[]> {
   if (state?.ownForwarding === undefined) return [];
-  const chain = `${tunnelDevice(state.network)}-transit`;
+  const chain = `${tunnelDeviceName(state.network)}-transit`;
   const found: TransitDrop[] = [];
   for (const family of state.ownForwarding) {
     const { program } = defaultBackend(kernel, family);
@@ -52,7 +56,7 @@ function argumentOf(rule: string, option: string): string | undefined {
 export function checkTransit(drops: readonly TransitDrop[] = []): readonly Finding[] {
   return drops.map(({ program, chain, device, destination, packets }) => {
     const matches = `-i ${device ?? 'INTERFACE'}${destination ? ` -d ${destination}` : ''}`;
-    return fault('not-routed', 'dropped', {
+    return faultFinding('not-routed', 'dropped', {
       packets,
       device,
       destination,

@@ -12,11 +12,11 @@ import { probeNetwork } from '../../../support/holderNames.ts';
 import { runProgram } from '../../../support/programs.ts';
 import { searchPath } from '../../system/host.ts';
 import { linkOf } from './links.ts';
-import { hostNamespace, type Namespace } from './namespace.ts';
-import type { MainPlugin, ProbedNetwork } from './types.ts';
+import { hostNamespace, type ProbeNamespace } from './namespace.ts';
+import type { InterfacePluginConfig, ProbedNetwork } from './types.ts';
 
 /** The name of the interface in the packet probe's namespace. */
-export const device = 'eth0';
+export const probeInterface = 'eth0';
 
 /** The CNI error code for "try again later", which the plugin returns for a full pool. */
 const tryAgainCode = 11;
@@ -29,7 +29,7 @@ export interface ProbeDirectories {
 
 /** Connects the packet probe's namespace to a network, and returns its addresses. Codes: `no-address`, `failed`. */
 export function attach(
-  namespace: Namespace,
+  namespace: ProbeNamespace,
   network: ProbedNetwork,
   dirs: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
@@ -39,8 +39,8 @@ export function attach(
 }
 
 async function attachByPlugin(
-  { id, pid }: Namespace,
-  plugin: MainPlugin,
+  { id, pid }: ProbeNamespace,
+  plugin: InterfacePluginConfig,
   { runDir, binDirs }: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
   const path = binDirs.map((directory) => join(directory, plugin.type)).find(existsSync);
@@ -50,7 +50,7 @@ async function attachByPlugin(
     CNI_COMMAND: 'ADD',
     CNI_CONTAINERID: id,
     CNI_NETNS: `/proc/${pid}/ns/net`,
-    CNI_IFNAME: device,
+    CNI_IFNAME: probeInterface,
     CNI_PATH: binDirs.join(':'),
   };
   // Turn off these two options, because their firewall rules would remain if `doctor` were killed.
@@ -64,14 +64,14 @@ async function attachByPlugin(
   return refuse(code === tryAgainCode ? 'no-address' : 'failed', `${path}: ${why}`);
 }
 
-interface Reply {
+interface CniReply {
   readonly ips?: readonly { readonly address: string }[];
   readonly code?: number;
   readonly msg?: string;
   readonly details?: string;
 }
 
-function parseReply(text: string): Reply {
+function parseReply(text: string): CniReply {
   try {
     return JSON.parse(text) ?? {};
   } catch {
@@ -84,7 +84,7 @@ function parseReply(text: string): Reply {
  * image.
  */
 async function attachToBridge(
-  namespace: Namespace,
+  namespace: ProbeNamespace,
   { bridge = '', pools }: ProbedNetwork,
   { runDir }: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
@@ -99,13 +99,13 @@ async function attachToBridge(
   if (!allocated.ok) return refuse('no-address', allocated.error.message);
   const addresses = allocated.value.map(({ address }) => address);
   const batch = ['ip', '-batch', '-'];
-  const peer = `peer name ${device} mtu ${link.mtu} netns ${namespace.pid}`;
+  const peer = `peer name ${probeInterface} mtu ${link.mtu} netns ${namespace.pid}`;
   const port = `link add veth${namespace.id} up mtu ${link.mtu} master ${bridge} type veth ${peer}\n`;
   const created = await hostNamespace.exec(batch, port);
   if (!created.ok) return created;
   const settings = [
-    `address add ${addresses[0]}/${gateway.prefixlen} dev ${device}`,
-    `link set ${device} up`,
+    `address add ${addresses[0]}/${gateway.prefixlen} dev ${probeInterface}`,
+    `link set ${probeInterface} up`,
     `route add default via ${gateway.local}`,
   ];
   const configured = await namespace.exec(batch, `${settings.join('\n')}\n`);
@@ -114,12 +114,12 @@ async function attachToBridge(
 
 /** Removes the interface, and then releases its addresses. If that fails, the agent releases them when the namespace has ended. */
 export async function detach(
-  namespace: Namespace,
+  namespace: ProbeNamespace,
   { bridge }: ProbedNetwork,
   addresses: readonly string[],
   { runDir }: ProbeDirectories,
 ): Promise<void> {
-  const removed = await namespace.exec(['ip', 'link', 'delete', device]);
+  const removed = await namespace.exec(['ip', 'link', 'delete', probeInterface]);
   if (!removed.ok) return;
   // Delete the bridge's neighbour entries, so that the next container on this address does not inherit the probe's MAC.
   if (bridge !== undefined)

@@ -6,13 +6,13 @@ import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { Facts } from '../facts.ts';
-import { type Finding, fault, okFinding, skipped } from '../findings.ts';
+import { type Finding, faultFinding, okFinding, skippedFinding } from '../findings.ts';
 import { dropsAddress } from '../firewall/chains.ts';
 import { forwardingRemedy } from './remedy.ts';
-import type { EgressResult, MemberPath, Paths } from './types.ts';
+import type { EgressResult, MemberPath, ProbedPaths } from './types.ts';
 
 /** The network and the pool's prefix from which packets were sent. */
-interface Sender {
+interface ProbeSource {
   readonly network: string;
   readonly pool: string;
 }
@@ -21,15 +21,15 @@ interface Sender {
 export function checkPackets(facts: Facts): readonly Finding[] {
   return (facts.packets ?? []).flatMap(
     ({ label: network, skipped: why, failure, repair, paths }) => {
-      if (why !== undefined) return skipped(`no packets were sent from ${network}: ${why}`);
+      if (why !== undefined) return skippedFinding(`no packets were sent from ${network}: ${why}`);
       if (failure !== undefined)
-        return fault('packet-path', 'attach', { network, detail: failure, remedy: repair });
+        return faultFinding('packet-path', 'attach', { network, detail: failure, remedy: repair });
       return paths.flatMap((each) => checkPaths(facts, network, each));
     },
   );
 }
 
-function checkPaths(facts: Facts, network: string, paths: Paths): readonly Finding[] {
+function checkPaths(facts: Facts, network: string, paths: ProbedPaths): readonly Finding[] {
   const { source, hasDefaultRoute, members, egress } = paths;
   const address = parseAddress(source);
   const pool = facts.pools.find(
@@ -45,20 +45,26 @@ function checkPaths(facts: Facts, network: string, paths: Paths): readonly Findi
   const destination = familyOf(source) === 4 ? '0.0.0.0/0' : '::/0';
   const reached = members.filter(({ answered }) => answered.length > 0);
   return [
-    fault('packet-path', 'no-default-route', { network, destination }),
+    faultFinding('packet-path', 'no-default-route', { network, destination }),
     ...reached.flatMap((member) => checkMemberPath(facts, sender, member)),
   ];
 }
 
-function checkMemberPath(facts: Facts, { network, pool }: Sender, path: MemberPath): Finding[] {
+function checkMemberPath(
+  facts: Facts,
+  { network, pool }: ProbeSource,
+  path: MemberPath,
+): Finding[] {
   const { name, addresses, containers, answered, device, fullSize, maxPacketBytes } = path;
   if (path.answersOnlyHost) {
     const remedy = forwardingRemedy(facts, pool, 'members');
-    return [fault('packet-path', 'not-forwarded', { network, name, device, remedy })];
+    return [faultFinding('packet-path', 'not-forwarded', { network, name, device, remedy })];
   }
   if (maxPacketBytes !== undefined) {
     const remedy = mtuRemedy(facts, device, maxPacketBytes);
-    return [fault('packet-path', 'mtu', { network, name, fullSize, mtu: maxPacketBytes, remedy })];
+    return [
+      faultFinding('packet-path', 'mtu', { network, name, fullSize, mtu: maxPacketBytes, remedy }),
+    ];
   }
   const answersHost = facts.probes.some((probe) =>
     probe.answered.some((each) => addresses.includes(each)),
@@ -66,20 +72,25 @@ function checkMemberPath(facts: Facts, { network, pool }: Sender, path: MemberPa
   // Skip a member that answers nothing at all, because `checkRoutes` reports it.
   if (answered.length === 0 && !answersHost) return [];
   if (containers.length > 0 && !containers.some((each) => answered.includes(each)))
-    return [fault('packet-path', 'containers-silent', { network, name, addresses: containers })];
+    return [
+      faultFinding('packet-path', 'containers-silent', { network, name, addresses: containers }),
+    ];
   if (answered.length === 0)
-    return [skipped(`${name} runs no container, and does not answer probes from ${network}`)];
+    return [
+      skippedFinding(`${name} runs no container, and does not answer probes from ${network}`),
+    ];
   return [
     okFinding(`packets of ${fullSize} bytes from ${network} reach ${answered.at(-1)} on ${name}`),
   ];
 }
 
 /** The tunnel adds at least this many bytes to a packet. */
-const overheads = { plain: 50, encrypted: 130 } as const;
+const tunnelOverheadBytes = { plain: 50, encrypted: 130 } as const;
 
 function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): string {
   const [minMtu] = routingLimits.tunnelMtu;
-  const tunnelOverhead = overheads[agent.status?.tunnel?.encrypted ? 'encrypted' : 'plain'];
+  const tunnelOverhead =
+    tunnelOverheadBytes[agent.status?.tunnel?.encrypted ? 'encrypted' : 'plain'];
   if (mtu < minMtu && device === agent.status?.tunnel?.device)
     return `the tunnel needs an MTU of ${minMtu}, so let both hosts fragment its packets: set the MTU of their uplinks to ${mtu + tunnelOverhead}`;
   if (device !== agent.status?.tunnel?.device)
@@ -89,19 +100,22 @@ function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): str
     : `on both hosts, run: hedgerow up --tunnel-mtu ${mtu}`;
 }
 
-function checkEgress(facts: Facts, { network, pool }: Sender, egress: EgressResult): Finding {
+function checkEgress(facts: Facts, { network, pool }: ProbeSource, egress: EgressResult): Finding {
   const untested = `the IPv${familyOf(pool)} way out of ${network} is untested`;
   if (egress.outcome === 'no-gateway')
-    return skipped(`${untested}: this host has no default gateway that a container can address`);
+    return skippedFinding(
+      `${untested}: this host has no default gateway that a container can address`,
+    );
   const { outcome, gateway, device } = egress;
-  if (outcome === 'silent') return skipped(`${untested}: the gateway ${gateway} ignores probes`);
+  if (outcome === 'silent')
+    return skippedFinding(`${untested}: the gateway ${gateway} ignores probes`);
   if (outcome === 'answers')
     return okFinding(`packets from ${network} reach the gateway ${gateway}`);
   const blocker = facts.firewall?.find((chain) => dropsAddress(chain, gateway));
   if (blocker !== undefined) {
     const chain = `${blocker.label} of ${blocker.program}`;
-    return fault('packet-path', 'gateway-blocked', { network, gateway, chain });
+    return faultFinding('packet-path', 'gateway-blocked', { network, gateway, chain });
   }
   const remedy = forwardingRemedy(facts, pool, 'outside');
-  return fault('packet-path', 'no-way-out', { network, gateway, device, remedy });
+  return faultFinding('packet-path', 'no-way-out', { network, gateway, device, remedy });
 }

@@ -1,5 +1,5 @@
 /**
- * Sends one UDP packet. `isRefused` may use only globals, because a separate process in the packet probe's network
+ * Sends one UDP packet. `getsPortUnreachable` may use only globals, because a separate process in the packet probe's network
  * namespace runs its source text.
  */
 
@@ -12,7 +12,7 @@ export interface Datagram {
 }
 
 /** Sends one UDP packet, and resolves to true if the answer is "port unreachable". Never rejects. */
-export function isRefused({ address, port, bytes, waitMs }: Datagram): Promise<boolean> {
+export function getsPortUnreachable({ address, port, bytes, waitMs }: Datagram): Promise<boolean> {
   const type = address.includes(':') ? 'udp6' : 'udp4';
   const socket = process.getBuiltinModule('node:dgram').createSocket(type);
   return new Promise<boolean>((resolve) => {

@@ -10,7 +10,7 @@ import type { ProbeOrigin } from './namespace.ts';
 export type EchoProbe = (size: number) => Promise<boolean>;
 
 const smallPacketBytes = 100;
-const headerSize = { 4: 28, 6: 48 } as const;
+const headerBytes = { 4: 28, 6: 48 } as const;
 const traceroutePort = 33434;
 
 /**
@@ -35,7 +35,7 @@ export async function findEchoProbe(
 
 function pingEcho(origin: ProbeOrigin, address: string, ping: readonly string[]): EchoProbe {
   return async (size) => {
-    const payload = size - headerSize[familyOf(address)];
+    const payload = size - headerBytes[familyOf(address)];
     const command = [...ping, '-c', '1', '-W', '1', '-s', `${payload}`, address];
     return (await origin.exec(command)).ok || (await origin.exec(command)).ok;
   };
@@ -47,7 +47,7 @@ function udpEcho(origin: ProbeOrigin, address: string): EchoProbe {
     const datagram = {
       address,
       port: traceroutePort,
-      bytes: size - headerSize[family],
+      bytes: size - headerBytes[family],
       waitMs: udpWaitMs,
     };
     for (let attempt = 0; attempt < udpAttempts; attempt++)
@@ -60,7 +60,7 @@ function udpEcho(origin: ProbeOrigin, address: string): EchoProbe {
  * Makes the packet probe's namespace accept "port unreachable" only from the target itself, because a REJECT rule on
  * the way sends the same message.
  */
-export function ignoreRejections(
+export function ignoreFirewallRejects(
   namespace: ProbeOrigin,
   targets: readonly string[],
 ): Promise<Result<string>> {
@@ -75,7 +75,10 @@ export function ignoreRejections(
 /**
  * Finds the largest packet size that arrives. Undefined if `fullSize` arrives, or if losses do not depend on the size.
  */
-export async function sizeLimit(echo: EchoProbe, fullSize: number): Promise<number | undefined> {
+export async function findMaxPacketSize(
+  echo: EchoProbe,
+  fullSize: number,
+): Promise<number | undefined> {
   if (await echo(fullSize)) return undefined;
   let [deliveredSize, lostSize] = [smallPacketBytes, fullSize];
   while (lostSize - deliveredSize > 1) {

@@ -9,10 +9,10 @@ import { attach, detach, type ProbeDirectories } from './attach.ts';
 import { lookUpAtGateway } from './lookup.ts';
 import { openNamespace } from './namespace.ts';
 import { probedNetworks } from './networks.ts';
-import { type Targets, tracePaths } from './paths.ts';
+import { type ProbeTargets, tracePaths } from './paths.ts';
 import type { PacketFacts, ProbedNetwork } from './types.ts';
 
-type Outcome = Partial<PacketFacts>;
+type ProbeOutcome = Partial<PacketFacts>;
 
 /** How many networks are probed together. Each costs a process and an address for some seconds. */
 const maxParallelProbes = 4;
@@ -47,9 +47,9 @@ async function examineNetwork(
     ping: [['ping'], ['busybox', 'ping']].find(([program = '']) => host.isInstalled(program)),
   };
   const skipped = probeSkipReason(network, facts, host);
-  const outcome: Outcome = skipped
+  const outcome: ProbeOutcome = skipped
     ? { skipped }
-    : await probe(network, dirs, targets, facts.lookup !== undefined).catch(
+    : await runPacketProbe(network, dirs, targets, facts.lookup !== undefined).catch(
         ({ message }: Error) => ({ skipped: message }),
       );
   return { label: network.label, repair: network.repair, paths: [], ...outcome };
@@ -67,18 +67,18 @@ function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): stri
   if (network.createsBridgeLate && !host.exists(`/proc/sys/net/ipv4/conf/${network.bridge}`))
     return 'its bridge is created with its first container';
   // Do not probe while forwarding is off, because the standard CNI plugins would turn it on.
-  const isOff = facts.pools
+  const isForwardingOff = facts.pools
     .filter(({ name }) => network.pools.includes(name))
     .some(({ prefix }) => facts.sysctls[forwardingSysctls[familyOf(prefix)]] === '0');
-  return isOff ? 'forwarding is off' : undefined;
+  return isForwardingOff ? 'forwarding is off' : undefined;
 }
 
-async function probe(
+async function runPacketProbe(
   network: ProbedNetwork,
   dirs: ProbeDirectories,
-  targets: Targets,
+  targets: ProbeTargets,
   hasDns: boolean,
-): Promise<Outcome> {
+): Promise<ProbeOutcome> {
   const namespace = await openNamespace();
   let sources: readonly string[] = [];
   try {

@@ -17,7 +17,7 @@ interface Route {
 }
 
 /** The first row that `ip` prints. Undefined if there is none, or if `ip` fails. */
-export async function firstRow<Row>(
+export async function firstIpRow<Row>(
   origin: ProbeOrigin,
   ...args: string[]
 ): Promise<Row | undefined> {
@@ -27,15 +27,15 @@ export async function firstRow<Row>(
 
 /** An interface with its addresses. */
 export function linkOf(origin: ProbeOrigin, device: string): Promise<Link | undefined> {
-  return firstRow(origin, 'address', 'show', 'dev', device);
+  return firstIpRow(origin, 'address', 'show', 'dev', device);
 }
 
 /** The preferred default route of the main table. */
 export function defaultRoute(origin: ProbeOrigin, family: 4 | 6): Promise<Route | undefined> {
-  return firstRow(origin, `-${family}`, 'route', 'show', 'default');
+  return firstIpRow(origin, `-${family}`, 'route', 'show', 'default');
 }
 
 /** The route that a packet to this address takes. */
 export function routeTo(origin: ProbeOrigin, address: string): Promise<Route | undefined> {
-  return firstRow(origin, 'route', 'get', address);
+  return firstIpRow(origin, 'route', 'get', address);
 }

@@ -3,9 +3,9 @@ import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { type NameRecord, probeRecord } from '../../../host/dns/names.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { ProbeOrigin } from './namespace.ts';
-import type { Lookup } from './types.ts';
+import type { DnsLookupResult } from './types.ts';
 
-const program = `
+const lookupScript = `
 const [name, type, ...servers] = process.argv.slice(1);
 const resolver = new (require('node:dns').Resolver)({ timeout: 1500, tries: 2 });
 resolver.setServers(servers);
@@ -19,15 +19,15 @@ export async function lookUp(
   origin: Pick<ProbeOrigin, 'exec'>,
   servers: readonly string[],
   [name, address]: NameRecord = probeRecord,
-): Promise<Lookup> {
+): Promise<DnsLookupResult> {
   const question = [`${name}.${dnsDomain}`, familyOf(address) === 4 ? 'A' : 'AAAA'];
-  const result = await origin.exec([process.execPath, '-e', program, ...question, ...servers]);
+  const result = await origin.exec([process.execPath, '-e', lookupScript, ...question, ...servers]);
   const answer = result.ok ? result.value.trim() : result.error.message;
   return answer.split(',').includes(address) ? {} : { failure: answer };
 }
 
 /** Sends the query to a namespace's default gateway. It returns undefined if there is none, or only a link-local one. */
-export async function lookUpAtGateway(origin: ProbeOrigin): Promise<Lookup | undefined> {
+export async function lookUpAtGateway(origin: ProbeOrigin): Promise<DnsLookupResult | undefined> {
   for (const family of ['-4', '-6']) {
     const routes = await origin.exec(['ip', family, 'route', 'show', 'default']);
     const gateway = routes.ok ? /via (?!fe80)(\S+)/.exec(routes.value)?.[1] : undefined;

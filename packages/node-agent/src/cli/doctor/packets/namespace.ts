@@ -7,7 +7,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { probeSocket } from '../../../host/leaks/index.ts';
 import { runProgram } from '../../../support/programs.ts';
 import { searchPath } from '../../system/host.ts';
-import { type Datagram, isRefused } from './datagram.ts';
+import { type Datagram, getsPortUnreachable } from './datagram.ts';
 
 /** A place from which packets are sent: the host, or a probe's namespace. */
 export interface ProbeOrigin {
@@ -18,7 +18,7 @@ export interface ProbeOrigin {
 }
 
 /** The temporary network namespace of one packet probe. */
-export interface Namespace extends ProbeOrigin {
+export interface ProbeNamespace extends ProbeOrigin {
   /** The container id under which the namespace's addresses are allocated. */
   readonly id: string;
   readonly pid: number;
@@ -32,22 +32,22 @@ export const hostNamespace: ProbeOrigin = {
     const { error, stdout, stderr } = await runProgram(program, args, options);
     return error === null ? ok(stdout) : refuse('failed', stderr.trim() || error.message.trim());
   },
-  isRefused,
+  isRefused: getsPortUnreachable,
 };
 
 /** This program holds the namespace and the probe's abstract socket. It also sends the datagrams, because Node cannot enter a namespace. */
-const holderProgram = `
+const namespaceHolderScript = `
 process.on('disconnect', () => process.exit());
 process.on('message', async ({ serial, datagram }) => {
-  process.send({ serial, answer: datagram && (await (${isRefused})(datagram)) });
+  process.send({ serial, answer: datagram && (await (${getsPortUnreachable})(datagram)) });
 });`;
 
 /** Creates a network namespace for the packet probe, or rejects. It needs root and `unshare`. */
-export async function openNamespace(): Promise<Namespace> {
+export async function openNamespace(): Promise<ProbeNamespace> {
   const id = randomBytes(5).toString('hex');
   const server = createServer().listen(probeSocket(id));
   await once(server, 'listening');
-  const holder = spawn('unshare', ['--net', process.execPath, '-e', holderProgram], {
+  const holder = spawn('unshare', ['--net', process.execPath, '-e', namespaceHolderScript], {
     env: { PATH: searchPath },
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });

@@ -8,17 +8,17 @@ import type { Pool } from '@hedgerow/core/pool';
 import { familyOf, withPrefixLength } from '../../../support/addresses.ts';
 import { waitFor } from '../../agentCalls.ts';
 import type { Facts } from '../facts.ts';
-import { device as ownDevice } from './attach.ts';
-import { findEchoProbe, ignoreRejections, sizeLimit } from './echo.ts';
+import { probeInterface as ownDevice } from './attach.ts';
+import { findEchoProbe, findMaxPacketSize, ignoreFirewallRejects } from './echo.ts';
 import { defaultRoute, linkOf, routeTo } from './links.ts';
 import { hostNamespace, type ProbeOrigin } from './namespace.ts';
-import type { EgressResult, MemberPath, Paths } from './types.ts';
+import type { EgressResult, MemberPath, ProbedPaths } from './types.ts';
 
 /** How long to wait for IPv6 duplicate address detection, which normally takes up to 2 s. */
-const dadTimeoutMs = 5_000;
+const ipv6DadTimeoutMs = 5_000;
 
 /** The destinations of the packet probe, and the command with which it pings them. */
-export interface Targets {
+export interface ProbeTargets {
   readonly members: Facts['probes'];
   readonly pools: Facts['pools'];
   /** The address families whose outbound traffic the agent manages. */
@@ -34,8 +34,8 @@ export interface Targets {
 export async function tracePaths(
   namespace: ProbeOrigin,
   source: string,
-  { members, pools, outbound, ping }: Targets,
-): Promise<Paths> {
+  { members, pools, outbound, ping }: ProbeTargets,
+): Promise<ProbedPaths> {
   const family = familyOf(source);
   const isUsable = (address: string): boolean =>
     familyOf(address) === family && !address.startsWith('fe80:');
@@ -47,8 +47,8 @@ export async function tracePaths(
   const { gateway: next, dev = '' } = (await defaultRoute(hostNamespace, family)) ?? {};
   const gateway = next !== undefined && isUsable(next) ? next : undefined;
   const targets = peers.flatMap(({ addresses }) => addresses).concat(gateway ?? []);
-  must(await ignoreRejections(namespace, targets));
-  if (family === 6) await waitForDad(namespace, source);
+  must(await ignoreFirewallRejects(namespace, targets));
+  if (family === 6) await waitForIpv6Dad(namespace, source);
   const hasDefaultRoute = (await defaultRoute(namespace, family)) !== undefined;
   const [egress, ...paths] = await Promise.all([
     outbound.includes(family) ? traceEgress(namespace, gateway, dev, ping) : undefined,
@@ -72,17 +72,23 @@ function chooseTargets(
     pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(withPrefixLength(address))));
   const sourcePool = poolOf(source);
   const isInSourcePool = (address: string): boolean => poolOf(address) === sourcePool;
-  const isOpen = (address: string): boolean =>
+  const isAllowedByIsolation = (address: string): boolean =>
     isInSourcePool(address) || !(sourcePool?.isolated || poolOf(address)?.isolated);
   // A member with a tunnel lists the tunnel's address first.
   const tunnel = member.port === undefined ? [] : member.addresses.slice(0, 1);
   const listed = member.addresses.slice(tunnel.length);
-  const containers = listed.filter(listed.some(isInSourcePool) ? isInSourcePool : isOpen);
-  return { ...member, addresses: [...tunnel.filter(isOpen), ...containers], containers };
+  const containers = listed.filter(
+    listed.some(isInSourcePool) ? isInSourcePool : isAllowedByIsolation,
+  );
+  return {
+    ...member,
+    addresses: [...tunnel.filter(isAllowedByIsolation), ...containers],
+    containers,
+  };
 }
 
 /** Waits until duplicate address detection has ended on both sides of a new link, which carries no IPv6 before that. */
-async function waitForDad(namespace: ProbeOrigin, source: string): Promise<void> {
+async function waitForIpv6Dad(namespace: ProbeOrigin, source: string): Promise<void> {
   const { dev = '' } = (await routeTo(hostNamespace, source)) ?? {};
   const isSettled = async (): Promise<Result<boolean>> => {
     const linkEnds = await Promise.all([linkOf(namespace, ownDevice), linkOf(hostNamespace, dev)]);
@@ -90,14 +96,14 @@ async function waitForDad(namespace: ProbeOrigin, source: string): Promise<void>
       local.startsWith('fe80:') && !tentative;
     return ok(linkEnds.every((end) => end?.addr_info.some(isUsable)));
   };
-  await waitFor(isSettled, Boolean, dadTimeoutMs);
+  await waitFor(isSettled, Boolean, ipv6DadTimeoutMs);
 }
 
 async function traceEgress(
   namespace: ProbeOrigin,
   gateway: string | undefined,
   device: string,
-  ping: Targets['ping'],
+  ping: ProbeTargets['ping'],
 ): Promise<EgressResult> {
   if (gateway === undefined) return { outcome: 'no-gateway' };
   if (await findEchoProbe(namespace, gateway, ping)) return { outcome: 'answers', gateway, device };
@@ -110,7 +116,7 @@ async function traceEgress(
 async function traceMember(
   namespace: ProbeOrigin,
   { name, addresses, containers, answered: answeredHost }: Peer,
-  ping: Targets['ping'],
+  ping: ProbeTargets['ping'],
 ): Promise<MemberPath> {
   const echoProbes = await Promise.all(
     addresses.map((each) => findEchoProbe(namespace, each, ping)),
@@ -132,6 +138,6 @@ async function traceMember(
     answersOnlyHost: fromHost.some(Boolean),
     device,
     fullSize: minMtu,
-    maxPacketBytes: echo && (await sizeLimit(echo, minMtu)),
+    maxPacketBytes: echo && (await findMaxPacketSize(echo, minMtu)),
   };
 }

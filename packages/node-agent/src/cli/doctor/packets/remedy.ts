@@ -4,10 +4,10 @@ import type { Facts } from '../facts.ts';
 import {
   type ForwardChain,
   firewalldCommand,
-  outsidePrefix,
   predictVerdict,
+  sampleOutsideAddress,
 } from '../firewall/chains.ts';
-import { blockingRestriction, restrictions } from '../firewall/restrictions.ts';
+import { findBlockingDropRule, suspectDropRules } from '../firewall/restrictions.ts';
 
 /**
  * Returns advice that names the firewall chains or rules that can drop the pool's forwarded packets. If there are none,
@@ -28,13 +28,13 @@ export function forwardingRemedy(
     const fault = towards === 'members' ? 'drops them' : 'drops them or prevents masquerading';
     return `look for a rule that ${fault}: ${saveProgram} -c; nft list ruleset; ip -${family} rule`;
   }
-  const blocking = suspectChains.flatMap((chain) => blockingRestriction(chain, prefix) ?? []);
+  const blocking = suspectChains.flatMap((chain) => findBlockingDropRule(chain, prefix) ?? []);
   const suspectRules =
     blocking.length > 0
       ? blocking
       : suspectChains
           .filter((chain) => predictVerdict(chain, prefix) === 'accepted')
-          .flatMap((chain) => restrictions(chain, prefix));
+          .flatMap((chain) => suspectDropRules(chain, prefix));
   if (suspectRules.length > 0) {
     const rules = suspectRules.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
     if (blocking.length === 0)
@@ -59,11 +59,11 @@ export function forwardingRemedy(
         : [`saddr ${pool}`, `daddr ${pool} ct state established,related`];
     return matches.map((match) => `nft insert rule ${label} ${ip} ${match} accept`);
   });
-  return `run this ${whenToRun(suspectChains, pool)}: ${commands.join(' && ')}`;
+  return `run this ${whenToRunText(suspectChains, pool)}: ${commands.join(' && ')}`;
 }
 
 /** Says when to run the commands for these chains, and what a reload costs. Only firewalld keeps a change through a boot. */
-function whenToRun(chains: readonly ForwardChain[], pool: string): string {
+function whenToRunText(chains: readonly ForwardChain[], pool: string): string {
   const firewalldFixes = chains.flatMap((chain) => firewalldCommand(chain, pool) ?? []);
   const when = firewalldFixes.length === chains.length ? 'once' : 'now and at each boot';
   return firewalldFixes.some(({ reloads }) => reloads)
@@ -82,9 +82,9 @@ function canDrop(chain: ForwardChain, pool: string, towards: 'members' | 'outsid
   if (firewalldCommand(chain, pool)) return predictVerdict(chain, prefix) !== 'accepted';
   const own = [...chain.rules, ...(chain.chains.get('DOCKER-USER') ?? [])];
   if (own.some(({ action }) => action === 'drop')) return true;
-  if (restrictions(chain, prefix).length > 0) return true;
+  if (suspectDropRules(chain, prefix).length > 0) return true;
   return (
-    predictVerdict(chain, towards === 'members' ? prefix : outsidePrefix[prefix.family]) !==
+    predictVerdict(chain, towards === 'members' ? prefix : sampleOutsideAddress[prefix.family]) !==
     'accepted'
   );
 }

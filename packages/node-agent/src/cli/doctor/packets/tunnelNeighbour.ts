@@ -1,7 +1,7 @@
 /** Tests the tunnel with ARP or neighbour discovery, which a member answers even if its firewall drops everything else from the tunnel. */
 import { ok } from '@hedgerow/core';
 import { waitFor } from '../../agentCalls.ts';
-import { firstRow, routeTo } from './links.ts';
+import { firstIpRow, routeTo } from './links.ts';
 import { hostNamespace } from './namespace.ts';
 
 interface Neighbour {
@@ -18,7 +18,7 @@ const replyTimeoutMs = 1_500;
  */
 export async function answersInTunnel(device: string, address: string): Promise<boolean> {
   const entryOf = (neighbour: string): Promise<Neighbour | undefined> =>
-    firstRow(hostNamespace, 'neigh', 'show', neighbour, 'dev', device);
+    firstIpRow(hostNamespace, 'neigh', 'show', neighbour, 'dev', device);
   const { gateway } = (await routeTo(hostNamespace, address)) ?? {};
   const mac = gateway && (await entryOf(gateway))?.lladdr;
   if (!mac) return false;

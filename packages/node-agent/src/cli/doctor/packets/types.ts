@@ -1,7 +1,7 @@
 /** The input and the results of the packet probe, as plain data. */
 
 /** The configuration of the CNI plugin that creates a container's interface. */
-export interface MainPlugin {
+export interface InterfacePluginConfig {
   readonly type: string;
   readonly ipam?: object | undefined;
   readonly [key: string]: unknown;
@@ -14,7 +14,7 @@ export interface ProbedNetwork {
   /** The network's name in messages, such as "the Docker network". */
   readonly label: string;
   readonly pools: readonly string[];
-  readonly plugin?: MainPlugin | undefined;
+  readonly plugin?: InterfacePluginConfig | undefined;
   readonly bridge?: string | undefined;
   /** True if the network's containers are not meant to reach outside addresses. */
   readonly isInternal?: boolean;
@@ -51,7 +51,7 @@ export type EgressResult =
     };
 
 /** The results of the packet probe from one of its source addresses. */
-export interface Paths {
+export interface ProbedPaths {
   readonly source: string;
   readonly hasDefaultRoute: boolean;
   readonly members: readonly MemberPath[];
@@ -60,7 +60,7 @@ export interface Paths {
 }
 
 /** The result of a test DNS lookup in `hedgerow.internal`. `failure` is absent if the lookup succeeded. */
-export interface Lookup {
+export interface DnsLookupResult {
   readonly failure?: string;
 }
 
@@ -70,6 +70,6 @@ export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   readonly skipped?: string;
   /** Why the packet probe's namespace could not be attached to the network. */
   readonly failure?: string;
-  readonly paths: readonly Paths[];
-  readonly lookup?: Lookup | undefined;
+  readonly paths: readonly ProbedPaths[];
+  readonly lookup?: DnsLookupResult | undefined;
 }

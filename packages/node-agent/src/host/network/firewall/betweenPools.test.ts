@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { desiredState } from '../desiredState.ts';
-import { noRules, tableWith } from '../kernel/sections.ts';
+import { noRules, tableFromSections } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
 import { testInputs, testPools } from '../testKernel.ts';
 import { tunnelRouteBuilder } from '../tunnel/device.ts';
 
 function rulesOf(changes: Partial<KernelInputs>): readonly string[] {
   const { betweenPools, separation = noRules } = desiredState(testInputs(changes));
-  const chains = [...(betweenPools?.chains ?? []), ...tableWith('', [separation]).chains];
+  const chains = [...(betweenPools?.chains ?? []), ...tableFromSections('', [separation]).chains];
   return chains.flatMap(({ rules }) => rules);
 }
 

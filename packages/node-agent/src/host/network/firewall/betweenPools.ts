@@ -8,17 +8,17 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import type { NftChain, NftTable } from '../kernel/nftables.ts';
-import { joinSections, noRules, type Section, tableWith } from '../kernel/sections.ts';
+import { joinSections, noRules, type RuleSection, tableFromSections } from '../kernel/sections.ts';
 import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { tunnelDevice } from '../tunnel/device.ts';
-import type { ClosedBridge } from './closedBridges.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
+import type { BridgeRestriction } from './closedBridges.ts';
 import { addressMatches } from './poolFilter.ts';
 import { probePort } from './removedHosts.ts';
 
 /** Returns the table without rules, which removes it from the kernel. */
 export function noRulesBetweenPools(network: string): NftTable {
-  return { name: `${tunnelDevice(network)}_networks`, chains: [] };
+  return { name: `${tunnelDeviceName(network)}_networks`, chains: [] };
 }
 
 /**
@@ -29,7 +29,7 @@ export function withRulesBetweenPools(state: KernelState, inputs: KernelInputs):
   const { name } = noRulesBetweenPools(inputs.network);
   const { filters, nat } = rulesBetweenPools(inputs, state.forwarded.length > 0);
   if (state.firewall) return { ...state, separation: filters, betweenPools: { name, chains: nat } };
-  const betweenPools = tableWith(name, [filters, { hooks: {}, chains: nat }]);
+  const betweenPools = tableFromSections(name, [filters, { hooks: {}, chains: nat }]);
   const mayExist = state.tunnel ?? inputs.hasUsedIsolation;
   if (!mayExist && betweenPools.chains.length === 0) return state;
   return { ...state, separation: noRules, betweenPools };
@@ -39,14 +39,14 @@ export function withRulesBetweenPools(state: KernelState, inputs: KernelInputs):
 function rulesBetweenPools(
   inputs: KernelInputs,
   managesForwarding: boolean,
-): { readonly filters: Section; readonly nat: readonly NftChain[] } {
+): { readonly filters: RuleSection; readonly nat: readonly NftChain[] } {
   const { network, pools, networks, probeRoutes } = inputs;
-  const tunnel = tunnelDevice(network);
+  const tunnel = tunnelDeviceName(network);
   const routed = pools.filter(({ routes }) => routes !== 'none');
   const all = routed.map(({ prefix }) => prefix);
-  const closed = closedNetworkRules(inputs.closedBridges ?? [], all, tunnel);
+  const restrictedRules = restrictedBridgeRules(inputs.closedBridges ?? [], all, tunnel);
   if (routed.some(({ isolated }) => isolated)) {
-    const sections = [separationRules(routed, tunnel), forgedSourceRules(all), closed];
+    const sections = [isolatedPoolRules(routed, tunnel), forgedSourceRules(all), restrictedRules];
     const filters = joinSections(...sections, markHostPackets(tunnel, all));
     return { filters, nat: [preserveSourceChain(all, all)] };
   }
@@ -57,7 +57,7 @@ function rulesBetweenPools(
   // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
   const probes = probeRoutes.some((route) => route.tunnel) ? markHostPackets(tunnel, all) : noRules;
   return {
-    filters: joinSections(closed, probes),
+    filters: joinSections(restrictedRules, probes),
     nat: bridgedPools.length > 0 ? [preserveSourceChain(bridgedPools, all)] : [],
   };
 }
@@ -66,19 +66,19 @@ function rulesBetweenPools(
  * A host sends into the tunnel from an address of one pool, but must reach all pools. It marks its own packets with the
  * highest TTL, as in RFC 5082. No packet that it forwards for a container can have that TTL.
  */
-const hostTtl = 255;
+const hostPacketMarkerTtl = 255;
 const ttlFields = { 4: 'ip ttl', 6: 'ip6 hoplimit' } as const;
 
-function markHostPackets(tunnel: string, pools: readonly string[]): Section {
+function markHostPackets(tunnel: string, pools: readonly string[]): RuleSection {
   const output = ([4, 6] as const).flatMap((family) =>
     addressMatches('daddr', inFamily(family, pools)).map(
-      (to) => `oifname "${tunnel}" ${to} ${ttlFields[family]} set ${hostTtl}`,
+      (to) => `oifname "${tunnel}" ${to} ${ttlFields[family]} set ${hostPacketMarkerTtl}`,
     ),
   );
   return { hooks: { output }, chains: [] };
 }
 
-function separationRules(pools: readonly Pool[], tunnel: string): Section {
+function isolatedPoolRules(pools: readonly Pool[], tunnel: string): RuleSection {
   const allowed = [
     // Accept only the replies of a connection, so that one which predates the isolation ends too.
     'ct direction reply',
@@ -86,7 +86,9 @@ function separationRules(pools: readonly Pool[], tunnel: string): Section {
     // Published ports are open to everyone.
     'ct status dnat',
     // The kernel has lowered the TTL by one before this hook.
-    ...Object.values(ttlFields).map((field) => `iifname "${tunnel}" ${field} ${hostTtl - 1}`),
+    ...Object.values(ttlFields).map(
+      (field) => `iifname "${tunnel}" ${field} ${hostPacketMarkerTtl - 1}`,
+    ),
   ];
   const prefixes = pools.map(({ prefix }) => prefix);
   const dropped = pools
@@ -113,11 +115,11 @@ function separationRules(pools: readonly Pool[], tunnel: string): Section {
  * Enforces Docker's `--internal` and `enable_icc=false`, whose own rules come after those that accept the pools. A
  * network spans its pool on all hosts.
  */
-function closedNetworkRules(
-  bridges: readonly ClosedBridge[],
+function restrictedBridgeRules(
+  bridges: readonly BridgeRestriction[],
   pools: readonly string[],
   tunnel: string,
-): Section {
+): RuleSection {
   const dropped = bridges.flatMap(({ device, subnet, restriction }) => {
     const bridgePool = pools.find((pool) => overlaps(prefixOf(pool), prefixOf(subnet)));
     if (bridgePool === undefined) return [];
@@ -134,7 +136,7 @@ function closedNetworkRules(
   if (dropped.length === 0) return noRules;
   // The hold-down probe must find these containers too.
   const probes = Object.values(ttlFields).map(
-    (field) => `udp dport ${probePort} iifname "${tunnel}" ${field} ${hostTtl - 1}`,
+    (field) => `udp dport ${probePort} iifname "${tunnel}" ${field} ${hostPacketMarkerTtl - 1}`,
   );
   const rules = [
     ...['ct direction reply', 'ct state related', ...probes].map((match) => `${match} return`),
@@ -145,7 +147,7 @@ function closedNetworkRules(
 }
 
 /** Keeps a container from posing as one of another pool, on the one bridge whose sources the pool filter does not check. */
-function forgedSourceRules(pools: readonly string[]): Section {
+function forgedSourceRules(pools: readonly string[]): RuleSection {
   const prerouting = addressMatches('saddr', pools).map(
     (from) => `iifname "${bridgeName}" ${from} fib saddr . iif oif missing counter drop`,
   );

@@ -9,27 +9,30 @@ import { writeDurably } from '../../../support/disk.ts';
 import { textOrEmpty } from '../../../support/files.ts';
 
 /** One restriction on one subnet of a Docker bridge. */
-export interface ClosedBridge {
+export interface BridgeRestriction {
   readonly device: string;
   readonly subnet: string;
   readonly restriction: 'internal' | 'no-icc';
 }
 
-const fileName = 'docker-closed';
+const restrictionsFileName = 'docker-closed';
 
 /** Reads the file, and skips damaged lines. */
-export function readClosedBridges(stateDir: string): readonly ClosedBridge[] {
-  const lines = textOrEmpty(join(stateDir, fileName)).matchAll(
+export function readBridgeRestrictions(stateDir: string): readonly BridgeRestriction[] {
+  const lines = textOrEmpty(join(stateDir, restrictionsFileName)).matchAll(
     /^([^\s"]{1,15}) (\S+) (internal|no-icc)$/gm,
   );
   return [...lines].flatMap(([, device = '', subnet = '', restriction]) =>
-    parsePrefix(subnet).ok ? ({ device, subnet, restriction } as ClosedBridge) : [],
+    parsePrefix(subnet).ok ? ({ device, subnet, restriction } as BridgeRestriction) : [],
   );
 }
 
 /** Replaces the file if it differs. Throws if it cannot. */
-export function writeClosedBridges(stateDir: string, bridges: readonly ClosedBridge[]): void {
-  const path = join(stateDir, fileName);
+export function writeBridgeRestrictions(
+  stateDir: string,
+  bridges: readonly BridgeRestriction[],
+): void {
+  const path = join(stateDir, restrictionsFileName);
   const lines = bridges.map(
     ({ device, subnet, restriction }) => `${device} ${subnet} ${restriction}\n`,
   );
@@ -38,10 +41,10 @@ export function writeClosedBridges(stateDir: string, bridges: readonly ClosedBri
 }
 
 /** Calls `onChange` when the file changes. Never throws: without inotify, the agent's next round reads the file. */
-export function watchClosedBridges(stateDir: string, onChange: () => void): { close(): void } {
+export function watchBridgeRestrictions(stateDir: string, onChange: () => void): { close(): void } {
   try {
     const watcher = watch(stateDir, { persistent: false }, (_event, name) => {
-      if (name === fileName) onChange();
+      if (name === restrictionsFileName) onChange();
     });
     return watcher.on('error', () => watcher.close());
   } catch {

@@ -7,7 +7,7 @@
  */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { NftChain } from '../kernel/nftables.ts';
-import { noRules, type Section } from '../kernel/sections.ts';
+import { noRules, type RuleSection } from '../kernel/sections.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 import { addressMatches } from './poolFilter.ts';
@@ -28,11 +28,11 @@ const encodedDomain: Buffer = Buffer.from(
     .join(''),
 );
 /** The name in a query follows the headers of UDP and DNS. Bytes. */
-const nameOffset = 20;
+const queryNameOffsetBytes = 20;
 /** One payload match compares at most this many bytes. */
 const maxMatchBytes = 16;
 /** Many kernels refuse a payload match that begins after this byte. */
-const maxOffset = 255;
+const maxMatchOffsetBytes = 255;
 
 /** Matches these upper-case bytes in either case, `offset` bytes after the start of the UDP header. */
 function payloadMatch(offset: number, bytes: Buffer): string {
@@ -45,7 +45,7 @@ function domainRules(): readonly string[] {
   const head = encodedDomain.subarray(0, -maxMatchBytes);
   const tail = encodedDomain.subarray(-maxMatchBytes);
   const rules: string[] = [];
-  for (let at = nameOffset; at + head.length <= maxOffset; at++)
+  for (let at = queryNameOffsetBytes; at + head.length <= maxMatchOffsetBytes; at++)
     rules.push(
       `${payloadMatch(at, head)} ${payloadMatch(at + head.length, tail)} ct original zone set ${conntrackZone} return`,
     );
@@ -55,7 +55,7 @@ function domainRules(): readonly string[] {
 const domainChain: NftChain = { name: 'domain', rules: domainRules() };
 
 /** Returns the nftables rules that divert the queries of this host and of `pools`. */
-export function dnsRules(pools: readonly string[]): Section {
+export function dnsRules(pools: readonly string[]): RuleSection {
   // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
   const origins = [...addressMatches('saddr', pools), 'iifname "br-*"', 'iifname "docker0"'];
   const containers = {
@@ -78,7 +78,7 @@ export function dnsRules(pools: readonly string[]): Section {
 }
 
 /** Matches the rules with which 0.3.0 diverted queries, as nft prints them. It is also a POSIX extended expression. */
-export const unloadableRule: RegExp =
+export const unloadableDnsRulePattern: RegExp =
   /udp dport 53 xt match "?string"? counter( packets [0-9]+ bytes [0-9]+)? *(xt target "?(CT|REDIRECT)|redirect to :4753|$)/m;
 
 /**

@@ -1,27 +1,27 @@
 /** The rules of an encrypted tunnel: they admit it through the host's firewall, and keep other pool traffic off the uplink. Pure. */
 import { covers, formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
-import { joinSections, type Section } from '../kernel/sections.ts';
+import { joinSections, type RuleSection } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { arrivalAddress, innerPort, wireguardDeviceName } from '../tunnel/carrier.ts';
-import { tunnelDevice } from '../tunnel/device.ts';
+import { innerVxlanPort, wireguardArrivalAddress, wireguardDeviceName } from '../tunnel/carrier.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { FirewallRule } from './iptables/chains.ts';
-import { closedPrefixes, uplinksOf } from './isolation.ts';
-import { leakRules } from './poolFilter.ts';
+import { containerOnlyPrefixes, uplinksOf } from './isolation.ts';
+import { uplinkLeakDropRules } from './poolFilter.ts';
 import { removedHostRules } from './removedHosts.ts';
 
 /**
  * Returns the nftables rules that let only the tunnel packets of `senders` reach this host through WireGuard. Those of
  * them that are `removed` from the cluster can only answer the hold-down probe.
  */
-export function carrierFilter(
+export function wireguardSenderFilter(
   inputs: KernelInputs,
   port: number,
   senders: readonly string[],
   removed: readonly string[],
-): Section {
-  const fromCarrier = `iifname "${wireguardDeviceName(tunnelDevice(inputs.network))}"`;
-  const innerPortMatch = `udp dport ${innerPort(port)}`;
+): RuleSection {
+  const fromWireguard = `iifname "${wireguardDeviceName(tunnelDeviceName(inputs.network))}"`;
+  const innerPortMatch = `udp dport ${innerVxlanPort(port)}`;
   const acceptRules =
     senders.length > 0 ? [`${innerPortMatch} ip6 saddr { ${senders.join(', ')} } return`] : [];
   const fromPeers = { name: 'tunnel_senders', rules: [...acceptRules, 'drop'] };
@@ -29,10 +29,10 @@ export function carrierFilter(
   const admit = {
     name: 'admit',
     hook: 'type nat hook prerouting priority -101',
-    rules: [`${fromCarrier} ${innerPortMatch} dnat ip6 to ${arrivalAddress}`],
+    rules: [`${fromWireguard} ${innerPortMatch} dnat ip6 to ${wireguardArrivalAddress}`],
   };
-  return joinSections(removedHostRules(inputs, innerPort(port), removed), {
-    hooks: { input: [`${fromCarrier} jump ${fromPeers.name}`] },
+  return joinSections(removedHostRules(inputs, innerVxlanPort(port), removed), {
+    hooks: { input: [`${fromWireguard} jump ${fromPeers.name}`] },
     chains: [fromPeers, admit],
   });
 }
@@ -45,15 +45,18 @@ export function withEncryption(state: KernelState, inputs: KernelInputs): Kernel
     const hasLeftovers = firewall !== undefined && inputs.hasUsedEncryption;
     return hasLeftovers ? { ...state, firewall: { ...firewall, coversBothFamilies: true } } : state;
   }
-  const closed = withLeakRules({ ...withMigrationBlackholes(state, inputs), tunnel }, inputs);
-  if (firewall === undefined || firewall.rules.length === 0) return closed;
-  const rules = [...firewall.rules, ...carrierRules(network, tunnel.device.port)];
-  return { ...closed, firewall: { ...firewall, rules } };
+  const stateWithDrops = withTunnelBypassDrops(
+    { ...withMigrationBlackholes(state, inputs), tunnel },
+    inputs,
+  );
+  if (firewall === undefined || firewall.rules.length === 0) return stateWithDrops;
+  const rules = [...firewall.rules, ...wireguardAcceptRules(network, tunnel.device.port)];
+  return { ...stateWithDrops, firewall: { ...firewall, rules } };
 }
 
 /** These rules pass the tunnel through ufw, which drops IPv6 in both directions if its IPv6 support is off. */
-function carrierRules(network: string, port: number): readonly FirewallRule[] {
-  const ruleTail = `${wireguardDeviceName(tunnelDevice(network))} -p udp --dport ${innerPort(port)} -j ACCEPT`;
+function wireguardAcceptRules(network: string, port: number): readonly FirewallRule[] {
+  const ruleTail = `${wireguardDeviceName(tunnelDeviceName(network))} -p udp --dport ${innerVxlanPort(port)} -j ACCEPT`;
   return [
     { family: 6, chain: 'input', text: `-i ${ruleTail}` },
     { family: 6, chain: 'output', text: `-o ${ruleTail}` },
@@ -61,15 +64,15 @@ function carrierRules(network: string, port: number): readonly FirewallRule[] {
 }
 
 /** Drops pool traffic that has no route through the tunnel. With `forwarding: on`, `withIsolation` has done so. */
-function withLeakRules(
+function withTunnelBypassDrops(
   state: KernelState & Required<Pick<KernelState, 'tunnel'>>,
   inputs: KernelInputs,
 ): KernelState {
   const { tunnel, blackholes, forwarded } = state;
   if (forwarded.length > 0) return state;
   const uplinks = uplinksOf(inputs);
-  const closed = closedPrefixes(inputs, uplinks);
-  const filter = joinSections(tunnel.filter, leakRules(closed, uplinks));
+  const closed = containerOnlyPrefixes(inputs, uplinks);
+  const filter = joinSections(tunnel.filter, uplinkLeakDropRules(closed, uplinks));
   return {
     ...state,
     tunnel: { ...tunnel, filter },
@@ -88,9 +91,10 @@ function withLeakRules(
 function withMigrationBlackholes(state: KernelState, inputs: KernelInputs): KernelState {
   const pools = inputs.pools.filter(({ name }) => inputs.fenced.includes(name));
   if (pools.length === 0) return state;
-  const unfenced = closedPrefixes({ ...inputs, pools, fenced: [] }, uplinksOf(inputs)).flatMap(
-    (prefix) => subtract(prefixOf(prefix), inputs.fencedRanges),
-  );
+  const unfenced = containerOnlyPrefixes(
+    { ...inputs, pools, fenced: [] },
+    uplinksOf(inputs),
+  ).flatMap((prefix) => subtract(prefixOf(prefix), inputs.fencedRanges));
   const tunnelled = [...state.routes, ...state.unroutable]
     .map(({ prefix }) => prefixOf(prefix))
     .filter((prefix) => pools.some((pool) => covers(prefixOf(pool.prefix), prefix)));

@@ -30,7 +30,7 @@ export function desiredForwarding(
   }
   return {
     firewall: {
-      rules: routed.flatMap((pool) => rulesOf(pool, routed)),
+      rules: routed.flatMap((pool) => poolFirewallRules(pool, routed)),
       sources: routed,
       scriptRules: script === 'edited' ? 'keep' : 'replace',
     },
@@ -51,7 +51,7 @@ function acceptingRules(pool: string): readonly FirewallRule[] {
  * Returns the firewall rules for one pool. Traffic between pools is accepted first. Other traffic is accepted last, so
  * that the user's rules and Docker's isolation apply to it.
  */
-function rulesOf(pool: string, all: readonly string[]): readonly FirewallRule[] {
+function poolFirewallRules(pool: string, all: readonly string[]): readonly FirewallRule[] {
   const family = familyOf(pool);
   const rule = (chain: ChainId, text: string): FirewallRule => ({ family, chain, text });
   const betweenPools = all

@@ -32,7 +32,7 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   if (firewall === undefined) return state;
   if (forwarded.length === 0) return { ...state, poolFilter: noRules };
   const uplinks = uplinksOf(inputs);
-  const closed = closedPrefixes(inputs, uplinks);
+  const closed = containerOnlyPrefixes(inputs, uplinks);
   const hasTunnel = tunnel !== undefined;
   const outerPackets = tunnel && tunnelPacketMatch(network, tunnel.device.port);
   const filtered = {
@@ -42,7 +42,7 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   // Without a tunnel, container traffic must use the uplink, so omit the blackhole routes and drop rules below.
   if (!hasTunnel) return filtered;
   const prefixes = [...closed, ...(state.blackholes?.prefixes ?? [])];
-  const drops = closed.flatMap((prefix) => finalDrops(prefix, inputs));
+  const drops = closed.flatMap((prefix) => finalDropRules(prefix, inputs));
   return {
     ...filtered,
     blackholes: { table: blackholeTable, prefixes, closed },
@@ -74,7 +74,7 @@ export function uplinksOf({ networks, hostAddresses, options }: KernelInputs): r
  * Returns the pool prefixes that other networks must not reach, which are those that only containers use. It omits
  * LANs, excluded ranges and pools under migration, whose traffic reaches this host in other ways.
  */
-export function closedPrefixes(
+export function containerOnlyPrefixes(
   inputs: KernelInputs,
   uplinks: readonly string[],
 ): readonly string[] {
@@ -113,7 +113,7 @@ function foreignRanges({ exclude = [], grownFrom = [] }: Pool): readonly Prefix[
  * Returns the last rules for a prefix, which drop the remaining traffic to the tunnel and Docker's bridges whatever the
  * policy of FORWARD is. They are iptables rules, so that the user's rules can accept packets first.
  */
-function finalDrops(prefix: string, { networks }: KernelInputs): readonly FirewallRule[] {
+function finalDropRules(prefix: string, { networks }: KernelInputs): readonly FirewallRule[] {
   const bridges = userBridges(networks).filter((each) => overlaps(each.prefix, prefixOf(prefix)));
   return ['hedgerow+', ...bridges.map(({ device }) => device)].map((device) => {
     const text = `-d ${prefix} -o ${device} -j DROP`;

@@ -5,23 +5,23 @@
  */
 import { familyOf } from '../../../support/addresses.ts';
 import type { NftTable } from '../kernel/nftables.ts';
-import { tunnelDevice } from '../tunnel/device.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
 
 /** The standard plugin portmap uses this bit with the same meaning. */
-const mark = '0x2000';
+const masqueradeMark = '0x2000';
 
 /** The iptables target that masquerades a connection, by family. */
 export const masqueradeTarget: Readonly<Record<4 | 6, string>> = {
   4: '-j MASQUERADE',
-  6: `-j MARK --or-mark ${mark}`,
+  6: `-j MARK --or-mark ${masqueradeMark}`,
 };
 
 /** Returns the nftables table that masquerades the marked packets of IPv6 pools. Without such pools it is removed. */
 export function masqueradeTable(network: string, pools: readonly string[]): NftTable {
-  const marked = `meta mark & ${mark} == ${mark} meta mark set meta mark ^ ${mark}`;
+  const marked = `meta mark & ${masqueradeMark} == ${masqueradeMark} meta mark set meta mark ^ ${masqueradeMark}`;
   const rules = pools
     .filter((pool) => familyOf(pool) === 6)
     .map((pool) => `ip6 saddr ${pool} ${marked} masquerade`);
   const chain = { name: 'outbound', hook: 'type nat hook postrouting priority 101', rules };
-  return { name: `${tunnelDevice(network)}_nat`, chains: rules.length > 0 ? [chain] : [] };
+  return { name: `${tunnelDeviceName(network)}_nat`, chains: rules.length > 0 ? [chain] : [] };
 }

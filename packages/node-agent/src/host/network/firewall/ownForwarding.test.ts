@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { FakeKernel } from '../testKernel.ts';
-import { OwnForwarding } from './ownForwarding.ts';
+import { AgentEnabledForwarding } from './ownForwarding.ts';
 
 const ipForward = '/proc/sys/net/ipv4/ip_forward';
 let runDir: string;
@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(runDir, { recursive: true }));
 
-const start = (bootId = 'first') => new OwnForwarding(runDir, bootId, kernel);
+const start = (bootId = 'first') => new AgentEnabledForwarding(runDir, bootId, kernel);
 
 test('the agent treats IP forwarding as its own setting until the next boot, if it was off when the agent started', async () => {
   const own = start();

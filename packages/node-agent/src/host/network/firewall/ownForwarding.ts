@@ -10,14 +10,14 @@ import { forwardingSysctls, readSysctl } from '../../machine/forwarding.ts';
 import { type KernelAccess, realKernel } from '../kernel/access.ts';
 import { interfaceAddresses } from '../routes/networks.ts';
 import type { Cluster } from '../state.ts';
-import { tunnelDevice } from '../tunnel/device.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
 import { defaultBackend } from './iptables/backends.ts';
 
 /** Without systemd, Docker is expected to start within this time after a boot. Seconds. */
 const dockerStartSeconds = 120;
 
 /** The address families whose forwarding is the agent's own. */
-export class OwnForwarding {
+export class AgentEnabledForwarding {
   readonly #path: string;
   readonly #bootId: string;
   readonly #kernel: KernelAccess;
@@ -55,7 +55,7 @@ export class OwnForwarding {
   async release(cluster: Cluster): Promise<void> {
     if (this.#families.length === 0) return;
     for (const family of this.#families) {
-      if (await hasOtherUsers(this.#kernel, cluster, family)) continue;
+      if (await hasOtherForwardingUsers(this.#kernel, cluster, family)) continue;
       this.#kernel.writeFile(`/proc/sys/${forwardingSysctls[family].replaceAll('.', '/')}`, '0');
     }
     this.#families = [];
@@ -79,7 +79,7 @@ export class OwnForwarding {
 }
 
 /** True if the host has other containers or VMs, or a rule of another program that may accept forwarded packets. */
-async function hasOtherUsers(
+async function hasOtherForwardingUsers(
   kernel: KernelAccess,
   { network, pools }: Cluster,
   family: 4 | 6,
@@ -91,7 +91,9 @@ async function hasOtherUsers(
   if (hasGuests) return true;
   const saved = await kernel.run(`${defaultBackend(kernel, family).program}-save`, []);
   if (saved.status !== 0 || saved.stdout.includes('is incompatible')) return true;
-  const rules = saved.stdout.split('\n').filter((rule) => !rule.includes(tunnelDevice(network)));
+  const rules = saved.stdout
+    .split('\n')
+    .filter((rule) => !rule.includes(tunnelDeviceName(network)));
   return rules.some((rule) => /^-A (?!INPUT|OUTPUT).* -j (ACCEPT|DNAT)/.test(rule));
 }
 

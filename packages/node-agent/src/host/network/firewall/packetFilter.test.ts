@@ -1,7 +1,7 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
 import { desiredState, unmanagedState } from '../desiredState.ts';
-import { tableWith } from '../kernel/sections.ts';
+import { tableFromSections } from '../kernel/sections.ts';
 import { applyState } from '../reconcile.ts';
 import type { KernelInputs, KernelOptions } from '../state.ts';
 import { FakeKernel, testInputs, testPools } from '../testKernel.ts';
@@ -15,7 +15,7 @@ const stateWith = (changes: Partial<KernelInputs> = {}) =>
 
 function chainsWith(changes: Partial<KernelInputs>) {
   const sections = Object.values(sectionsOf(stateWith(changes)));
-  return tableWith(
+  return tableFromSections(
     device,
     sections.filter((each) => each !== undefined),
   ).chains;

@@ -9,12 +9,12 @@
 import type { KernelAccess } from '../kernel/access.ts';
 import { type NftTable, nftArguments, planAtomicTables, planTables } from '../kernel/nftables.ts';
 import type { Repair } from '../kernel/repair.ts';
-import { type Section, tableWith } from '../kernel/sections.ts';
+import { type RuleSection, tableFromSections } from '../kernel/sections.ts';
 import type { KernelState } from '../state.ts';
-import { deviceExists, tunnelDevice } from '../tunnel/device.ts';
+import { deviceExists, tunnelDeviceName } from '../tunnel/device.ts';
 
 /** The table could not be written with all its sections. */
-export class IncompleteFilter extends Error {
+export class IncompleteFilterError extends Error {
   /** True if the tunnel's port may be open to other machines. */
   readonly lacksTunnelFilter: boolean;
 
@@ -25,7 +25,7 @@ export class IncompleteFilter extends Error {
 }
 
 /** Returns the table's sections by the name that messages use. Those that the agent does not manage are undefined. */
-export function sectionsOf(state: KernelState): Readonly<Record<string, Section | undefined>> {
+export function sectionsOf(state: KernelState): Readonly<Record<string, RuleSection | undefined>> {
   return {
     'tunnel filter': state.tunnel?.filter,
     'pool filter': state.poolFilter,
@@ -41,7 +41,7 @@ export async function planPacketFilter(
   state: KernelState,
 ): Promise<readonly Repair[]> {
   const sections = Object.values(sectionsOf(state)).filter((section) => section !== undefined);
-  if (sections.length === 0 && !deviceExists(kernel, tunnelDevice(state.network))) return [];
+  if (sections.length === 0 && !deviceExists(kernel, tunnelDeviceName(state.network))) return [];
   const repairs = await planAtomicTables(kernel, tablesOf(state, sections));
   const { firewall, betweenPools } = state;
   // If the agent has stopped managing the firewall, the rules between pools reach their own table before they leave this one.
@@ -51,7 +51,7 @@ export async function planPacketFilter(
     ...(await planTables(kernel, movedTables)),
     ...repairs.map(({ changes, apply }) => ({
       changes,
-      apply: () => apply().catch((error: Error) => writeSupported(kernel, state, error)),
+      apply: () => apply().catch((error: Error) => writeSupportedSections(kernel, state, error)),
     })),
   ];
 }
@@ -59,45 +59,48 @@ export async function planPacketFilter(
 /** Returns the table, and an empty one for each other name that this or an earlier release uses. */
 function tablesOf(
   { network, tunnel }: KernelState,
-  sections: readonly Section[],
+  sections: readonly RuleSection[],
 ): readonly NftTable[] {
   const isTunnelOnly = sections.every((each) => each === tunnel?.filter || isEmpty(each));
   const activeSuffix = isTunnelOnly ? '' : '_dns';
   return ['', '_pools', '_mss', '_dns'].map((suffix) =>
-    tableWith(`${tunnelDevice(network)}${suffix}`, suffix === activeSuffix ? sections : []),
+    tableFromSections(
+      `${tunnelDeviceName(network)}${suffix}`,
+      suffix === activeSuffix ? sections : [],
+    ),
   );
 }
 
-function isEmpty(section: Section): boolean {
-  return tableWith('', [section]).chains.length === 0;
+function isEmpty(section: RuleSection): boolean {
+  return tableFromSections('', [section]).chains.length === 0;
 }
 
 /**
  * Writes the table without the sections that nft refuses, so that a missing kernel module costs only the rules that need
- * it. Always rejects with `IncompleteFilter`.
+ * it. Always rejects with `IncompleteFilterError`.
  */
-async function writeSupported(
+async function writeSupportedSections(
   kernel: KernelAccess,
   state: KernelState,
   failure: Error,
 ): Promise<never> {
-  const supported: Section[] = [];
+  const supported: RuleSection[] = [];
   const refused: string[] = [];
   for (const [name, section] of Object.entries(sectionsOf(state))) {
     if (section === undefined || isEmpty(section)) continue;
-    if (await isRefused(kernel, section)) refused.push(name);
+    if (await isSectionRefused(kernel, section)) refused.push(name);
     else supported.push(section);
   }
   const { tunnel } = state;
   if (refused.length === 0 || supported.length === 0)
-    throw new IncompleteFilter(failure.message, tunnel !== undefined);
+    throw new IncompleteFilterError(failure.message, tunnel !== undefined);
   try {
     for (const { apply } of await planAtomicTables(kernel, tablesOf(state, supported)))
       await apply();
   } catch (error) {
-    throw new IncompleteFilter((error as Error).message, tunnel !== undefined);
+    throw new IncompleteFilterError((error as Error).message, tunnel !== undefined);
   }
-  throw new IncompleteFilter(
+  throw new IncompleteFilterError(
     `the kernel refuses the ${refused.join(' and the ')}: ${failure.message}`,
     tunnel !== undefined && !supported.includes(tunnel.filter),
   );
@@ -106,8 +109,8 @@ async function writeSupported(
 /**
  * False if nft could not run or lacked resources, because a transient fault must not remove rules that are in force.
  */
-async function isRefused(kernel: KernelAccess, section: Section): Promise<boolean> {
-  const trialArgs = nftArguments(tableWith('hedgerow_trial', [section]));
+async function isSectionRefused(kernel: KernelAccess, section: RuleSection): Promise<boolean> {
+  const trialArgs = nftArguments(tableFromSections('hedgerow_trial', [section]));
   const { status, stderr } = await kernel.run('nft', ['--check', ...trialArgs]);
   return status !== 0 && /Error: (?!.*(memory|buffer|busy))/.test(stderr);
 }

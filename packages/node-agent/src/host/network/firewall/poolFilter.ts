@@ -4,11 +4,11 @@
  */
 import { familyOf } from '../../../support/addresses.ts';
 import type { NftChain } from '../kernel/nftables.ts';
-import { joinSections, noRules, type Section } from '../kernel/sections.ts';
+import { joinSections, noRules, type RuleSection } from '../kernel/sections.ts';
 import { bridgeName } from '../routes/bridges.ts';
-import { tunnelDevice } from '../tunnel/device.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
 
-interface Isolation {
+interface IsolationInputs {
   /** The prefixes that other networks must not reach. */
   readonly closed: readonly string[];
   /** The prefixes of all pools. */
@@ -20,27 +20,27 @@ interface Isolation {
   readonly outerPackets?: string | undefined;
 }
 
-const noRouteBack = 'fib saddr . iif oif missing';
+const noRouteBackMatch = 'fib saddr . iif oif missing';
 
-const memberSources: NftChain = {
+const memberSourcesChain: NftChain = {
   name: 'member_sources',
-  rules: dropRules(['meta iifkind "bridge"', 'meta iifkind "veth"'], [noRouteBack]),
+  rules: dropRules(['meta iifkind "bridge"', 'meta iifkind "veth"'], [noRouteBackMatch]),
 };
 
 /** Returns the rules that isolate the pools. */
-export function poolFilter(network: string, isolation: Isolation): Section {
+export function poolFilter(network: string, isolation: IsolationInputs): RuleSection {
   const { closed, uplinks, hasTunnel } = isolation;
   if (closed.length === 0) return noRules;
   if (!hasTunnel) return otherNetworkRules(isolation);
   return joinSections(
     otherNetworkRules(isolation),
-    forgedSourceRules(tunnelDevice(network), isolation),
-    leakRules(closed, uplinks),
+    forgedSourceRules(tunnelDeviceName(network), isolation),
+    uplinkLeakDropRules(closed, uplinks),
   );
 }
 
 /** Drops new connections from the bridges of other networks. */
-function otherNetworkRules({ closed, pools, uplinks }: Isolation): Section {
+function otherNetworkRules({ closed, pools, uplinks }: IsolationInputs): RuleSection {
   // Allow connections with destination NAT, which published ports and Kubernetes Services use.
   const allowed = [
     'ct status dnat',
@@ -59,9 +59,9 @@ function otherNetworkRules({ closed, pools, uplinks }: Isolation): Section {
 }
 
 /** Drops packets with a forged source before connection tracking, so that they cannot join a connection. */
-function forgedSourceRules(device: string, isolation: Isolation): Section {
+function forgedSourceRules(device: string, isolation: IsolationInputs): RuleSection {
   const { closed, uplinks } = isolation;
-  const checks = [...deviceMatches('iifname', uplinks), noRouteBack];
+  const checks = [...deviceMatches('iifname', uplinks), noRouteBackMatch];
   const poolSources = {
     name: 'pool_sources',
     rules: checks.map((check) => `${check} counter drop`),
@@ -76,23 +76,26 @@ function forgedSourceRules(device: string, isolation: Isolation): Section {
       (from) => `${from} ${fromOtherDevice} jump ${poolSources.name}`,
     ),
   ];
-  return { hooks: { prerouting }, chains: [memberSources, poolSources] };
+  return { hooks: { prerouting }, chains: [memberSourcesChain, poolSources] };
 }
 
 /**
  * Returns the rules that drop pool traffic which would leave by an uplink, where another program's route outranks the
  * blackholes. Only the last hook knows the interface of a host's own packet after destination NAT.
  */
-export function leakRules(closed: readonly string[], uplinks: readonly string[]): Section {
+export function uplinkLeakDropRules(
+  closed: readonly string[],
+  uplinks: readonly string[],
+): RuleSection {
   const postrouting = dropRules(addressMatches('daddr', closed), deviceMatches('oifname', uplinks));
   return { hooks: { postrouting }, chains: [] };
 }
 
 /** Keeps a container from sending to the tunnel with the address of a member's host. */
-function forgedMemberRules({ outerPackets, uplinks }: Isolation): readonly string[] {
+function forgedMemberRules({ outerPackets, uplinks }: IsolationInputs): readonly string[] {
   if (outerPackets === undefined) return [];
   const fromInside = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
-  return [`${fromInside} jump ${memberSources.name}`];
+  return [`${fromInside} jump ${memberSourcesChain.name}`];
 }
 
 /** Returns one nftables address match for each family among the prefixes. */

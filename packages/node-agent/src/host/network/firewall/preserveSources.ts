@@ -18,13 +18,13 @@ const masqueradeMarks = '0x6000';
  * Returns the nftables table that exempts traffic between pools from masquerading, which is empty if no pool needs it.
  * A second, empty table removes the one of an earlier release.
  */
-export function sourceTables(
+export function preserveSourceTables(
   network: string,
   pools: readonly RoutedPool[],
   option: 'on' | 'off',
 ): readonly NftTable[] {
   const digits = network.replace(/^sha256:/, '');
-  const rules = option === 'on' ? sourceRules(pools) : [];
+  const rules = option === 'on' ? preserveSourceRules(pools) : [];
   // The chain has priority 90, so that it runs before other source NAT, which usually has 100.
   const chain = { name: 'sources', hook: 'type nat hook postrouting priority 90', rules };
   const prefixes = pools.flatMap(({ prefix, grownFrom = [] }) => [prefix, ...grownFrom]);
@@ -43,7 +43,7 @@ export function sourceTables(
  * Returns the rules that keep the source address of traffic between pools. Pools with `routes=none` are left out,
  * because their machines may have no route back to a container.
  */
-function sourceRules(pools: readonly RoutedPool[]): readonly string[] {
+function preserveSourceRules(pools: readonly RoutedPool[]): readonly string[] {
   const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
   // A grown pool needs a rule too, because the masquerading of its older containers exempts only its earlier prefix.
   const grownPools = pools

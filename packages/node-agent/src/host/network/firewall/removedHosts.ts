@@ -3,9 +3,9 @@
  * rules inspect the outer packet, because the sender chooses every inner address. Pure.
  */
 import { validAddresses } from '../../../support/addresses.ts';
-import { noRules, type Section } from '../kernel/sections.ts';
+import { noRules, type RuleSection } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
-import { tunnelDevice } from '../tunnel/device.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
 import { tunnelPacketMatch } from '../tunnel/filter.ts';
 import { addressMatches } from './poolFilter.ts';
 
@@ -13,27 +13,27 @@ import { addressMatches } from './poolFilter.ts';
 export const probePort = 9;
 
 /** The inner IP header follows those of UDP, VXLAN and Ethernet. Bytes. */
-const innerOffset = 30;
+const innerIpOffsetBytes = 30;
 const udpProtocol = 17;
 
 /** Matches `length` bytes that begin `offset` bytes after the start of the inner IP header. */
-function innerMatch(offset: number, length: number, value: number | bigint): string {
-  return `@th,${(innerOffset + offset) * 8},${length * 8} 0x${value.toString(16)}`;
+function innerPacketBytesMatch(offset: number, length: number, value: number | bigint): string {
+  return `@th,${(innerIpOffsetBytes + offset) * 8},${length * 8} 0x${value.toString(16)}`;
 }
 
 /** The matches on an inner packet, by family. `header` has the EtherType, and excludes IPv4 options. */
 const innerPacketMatches = {
   4: {
-    header: innerMatch(-2, 3, 0x0800_45),
-    to: (address: bigint): string => innerMatch(16, 4, address),
-    unreachable: `${innerMatch(9, 1, 1)} ${innerMatch(20, 1, 3)}`,
-    reply: `${innerMatch(9, 1, udpProtocol)} ${innerMatch(20, 2, probePort)}`,
+    header: innerPacketBytesMatch(-2, 3, 0x0800_45),
+    to: (address: bigint): string => innerPacketBytesMatch(16, 4, address),
+    unreachable: `${innerPacketBytesMatch(9, 1, 1)} ${innerPacketBytesMatch(20, 1, 3)}`,
+    reply: `${innerPacketBytesMatch(9, 1, udpProtocol)} ${innerPacketBytesMatch(20, 2, probePort)}`,
   },
   6: {
-    header: innerMatch(-2, 2, 0x86dd),
-    to: (address: bigint): string => innerMatch(24, 16, address),
-    unreachable: `${innerMatch(6, 1, 58)} ${innerMatch(40, 1, 1)}`,
-    reply: `${innerMatch(6, 1, udpProtocol)} ${innerMatch(40, 2, probePort)}`,
+    header: innerPacketBytesMatch(-2, 2, 0x86dd),
+    to: (address: bigint): string => innerPacketBytesMatch(24, 16, address),
+    unreachable: `${innerPacketBytesMatch(6, 1, 58)} ${innerPacketBytesMatch(40, 1, 1)}`,
+    reply: `${innerPacketBytesMatch(6, 1, udpProtocol)} ${innerPacketBytesMatch(40, 2, probePort)}`,
   },
 };
 
@@ -42,9 +42,9 @@ export function removedHostRules(
   { network, tunnelAddresses, probeRoutes }: KernelInputs,
   port: number,
   removed: readonly string[],
-): Section {
+): RuleSection {
   if (removed.length === 0) return noRules;
-  const device = tunnelDevice(network);
+  const device = tunnelDeviceName(network);
   const answers = validAddresses(tunnelAddresses).flatMap(({ family, value }) => {
     const { header, to, unreachable, reply } = innerPacketMatches[family];
     return [unreachable, reply].map((kind) => `${header} ${to(value)} ${kind} return`);

@@ -4,15 +4,18 @@
  */
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
-import { noRules, type Section } from '../kernel/sections.ts';
+import { noRules, type RuleSection } from '../kernel/sections.ts';
 
-const clamp = 'tcp option maxseg size set rt mtu';
+const mssClampStatement = 'tcp option maxseg size set rt mtu';
 
 /** Returns the rules that clamp the TCP segment size of containers in routed pools. */
-export function segmentClamp(pools: readonly Pick<Pool, 'prefix' | 'routes'>[]): Section {
+export function mssClampRules(pools: readonly Pick<Pool, 'prefix' | 'routes'>[]): RuleSection {
   const rules = pools
     .filter(({ routes }) => routes !== 'none')
-    .map(({ prefix }) => `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} saddr ${prefix} ${clamp}`);
+    .map(
+      ({ prefix }) =>
+        `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} saddr ${prefix} ${mssClampStatement}`,
+    );
   if (rules.length === 0) return noRules;
   const forward = ['tcp flags & (syn | rst) == syn jump handshakes'];
   return { hooks: { forward }, chains: [{ name: 'handshakes', rules }] };

@@ -7,13 +7,14 @@ import { parseJsonRows } from '../kernel/runIp.ts';
 /**
  * The error while forwarding must wait for Docker. It is the only failure to turn on forwarding that clears by itself.
  */
-export const awaitingDocker = 'waiting for Docker to start, so that it sets its firewall policy';
+export const awaitingDockerMessage =
+  'waiting for Docker to start, so that it sets its firewall policy';
 
 /** A path below /proc/sys, and its value. */
-type Setting = readonly [path: string, value: string];
+type SysctlSetting = readonly [path: string, value: string];
 
 /** The sysctls with which a bridge answers ARP for containers of other hosts. A recreated bridge loses them. */
-function bridgeSettings(bridge: string): readonly Setting[] {
+function bridgeSettings(bridge: string): readonly SysctlSetting[] {
   return [
     [`net/ipv4/conf/${bridge}/proxy_arp`, '1'],
     [`net/ipv4/neigh/${bridge}/proxy_delay`, '0'],
@@ -22,7 +23,7 @@ function bridgeSettings(bridge: string): readonly Setting[] {
 
 /**
  * Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. It turns
- * on forwarding only in the `ownFamilies` families, whose transit rules come first. `OwnForwarding` withholds them while Docker starts.
+ * on forwarding only in the `ownFamilies` families, whose transit rules come first. `AgentEnabledForwarding` withholds them while Docker starts.
  */
 export async function planSysctls(
   kernel: KernelAccess,
@@ -36,14 +37,15 @@ export async function planSysctls(
     const prerequisites =
       family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
     const differing = [...prerequisites, [forwarding, '1'] as const].filter(
-      ([path, value]) => !['', value].includes(read(kernel, path)),
+      ([path, value]) => !['', value].includes(readSysctlValue(kernel, path)),
     );
     if (differing.length === 0) continue;
     repairs.push({
       changes: differing.map(([path, value]) => `sysctl ${path}=${value}`),
       async apply() {
         for (const [path, value] of differing) {
-          if (path === forwarding && !ownFamilies.includes(family)) throw new Error(awaitingDocker);
+          if (path === forwarding && !ownFamilies.includes(family))
+            throw new Error(awaitingDockerMessage);
           kernel.writeFile(`/proc/sys/${path}`, value);
         }
       },
@@ -52,19 +54,19 @@ export async function planSysctls(
   return repairs;
 }
 
-function read(kernel: KernelAccess, path: string): string {
+function readSysctlValue(kernel: KernelAccess, path: string): string {
   return kernel.readFile(`/proc/sys/${path}`).trim();
 }
 
 /**
  * Returns `accept_ra=2` for each uplink whose default route a router advertised. With 1, forwarding would remove it.
  */
-async function uplinkSettings(kernel: KernelAccess): Promise<readonly Setting[]> {
+async function uplinkSettings(kernel: KernelAccess): Promise<readonly SysctlSetting[]> {
   const listed = await kernel.readIp(['-6', '-json', 'route', 'show'], '');
   return parseJsonRows<{ dst?: string; dev?: string; protocol?: string }>(
     outputOf('ip -6 route', listed),
   )
     .filter(({ dst, protocol }) => dst === 'default' && protocol === 'ra')
-    .map(({ dev }): Setting => [`net/ipv6/conf/${dev}/accept_ra`, '2'])
-    .filter(([path]) => read(kernel, path) === '1');
+    .map(({ dev }): SysctlSetting => [`net/ipv6/conf/${dev}/accept_ra`, '2'])
+    .filter(([path]) => readSysctlValue(kernel, path) === '1');
 }

@@ -18,7 +18,7 @@ import { isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { configuredEndpoints } from '../tunnel/endpoint.ts';
 import type { FirewallRule } from './iptables/chains.ts';
-import { closedPrefixes, uplinksOf } from './isolation.ts';
+import { containerOnlyPrefixes, uplinksOf } from './isolation.ts';
 import { memberHosts } from './memberHosts.ts';
 import { probePort } from './removedHosts.ts';
 
@@ -26,10 +26,10 @@ import { probePort } from './removedHosts.ts';
 const guestInterfaces = ['docker+', 'br-+', 'podman+', 'virbr+', 'veth+'];
 
 /** The usual interfaces of VPNs and of VMs without a bridge. They too work at once, even without an address. */
-const clientInterfaces = ['wg+', 'tun+', 'tap+', 'vnet+'];
+const vpnAndVmInterfaces = ['wg+', 'tun+', 'tap+', 'vnet+'];
 
 /** The names of network cards. On a host that is itself a container, they are virtual. */
-const nicNames = /^(eth|en|wl)/;
+const nicNamePattern = /^(eth|en|wl)/;
 
 /** Adds the rules for each address family whose forwarding is the agent's own. */
 export function withTransitRules(state: KernelState, inputs: KernelInputs): KernelState {
@@ -51,19 +51,19 @@ export function withTransitRules(state: KernelState, inputs: KernelInputs): Kern
 function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): readonly string[] {
   const { pools, hostBridges = [] } = inputs;
   const addressedDevices = uplinksOf(inputs);
-  const uplinks = addressedDevices.filter((device) => leadsToNeighbours(device, inputs));
+  const uplinks = addressedDevices.filter((device) => leadsToOtherMachines(device, inputs));
   const clients = new Set([
-    ...clientInterfaces,
+    ...vpnAndVmInterfaces,
     ...addressedDevices.filter((each) => !uplinks.includes(each)),
   ]);
   const familyPools = pools.filter(({ prefix }) => familyOf(prefix) === family);
   const containers = familyPools
     .filter(({ routes }) => routes !== 'none')
-    .flatMap((pool) => outsideLans(inputs, pool));
+    .flatMap((pool) => poolPrefixesOutsideLans(inputs, pool));
   const exemptMatches = [
     '-m conntrack --ctstate RELATED,ESTABLISHED',
     '-m conntrack --ctstate DNAT',
-    ...familyPools.flatMap((pool) => routedTraffic(state, inputs, pool)),
+    ...familyPools.flatMap((pool) => untunnelledTrafficMatches(state, inputs, pool)),
     // With br_netfilter, frames within a bridge pass FORWARD too.
     ...hostBridges.map((bridge) => `-i ${bridge} -o ${bridge}`),
   ];
@@ -84,18 +84,18 @@ function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): 
 }
 
 /** True for an interface to a network that is not this host's own: a LAN, the default route, or the cluster's VPN. */
-function leadsToNeighbours(
+function leadsToOtherMachines(
   device: string,
   { outerInterfaces = [], vpn = [], networks, options }: KernelInputs,
 ): boolean {
-  if (outerInterfaces.includes(device) || nicNames.test(device)) return true;
+  if (outerInterfaces.includes(device) || nicNamePattern.test(device)) return true;
   const endpoints = [...configuredEndpoints(options), ...vpn.map(({ address }) => address)];
   return networks.some(
     (each) => each.device === device && endpoints.includes(formatAddress(each.address)),
   );
 }
 
-function outsideLans({ networks }: KernelInputs, pool: Pool): readonly Prefix[] {
+function poolPrefixesOutsideLans({ networks }: KernelInputs, pool: Pool): readonly Prefix[] {
   const lans = networks.filter((network) => !isPodBridge(network, pool));
   return subtract(
     prefixOf(pool.prefix),
@@ -104,13 +104,13 @@ function outsideLans({ networks }: KernelInputs, pool: Pool): readonly Prefix[] 
 }
 
 /** Matches the packets that reach a pool's containers without the tunnel, as with `host-gw` and `export`. */
-function routedTraffic(
+function untunnelledTrafficMatches(
   { tunnel }: KernelState,
   inputs: KernelInputs,
   pool: Pool,
 ): readonly string[] {
-  const closed = tunnel ? closedPrefixes(inputs, uplinksOf(inputs)).map(prefixOf) : [];
-  const open = outsideLans(inputs, pool).flatMap((prefix) => subtract(prefix, closed));
+  const closed = tunnel ? containerOnlyPrefixes(inputs, uplinksOf(inputs)).map(prefixOf) : [];
+  const open = poolPrefixesOutsideLans(inputs, pool).flatMap((prefix) => subtract(prefix, closed));
   const destinations = open.map((prefix) => `-d ${formatPrefix(prefix)}`);
   if (!pool.isolated || inputs.options.routes !== 'host-gw') return destinations;
   const fromMembers = memberHosts(inputs)

@@ -50,7 +50,7 @@ export function outputOf(command: string, { status, stdout, stderr }: IpOutput):
 }
 
 /** The rows of a `show` command of `ip` or `bridge`, never from the cache. Rejects if it fails. */
-export async function showRows<Row>(
+export async function readShowCommandRows<Row>(
   kernel: KernelAccess,
   command: string,
 ): Promise<readonly Row[]> {

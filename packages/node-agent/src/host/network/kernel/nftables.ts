@@ -36,7 +36,7 @@ export async function planTables(
   for (const table of tables) {
     const { status, stdout } = await listTable(kernel, table.name);
     if (table.onlyWith?.every((text) => !stdout.includes(text))) continue;
-    if (table.chains.length > 0 ? isIntact(kernel, table, stdout) : status !== 0) continue;
+    if (table.chains.length > 0 ? isTableIntact(kernel, table, stdout) : status !== 0) continue;
     repairs.push(replaceTablesRepair(kernel, [table]));
   }
   return repairs;
@@ -55,7 +55,7 @@ export async function planAtomicTables(
   for (const table of tables) {
     const differs =
       table.chains.length > 0
-        ? !isIntact(kernel, table, (await listTable(kernel, table.name)).stdout)
+        ? !isTableIntact(kernel, table, (await listTable(kernel, table.name)).stdout)
         : present.includes(`table inet ${table.name}`);
     if (differs) differing.push(table);
   }
@@ -90,7 +90,7 @@ function listTable(kernel: KernelAccess, name: string): Promise<IpOutput> {
   return kernel.run('nft', ['--handle', '--stateless', 'list', 'table', 'inet', name]);
 }
 
-function isIntact(
+function isTableIntact(
   { ownTables }: KernelAccess,
   { name, chains }: NftTable,
   listing: string,

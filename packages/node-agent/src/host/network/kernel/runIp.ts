@@ -65,15 +65,20 @@ export const readIp: RunIp = createReadIp();
 function networkFingerprint(): string | undefined {
   try {
     // Drop the seventh and eighth column, which count a route's users and packets, and so change all the time.
-    const ipv6Routes = read('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
-    return JSON.stringify([networkInterfaces(), read('route'), read('if_inet6'), ipv6Routes]);
+    const ipv6Routes = readProcNetTable('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
+    return JSON.stringify([
+      networkInterfaces(),
+      readProcNetTable('route'),
+      readProcNetTable('if_inet6'),
+      ipv6Routes,
+    ]);
   } catch {
     return undefined;
   }
 }
 
 /** Reads a network table of this process from /proc. Returns '' if the kernel lacks it. */
-function read(table: string): string {
+function readProcNetTable(table: string): string {
   const path = `/proc/self/net/${table}`;
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }

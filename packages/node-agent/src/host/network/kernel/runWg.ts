@@ -5,18 +5,26 @@
  */
 import type { IpOutput } from './runIp.ts';
 
-type Run = (program: string, args: readonly string[], input: string) => Promise<IpOutput>;
+type RunProgram = (program: string, args: readonly string[], input: string) => Promise<IpOutput>;
 
 /** It uses only shell builtins, so the input is on no command line. */
-const script = `read -r line
+const wgWrapperScript = `read -r line
 output=$(echo "$line" | wg "$@" 2>&1)
 status=$?
 printf '%s\\n' "$output"
 exit $status`;
 
 /** Runs `wg` with at most one line of input. If `wg` is missing, the status is 127. */
-export async function runWg(run: Run, args: readonly string[], input: string): Promise<IpOutput> {
-  const { status, stdout, stderr } = await run('/bin/sh', ['-c', script, 'sh', ...args], input);
+export async function runWg(
+  run: RunProgram,
+  args: readonly string[],
+  input: string,
+): Promise<IpOutput> {
+  const { status, stdout, stderr } = await run(
+    '/bin/sh',
+    ['-c', wgWrapperScript, 'sh', ...args],
+    input,
+  );
   return status === 0
     ? { status, stdout, stderr }
     : { status, stdout: '', stderr: stderr + stdout };

@@ -11,7 +11,7 @@ export const noRouting: RoutingState = {
 };
 
 /** The route mode in which another program connects the hosts. The agent only removes what another mode wrote. */
-export const none: RouteMode = {
+export const noneMode: RouteMode = {
   name: 'none',
   writesRoutes: false,
   routesToPeers: false,

@@ -6,15 +6,15 @@ import { removedHostRules } from '../firewall/removedHosts.ts';
 import { joinSections } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
 import { type TunnelSettings, tunnelRouteBuilder } from '../tunnel/device.ts';
-import { configuredEndpoints, configuredSource, outerFamily } from '../tunnel/endpoint.ts';
+import { configuredEndpoints, configuredSourceAddress, outerFamily } from '../tunnel/endpoint.ts';
 import { tunnelFilter } from '../tunnel/filter.ts';
 import { ownStandInAddresses } from '../tunnel/standIn.ts';
-import { vpnGuard } from '../tunnel/vpn.ts';
+import { vpnOnlyTunnelRules } from '../tunnel/vpn.ts';
 import type { RouteMode } from './mode.ts';
 import { peerRouting } from './peerRouting.ts';
 
 /** The route mode in which routes lead through a VXLAN tunnel. It needs one open UDP port between the hosts. */
-export const vxlan: RouteMode = {
+export const vxlanMode: RouteMode = {
   name: 'vxlan',
   writesRoutes: true,
   routesToPeers: true,
@@ -35,7 +35,7 @@ export const vxlan: RouteMode = {
     const filter = joinSections(
       tunnelFilter(network, port, [...members, ...removed]),
       removedHostRules(inputs, port, removed),
-      vpnGuard(network, device, inputs.vpn ?? []),
+      vpnOnlyTunnelRules(network, device, inputs.vpn ?? []),
     );
     return { ...routing, tunnel: { device, filter } };
   },
@@ -48,7 +48,7 @@ export function tunnelSettings(inputs: KernelInputs): TunnelSettings {
   const configured = configuredEndpoints(options);
   const family = outerFamily(configured.length > 0 ? configured : hostAddresses, tunnelFamily);
   const sources = configured.filter((address) => isIP(address) === family);
-  const source = configuredSource(options);
+  const source = configuredSourceAddress(options);
   const inVpn = vpn.map(({ address }) => address);
   return {
     self,

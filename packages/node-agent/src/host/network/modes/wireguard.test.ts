@@ -27,13 +27,16 @@ it('WireGuard mode blackholes the whole pool until the node knows its space, eve
   expect(blackholes?.prefixes).toContain('10.0.0.0/16');
 });
 
-it.each(['vxlan', 'host-gw'] as const)('a node in mode %s blackholes the space of a member that uses WireGuard', (routes) => {
-  const state = desiredState(
-    testInputs({ options: { routes }, members: membersWith({ birch: 'B' }) }),
-  );
-  expect(state.routes).toEqual([]);
-  expect(state.blackholes?.prefixes).toContain('10.0.128.0/17');
-});
+it.each(['vxlan', 'host-gw'] as const)(
+  'a node in mode %s blackholes the space of a member that uses WireGuard',
+  (routes) => {
+    const state = desiredState(
+      testInputs({ options: { routes }, members: membersWith({ birch: 'B' }) }),
+    );
+    expect(state.routes).toEqual([]);
+    expect(state.blackholes?.prefixes).toContain('10.0.128.0/17');
+  },
+);
 
 it('the WireGuard tunnel has one peer for each key of a current member, with or without space', () => {
   const { tunnel } = stateOf({

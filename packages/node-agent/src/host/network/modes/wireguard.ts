@@ -1,6 +1,6 @@
 /** `routes: wireguard`: the tunnel of `vxlan`, inside WireGuard. Traffic to other members is encrypted or dropped. */
 import { isIP } from 'node:net';
-import { carrierFilter } from '../firewall/encryption.ts';
+import { wireguardSenderFilter } from '../firewall/encryption.ts';
 import type { KernelInputs } from '../state.ts';
 import { linkLocalOf } from '../tunnel/carrier.ts';
 import { macOf, type TunnelSettings, tunnelRouteBuilder } from '../tunnel/device.ts';
@@ -10,7 +10,7 @@ import { peerRouting } from './peerRouting.ts';
 import { tunnelSettings } from './vxlan.ts';
 
 /** The route mode with an encrypted tunnel. It needs the same UDP port as `vxlan`. */
-export const wireguard: RouteMode = {
+export const wireguardMode: RouteMode = {
   name: 'wireguard',
   writesRoutes: true,
   routesToPeers: true,
@@ -28,7 +28,7 @@ export const wireguard: RouteMode = {
     });
     const probed = probedHosts(inputs, device);
     const hosts = [...memberHosts(inputs, device), ...probed];
-    const filter = carrierFilter(inputs, port, addressesOf(hosts), addressesOf(probed));
+    const filter = wireguardSenderFilter(inputs, port, addressesOf(hosts), addressesOf(probed));
     // WireGuard ignores a peer with the device's own key.
     const omittedKeys = [sessions.key, ...sessions.expired];
     const written = new Map(sessions.written?.map((peer) => [peer.key, peer]));

@@ -11,7 +11,7 @@ import { runProgram } from '../../../support/programs.ts';
 
 const discardPort = 9;
 /** The pauses before each datagram, in milliseconds. The container's interface may not be up yet. */
-const pausesMs = [0, 500, 1_000, 2_000, 4_000];
+const datagramDelaysMs = [0, 500, 1_000, 2_000, 4_000];
 
 /** Does nothing unless the address is on a bridge of this host. Ignores failures, which only delay the neighbours. */
 export async function announceMac(
@@ -24,7 +24,7 @@ export async function announceMac(
   if (device === undefined) return;
   if (!(await ip('-oneline', 'link', 'show', 'type', 'bridge')).includes(`: ${device}: `)) return;
   await ip('neigh', 'replace', address, 'lladdr', mac, 'dev', device, 'nud', 'stale');
-  for (const pauseMs of pausesMs) {
+  for (const pauseMs of datagramDelaysMs) {
     await sleep(pauseMs, undefined, { ref: false });
     if (stopSignal.aborted) return;
     const socket = createSocket('udp4').on('error', () => socket.close());

@@ -10,7 +10,7 @@
  * of its route lookups is slower until it reboots.
  */
 import { covers, prefixOf } from '@hedgerow/core/address';
-import { type KernelAccess, showRows } from '../kernel/access.ts';
+import { type KernelAccess, readShowCommandRows } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
 import { routeProtocol } from './kernel.ts';
 
@@ -22,7 +22,7 @@ const mainTable = 254;
 /** The metric of a blackhole route in the main table. Any other route for the same prefix should win. */
 const maxMetric = 2 ** 31 - 1;
 
-interface Row {
+interface RouteOrRuleRow {
   readonly dst?: string;
   readonly dstlen?: number;
   readonly table?: string;
@@ -51,7 +51,9 @@ export async function planBlackholes(
     const familyPools = pools.filter((pool) => prefixOf(pool).family === family);
     if (familyPools.length === 0) continue;
     const list = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
-      (await showRows<Row>(kernel, `ip -${family} -N -details ${command}`)).flatMap((row) => {
+      (
+        await readShowCommandRows<RouteOrRuleRow>(kernel, `ip -${family} -N -details ${command}`)
+      ).flatMap((row) => {
         const { dst = 'default', dstlen = bits } = row;
         if (dst === 'default' || Number(row.protocol) !== routeProtocol) return [];
         const prefix = dst.includes('/') ? dst : `${dst}/${dstlen}`;

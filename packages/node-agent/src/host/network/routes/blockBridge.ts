@@ -12,7 +12,7 @@ import type { HostNetwork } from './networks.ts';
  * True for a bridge with the gateway of a block that is open on this host. A bridge of host-local, which flannel uses
  * too, can have the same address, so a lease in `leaseDir` marks the bridge as foreign.
  */
-export function isBlockBridge(
+export function isBridgeOfOpenBlock(
   network: HostNetwork,
   pool: Pool,
   isOpen: (pool: string, block: Prefix) => boolean,

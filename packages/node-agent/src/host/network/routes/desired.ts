@@ -26,7 +26,7 @@ import type { Route } from './kernel.ts';
 import type { HostNetwork } from './networks.ts';
 
 /** Another member's prefix to which this node cannot make a route, with the reason. */
-interface Unroutable {
+interface UnroutablePrefix {
   readonly prefix: string;
   readonly owner: MemberId;
   readonly reason: string;
@@ -53,7 +53,7 @@ export interface TunnelRouter {
 /** The routes to other members, and the prefixes that cannot have one. */
 export interface DesiredRoutes {
   readonly routes: readonly Route[];
-  readonly unroutable: readonly Unroutable[];
+  readonly unroutable: readonly UnroutablePrefix[];
 }
 
 /**
@@ -70,7 +70,7 @@ export function desiredRoutes(
   conflictWith: (owner: MemberId) => string | undefined = () => undefined,
 ): DesiredRoutes {
   const routes: Route[] = [];
-  const unroutable: Unroutable[] = [];
+  const unroutable: UnroutablePrefix[] = [];
   const all = view.pools.flatMap((pool) => [...view.pieces(pool)]);
   for (const [owner, pieces] of Map.groupBy(all, (piece) => piece.owner)) {
     if (owner === self) continue;
@@ -106,9 +106,9 @@ export function desiredRoutes(
  * probably replaced, and is reported only as unreachable. A member that differs in encryption is reported once.
  */
 export function routeProblems(
-  unroutable: readonly Unroutable[],
+  unroutable: readonly UnroutablePrefix[],
   isUnreachable: (member: MemberId) => boolean,
-): readonly Pick<Unroutable, 'prefix' | 'reason' | 'isOtherMode'>[] {
+): readonly Pick<UnroutablePrefix, 'prefix' | 'reason' | 'isOtherMode'>[] {
   const lastByOwner = new Map(unroutable.map((each) => [each.owner, each]));
   return unroutable
     .filter((each) => !each.isOtherMode || lastByOwner.get(each.owner) === each)

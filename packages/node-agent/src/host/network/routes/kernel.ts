@@ -54,7 +54,9 @@ export function createRouteTable(
 ): RouteTable {
   return {
     async list() {
-      const lists = await Promise.all(['-4', '-6'].map((family) => listFamily(read, family)));
+      const lists = await Promise.all(
+        ['-4', '-6'].map((family) => listRoutesOfFamily(read, family)),
+      );
       return lists.flat();
     },
     async apply(changes) {
@@ -66,7 +68,7 @@ export function createRouteTable(
   };
 }
 
-async function listFamily(run: RunIp, family: string): Promise<readonly Route[]> {
+async function listRoutesOfFamily(run: RunIp, family: string): Promise<readonly Route[]> {
   const args = [family, '-json', 'route', 'show', 'proto', String(routeProtocol)];
   const output = await run(args, '');
   if (output.status !== 0) {

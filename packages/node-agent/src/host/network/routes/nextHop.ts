@@ -24,7 +24,7 @@ export interface WorkingHop {
 }
 
 /** Chooses next hops, and keeps a working choice while its member is unreachable. */
-export interface NextHops {
+export interface NextHopTracker {
   /**
    * Chooses the next hop from `announced`, the addresses of one family that the member announces. Returns undefined if none
    * can lead to the member.
@@ -43,11 +43,11 @@ export interface NextHops {
  * Creates a chooser of next hops that remembers none yet. `reach` is `on-link` for plain routes, and `routed` for
  * tunnel endpoints, which may be behind a router.
  */
-export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHops {
+export function createNextHopTracker(reach: 'on-link' | 'routed' = 'on-link'): NextHopTracker {
   const workingHops = new Map<string, WorkingHop>();
-  const lastHop: NextHops['last'] = (member, family) =>
+  const lastHop: NextHopTracker['last'] = (member, family) =>
     workingHops.get(`${member} ${family}`)?.address;
-  const remember: NextHops['remember'] = (member, address) => {
+  const remember: NextHopTracker['remember'] = (member, address) => {
     workingHops.set(`${member} ${familyOf(address)}`, { member, address });
   };
   const connectedHosts = new WeakMap<HostContext, ReadonlySet<string>>();

@@ -16,7 +16,7 @@ import {
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { createRouteTable, type RouteTable } from './kernel.ts';
-import { presentPools } from './presence.ts';
+import { poolsOfRunningAgents } from './presence.ts';
 
 /** The most warnings about other clusters' routes to report at a time. */
 const maxWarnings = 3;
@@ -33,7 +33,7 @@ const standInSpace = ['240.0.0.0/4', 'fdf1::/16'].map(prefixOf);
 export async function orphanedRouteWarnings(
   pools: readonly Pick<Pool, 'prefix'>[],
   table: RouteTable = createRouteTable(),
-  present: readonly Prefix[] = presentPools(),
+  present: readonly Prefix[] = poolsOfRunningAgents(),
 ): Promise<readonly Condition[]> {
   const activePools = [...pools.map(({ prefix }) => prefixOf(prefix)), ...present];
   const orphaned = (await table.list())

@@ -62,7 +62,7 @@ export function overlapWarnings(
               .flatMap((network) =>
                 isImportedBridge(network)
                   ? leftoverBridgeWarnings(pool, network)
-                  : networkOverlap(pool, network, routers),
+                  : networkOverlapWarning(pool, network, routers),
               )
               .slice(0, maxWarnings),
             ...routes
@@ -70,7 +70,7 @@ export function overlapWarnings(
               // Ignore block-sized routes that a routing daemon has learned: they are the blocks that other nodes
               // export.
               .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
-              .map((route) => routeOverlap(pool, route))
+              .map((route) => routeOverlapWarning(pool, route))
               .slice(0, maxWarnings),
           ];
     // Remove duplicate warnings, which arise when an interface has several addresses in one network.
@@ -120,7 +120,11 @@ function removalCommand(bridge: string): string {
   return `ip link delete ${shellQuote(bridge)}`;
 }
 
-function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Address[]): Condition {
+function networkOverlapWarning(
+  pool: Pool,
+  found: HostNetwork,
+  routers: readonly Address[],
+): Condition {
   const { device, prefix } = found;
   const args = { ...poolArgs(pool), network: formatPrefix(prefix), device };
   if (device.startsWith('docker')) return warning('overlap', 'docker', args);
@@ -148,7 +152,7 @@ function leftoverBridgeWarnings(
   ];
 }
 
-function routeOverlap(pool: Pool, { prefix, gateway, device }: HostRoute): Condition {
+function routeOverlapWarning(pool: Pool, { prefix, gateway, device }: HostRoute): Condition {
   const network = formatPrefix(prefix);
   return warning('overlap', 'route', { ...poolArgs(pool), network, gateway, device });
 }

@@ -1,8 +1,8 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { createPresenceSockets, presentPools } from './presence.ts';
+import { createPresenceSockets, poolsOfRunningAgents } from './presence.ts';
 
-const seen = () => presentPools().map(formatPrefix);
+const seen = () => poolsOfRunningAgents().map(formatPrefix);
 
 test("agents on one host see each other's pools while they run", async () => {
   const pool = { prefix: '198.18.7.0/24' };
@@ -18,8 +18,10 @@ test("agents on one host see each other's pools while they run", async () => {
   expect(seen()).not.toContain(pool.prefix);
 });
 
-test('presentPools ignores unrelated and malformed socket names', () => {
+test('poolsOfRunningAgents ignores unrelated and malformed socket names', () => {
   const line = (name: string) => `0000: 00000002 00000000 00010000 0001 01 9184793 ${name}`;
   const table = ['/run/x.sock', '@hedgerow-pool/10.0.0.0/99/ab', '@hedgerow-pool/10.0.0.0/8/ab'];
-  expect(presentPools(table.map(line).join('\n')).map(formatPrefix)).toEqual(['10.0.0.0/8']);
+  expect(poolsOfRunningAgents(table.map(line).join('\n')).map(formatPrefix)).toEqual([
+    '10.0.0.0/8',
+  ]);
 });

@@ -42,7 +42,7 @@ export function createPresenceSockets(): PresenceSockets {
 }
 
 /** Pools of all agents that run in this network namespace. Throws if /proc cannot be read. */
-export function presentPools(
+export function poolsOfRunningAgents(
   table: string = readFileSync('/proc/net/unix', 'utf8'),
 ): readonly Prefix[] {
   const names = table.matchAll(new RegExp(`@${socketPrefix}([0-9a-f.:]+/\\d+)/\\w+$`, 'gm'));

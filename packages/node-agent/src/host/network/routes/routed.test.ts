@@ -7,7 +7,7 @@ import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership } from '@hedgerow/core/ownership';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, onTestFinished, test } from 'vitest';
-import { isBlockBridge } from './blockBridge.ts';
+import { isBridgeOfOpenBlock } from './blockBridge.ts';
 import { filterRoutable } from './desired.ts';
 import type { HostNetwork } from './networks.ts';
 import { matchesOwnership, overlapWarnings } from './overlaps.ts';
@@ -77,7 +77,7 @@ test("a bridge with an open block's gateway is Hedgerow's, unless host-local has
   for (const name of ['lock', '10.9.0.2']) writeFileSync(join(leaseDir, 'cbr0', name), '');
   const pool = must(parsePoolSpec('mynet=10.22.0.0/16,block=24,subnet=block'));
   const isOwn = (found: HostNetwork, isOpen = true) =>
-    isBlockBridge(found, pool, () => isOpen, leaseDir);
+    isBridgeOfOpenBlock(found, pool, () => isOpen, leaseDir);
   const cni0 = network('cni0', '10.22.64.1/24', true);
   expect(isOwn(cni0)).toBe(true);
   expect(isOwn(cni0, false)).toBe(false);

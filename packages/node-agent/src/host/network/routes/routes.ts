@@ -38,7 +38,7 @@ export async function planRoutes(
   return [
     {
       changes: changes.map((change) => `ip ${batchLine(change)}`),
-      apply: async () => (await table.apply(changes)).map(explain),
+      apply: async () => (await table.apply(changes)).map(toRouteProblem),
     },
   ];
 }
@@ -73,7 +73,7 @@ function keyOf({ prefix, fallbackOn }: Route): string {
   return fallbackOn === undefined ? prefix : `${prefix} fallback`;
 }
 
-function explain({ change, reason }: FailedChange): RouteProblem {
+function toRouteProblem({ change, reason }: FailedChange): RouteProblem {
   const { prefix, via } = change.route;
   if (change.action === 'delete') return { prefix, reason: `stale route not removed: ${reason}` };
   if (/File exists/.test(reason)) {

@@ -12,7 +12,7 @@ import type { KernelInputs } from '../state.ts';
  * True during a pool's first migration, when the old allocator's network still routes the fenced range. In a later
  * migration, running containers depend on Hedgerow's routes.
  */
-export function isTakeover({ state, generation }: Fence): boolean {
+export function isInFirstMigration({ state, generation }: Fence): boolean {
   return state === 'open' && generation === 1;
 }
 
@@ -27,7 +27,7 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
     pieces(pool) {
       const fence = takeovers.get(pool);
       if (fence === undefined) return view.pieces(pool);
-      const old = carriedByOldNetwork(inputs, pool, fence);
+      const old = prefixesOfOldNetwork(inputs, pool, fence);
       return [...view.pieces(pool)].flatMap((piece) => {
         const omitted = subtractPrefixes(old, importedRange(fence, self, piece.owner));
         const parts = subtract(prefixOf(piece.prefix), omitted);
@@ -41,7 +41,7 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
  * Returns what the old allocator's network still routes, which is normally the whole range of the migration. If the
  * pool already had allocations, it is only the subnets to which this host has another route.
  */
-function carriedByOldNetwork(
+function prefixesOfOldNetwork(
   { pools, networks, otherRoutes }: KernelInputs,
   pool: string,
   fence: Fence,

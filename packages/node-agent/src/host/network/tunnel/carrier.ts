@@ -13,9 +13,9 @@ export function linkLocalOf(mac: string): string {
 }
 
 /** Every member's second address on the WireGuard device. Arriving packets are translated to it, for firewalld. */
-export const arrivalAddress = 'fe80::4711';
+export const wireguardArrivalAddress = 'fe80::4711';
 
 /** The UDP port of VXLAN inside WireGuard. It must differ from WireGuard's own `port`. */
-export function innerPort(port: number): number {
+export function innerVxlanPort(port: number): number {
   return port === 4711 ? 4712 : 4711;
 }

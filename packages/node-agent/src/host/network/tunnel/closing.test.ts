@@ -57,9 +57,12 @@ describe('an unencrypted tunnel', () => {
   it.each([
     ...withoutTunnel,
     ['another port', stateOf({ routes: 'vxlan', tunnelPort: 471 })] as const,
-  ])('is taken down before any other change when the new state does not use it: %s', async (_, state) => {
-    expect((await writesFor(state))[0]).toBe(`link set ${device} down`);
-  });
+  ])(
+    'is taken down before any other change when the new state does not use it: %s',
+    async (_, state) => {
+      expect((await writesFor(state))[0]).toBe(`link set ${device} down`);
+    },
+  );
 
   it('closes after the blackholes of wireguard are written, and before its filter is replaced', async () => {
     const steps = ['route add blackhole 10.0.0.0/16', `link set ${device} down`, `nft ${device}`];

@@ -5,7 +5,7 @@
 import type { KernelAccess } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
 import { wireguardDeviceName } from './carrier.ts';
-import { aliasOf, deviceExists, type TunnelSettings, tunnelDevice } from './device.ts';
+import { aliasOf, deviceExists, type TunnelSettings, tunnelDeviceName } from './device.ts';
 
 /** Plans to set the devices down whose UDP port the filter for `settings` would not protect. */
 export async function planExposedDevicesDown(
@@ -13,11 +13,11 @@ export async function planExposedDevicesDown(
   network: string,
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
-  const tunnel = tunnelDevice(network);
+  const tunnel = tunnelDeviceName(network);
   const carrier = wireguardDeviceName(tunnel);
   const devices: string[] = [];
   if (settings?.key === undefined && deviceExists(kernel, carrier)) devices.push(carrier);
-  if (deviceExists(kernel, tunnel) && (await isExposed(kernel, tunnel, settings)))
+  if (deviceExists(kernel, tunnel) && (await isVxlanPortExposed(kernel, tunnel, settings)))
     devices.push(tunnel);
   return batchRepair(
     kernel,
@@ -27,7 +27,7 @@ export async function planExposedDevicesDown(
 }
 
 /** True if the VXLAN device is unencrypted, and `settings` have no such device on its port. */
-async function isExposed(
+async function isVxlanPortExposed(
   kernel: KernelAccess,
   tunnel: string,
   settings: TunnelSettings | undefined,

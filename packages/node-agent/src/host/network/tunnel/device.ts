@@ -3,10 +3,10 @@
  * MAC addresses and next hops follow from member ids, so the device learns and floods nothing, and works while agents are down.
  */
 import { createHash } from 'node:crypto';
-import { type KernelAccess, showRows } from '../kernel/access.ts';
+import { type KernelAccess, readShowCommandRows } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
 import type { Route } from '../routes/kernel.ts';
-import { innerPort, linkLocalOf, wireguardDeviceName } from './carrier.ts';
+import { innerVxlanPort, linkLocalOf, wireguardDeviceName } from './carrier.ts';
 
 /** The settings of a cluster's VXLAN device. */
 export interface TunnelSettings {
@@ -44,16 +44,16 @@ export interface LinkRow {
 export const vxlanOverheadBytes = { 4: 50, 6: 70 } as const;
 
 /** The outer IP, UDP and WireGuard headers, in bytes. */
-const wireguardOverhead = { 4: 60, 6: 80 } as const;
+const wireguardOverheadBytes = { 4: 60, 6: 80 } as const;
 
 /** The name of a cluster's device and of its nftables table: `hedgerow` and the VXLAN id in hexadecimal. */
-export function tunnelDevice(network: string): string {
+export function tunnelDeviceName(network: string): string {
   return `hedgerow${network.replace(/^sha256:/, '').slice(0, 6)}`;
 }
 
 /** Derives the VXLAN id from the cluster id. Distinct ids let the tunnels of several clusters share a UDP port. */
 export function tunnelId(network: string): number {
-  return Number.parseInt(tunnelDevice(network).slice(-6), 16);
+  return Number.parseInt(tunnelDeviceName(network).slice(-6), 16);
 }
 
 function digestOf(text: string): Buffer {
@@ -76,7 +76,7 @@ export function tunnelRouteBuilder(
   network: string,
   others: readonly Route[] = [],
 ): (prefix: string, member: string, host: string) => Route {
-  const device = tunnelDevice(network);
+  const device = tunnelDeviceName(network);
   const macByHop = new Map(others.map(({ via, tunnel }) => [via, tunnel?.mac]));
   return (prefix, member, host) => {
     const mac = macOf(member);
@@ -99,10 +99,10 @@ export async function planDevice(
   network: string,
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
-  if (settings === undefined) return planRemoval(kernel, tunnelDevice(network));
+  if (settings === undefined) return planDeviceRemoval(kernel, tunnelDeviceName(network));
   const addresses = [...settings.addresses, ...(settings.standIns ?? [])];
-  const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
-  const links = await showRows<LinkRow>(kernel, 'ip address show');
+  const [device, mac] = [tunnelDeviceName(network), macOf(settings.self)];
+  const links = await readShowCommandRows<LinkRow>(kernel, 'ip address show');
   const kind = `vxlan id ${tunnelId(network)} ${underlayArgs(device, settings, links)} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
@@ -144,7 +144,7 @@ function findLinkByAddress(
 function underlayArgs(device: string, settings: TunnelSettings, links: readonly LinkRow[]): string {
   const { self, key, port, family, source, keepsSource } = settings;
   if (key !== undefined)
-    return `local ${linkLocalOf(macOf(self))} dev ${wireguardDeviceName(device)} dstport ${innerPort(port)}`;
+    return `local ${linkLocalOf(macOf(self))} dev ${wireguardDeviceName(device)} dstport ${innerVxlanPort(port)}`;
   const local =
     keepsSource || findLinkByAddress(links, source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
   return `local ${local} dstport ${port}`;
@@ -163,13 +163,13 @@ export function mtuOf(
     .map((host) => findLinkByAddress(links, host))
     .find((link) => link !== undefined && link.ifname !== 'lo');
   const overheadBytes = isEncrypted
-    ? wireguardOverhead[family] + vxlanOverheadBytes[6]
+    ? wireguardOverheadBytes[family] + vxlanOverheadBytes[6]
     : vxlanOverheadBytes[family];
   return mtu ?? Math.max(1280, (uplink?.mtu ?? defaultMtu) - overheadBytes);
 }
 
 /** Plans the removal of the tunnel, which is closed and has no filter by now. */
-function planRemoval(kernel: KernelAccess, device: string): readonly Repair[] {
+function planDeviceRemoval(kernel: KernelAccess, device: string): readonly Repair[] {
   return deviceExists(kernel, device) ? batchRepair(kernel, 'ip', [`link delete ${device}`]) : [];
 }
 
@@ -180,7 +180,10 @@ export function deviceExists(kernel: KernelAccess, device: string): boolean {
 
 /** Reads the device's alias. `ip address` shows it only with `-details`, which fails for VXLAN with Ubuntu's `ip`. */
 export async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
-  const [link] = await showRows<{ ifalias?: string }>(kernel, `ip link show dev ${device}`);
+  const [link] = await readShowCommandRows<{ ifalias?: string }>(
+    kernel,
+    `ip link show dev ${device}`,
+  );
   return link?.ifalias;
 }
 
@@ -190,8 +193,10 @@ export async function endpointsInKernel(
   network: string,
   members: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const command = `bridge fdb show dev ${tunnelDevice(network)}`;
-  const entries = await showRows<{ mac: string; dst: string }>(kernel, command).catch(() => []);
+  const command = `bridge fdb show dev ${tunnelDeviceName(network)}`;
+  const entries = await readShowCommandRows<{ mac: string; dst: string }>(kernel, command).catch(
+    () => [],
+  );
   const owners = new Map(members.map((member) => [macOf(member), member]));
   const found = new Map<string, string>();
   for (const { mac, dst } of entries) {
@@ -202,23 +207,26 @@ export async function endpointsInKernel(
 }
 
 /** Plans the forwarding and neighbour entries that the routes need on the VXLAN device. Rejects if it is missing. */
-export async function planPeers(
+export async function planPeerEntries(
   kernel: KernelAccess,
   network: string,
   routes: readonly Route[],
   isEncrypted: boolean,
 ): Promise<readonly Repair[]> {
-  const carrier = isEncrypted ? ` via ${wireguardDeviceName(tunnelDevice(network))}` : '';
-  const dev = `dev ${tunnelDevice(network)}`;
+  const carrier = isEncrypted ? ` via ${wireguardDeviceName(tunnelDeviceName(network))}` : '';
+  const dev = `dev ${tunnelDeviceName(network)}`;
   const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
-  const entries = await showRows<{ mac: string; dst: string }>(kernel, `bridge fdb show ${dev}`);
+  const entries = await readShowCommandRows<{ mac: string; dst: string }>(
+    kernel,
+    `bridge fdb show ${dev}`,
+  );
   const forwarding = entryChanges(
     'fdb',
     new Map(entries.map(({ mac, dst }) => [mac, dst])),
     new Map(peers.map(({ mac, host }) => [mac, isEncrypted ? linkLocalOf(mac) : host])),
     (host) => `${dev} dst ${host}${carrier} self permanent`,
   );
-  const neighbourRows = await showRows<{ dst: string; lladdr: string }>(
+  const neighbourRows = await readShowCommandRows<{ dst: string; lladdr: string }>(
     kernel,
     `ip neigh show ${dev} nud permanent`,
   );

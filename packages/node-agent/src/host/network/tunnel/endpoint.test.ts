@@ -24,7 +24,10 @@ test.each([
   [{}, ['2001:db8::1', uplink], 4, undefined],
   [{ advertise: ['/ip6/fd08:0::1/tcp/4710'] }, [uplink], 6, 'fd08::1'],
   [{ advertise, nodeAddresses: [uplink] }, [uplink, other], 4, uplink],
-])('with the options %j and the host addresses %j, the tunnel uses IPv%i and the source address %s', (given, hostAddresses, family, source) => {
-  const inputs = testInputs({ options: { routes: 'vxlan', ...given }, hostAddresses });
-  expect(desiredState(inputs).tunnel?.device).toMatchObject({ family, source });
-});
+])(
+  'with the options %j and the host addresses %j, the tunnel uses IPv%i and the source address %s',
+  (given, hostAddresses, family, source) => {
+    const inputs = testInputs({ options: { routes: 'vxlan', ...given }, hostAddresses });
+    expect(desiredState(inputs).tunnel?.device).toMatchObject({ family, source });
+  },
+);

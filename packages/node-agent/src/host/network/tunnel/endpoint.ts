@@ -6,7 +6,7 @@ import type { AgentOptions } from '../../../contract/agent.ts';
 import { validAddresses } from '../../../support/addresses.ts';
 import { maxAnnouncedAddresses } from '../../machine/host.ts';
 
-type Options = Pick<AgentOptions, 'nodeAddresses' | 'advertise'>;
+type EndpointOptions = Pick<AgentOptions, 'nodeAddresses' | 'advertise'>;
 
 /** The IP addresses in these multiaddrs at which another host could reach a node. Host names are skipped. */
 function hostsIn(multiaddrs: readonly string[]): readonly string[] {
@@ -19,7 +19,7 @@ function hostsIn(multiaddrs: readonly string[]): readonly string[] {
 export function configuredEndpoints({
   nodeAddresses = [],
   advertise = [],
-}: Options): readonly string[] {
+}: EndpointOptions): readonly string[] {
   return nodeAddresses.length > 0 ? nodeAddresses : hostsIn(advertise);
 }
 
@@ -71,7 +71,7 @@ export function outerFamily(endpoints: readonly string[], preferred: 4 | 6 = 4):
  * Returns the outer family that follows from this node's endpoints, if the same follows from those of a peer.
  * Otherwise the tunnel does not work yet, and a new address may be the user's repair.
  */
-export function agreedFamily(
+export function outerFamilySharedWithPeer(
   own: readonly string[],
   peers: readonly (readonly string[])[],
 ): 4 | 6 | undefined {
@@ -81,7 +81,7 @@ export function agreedFamily(
 }
 
 /** The source address of the tunnel's outer packets, if the options allow only one. */
-export function configuredSource(options: Options): string | undefined {
+export function configuredSourceAddress(options: EndpointOptions): string | undefined {
   const endpoints = configuredEndpoints(options);
   const sources = endpoints.filter((address) => isIP(address) === outerFamily(endpoints));
   return sources.length === 1 ? sources[0] : undefined;

@@ -1,6 +1,6 @@
 /** Limits a cluster's tunnel to the host addresses of its members. VXLAN authenticates nothing, so a forged source address still passes. */
 import { isIP } from 'node:net';
-import type { Section } from '../kernel/sections.ts';
+import type { RuleSection } from '../kernel/sections.ts';
 import { tunnelId } from './device.ts';
 
 /** Returns the nftables match for the outer packets of a cluster's tunnel. Other VXLAN ids may share the port. */
@@ -12,7 +12,7 @@ export function tunnelPacketMatch(network: string, port: number): string {
  * Returns the rules that let only `hosts` send to the tunnel. It also covers forwarded packets, because
  * masquerading would give a container's packet this host's address, which the other members trust.
  */
-export function tunnelFilter(network: string, port: number, hosts: readonly string[]): Section {
+export function tunnelFilter(network: string, port: number, hosts: readonly string[]): RuleSection {
   const members = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
     const familyHosts = hosts.filter((host) => isIP(host) === family);
     return familyHosts.length === 0 ? [] : `${ip} saddr { ${familyHosts.join(', ')} } return`;

@@ -10,7 +10,7 @@ import { familyOf } from '../../../support/addresses.ts';
 import type { TunnelRouter } from '../routes/desired.ts';
 import type { Route } from '../routes/kernel.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { tunnelDevice } from './device.ts';
+import { tunnelDeviceName } from './device.ts';
 
 function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
@@ -20,7 +20,7 @@ function digestOf(text: string): Buffer {
  * A cluster's range of stand-in addresses: a /12 of the reserved range 240.0.0.0/4, or a unique local /48. It differs
  * between clusters, so that two agents on one host leave each other's routes alone.
  */
-function rangeOf(network: string, family: 4 | 6): Prefix {
+function standInRangeOf(network: string, family: 4 | 6): Prefix {
   const hashBits = BigInt(digestOf(network).readUInt32BE());
   if (family === 6) return { family, value: (0xfdf1n << 112n) | (hashBits << 80n), length: 48 };
   // The first /8 has the tunnel's next hops, and the last one the broadcast address.
@@ -29,11 +29,11 @@ function rangeOf(network: string, family: 4 | 6): Prefix {
 
 /** The prefixes in which a cluster's routes to stand-in addresses lie. */
 export function standInRanges(network: string): readonly string[] {
-  return [rangeOf(network, 4), rangeOf(network, 6)].map(formatPrefix);
+  return [standInRangeOf(network, 4), standInRangeOf(network, 6)].map(formatPrefix);
 }
 
 function standInAddress(network: string, member: string, family: 4 | 6): string {
-  const range = rangeOf(network, family);
+  const range = standInRangeOf(network, family);
   const offset = digestOf(member).readBigUInt64BE() % sizeOf(range);
   return formatAddress({ family, value: range.value + offset });
 }
@@ -79,7 +79,7 @@ export function withStandInRules(state: KernelState, inputs: KernelInputs): Kern
   if (firewall === undefined || tunnel === undefined || !inputs.draining?.length) return state;
   const rules = firewall.sources.flatMap((pool) => {
     const family = familyOf(pool);
-    const text = `-s ${formatPrefix(rangeOf(network, family))} -d ${pool} -i ${tunnelDevice(network)} -j ACCEPT`;
+    const text = `-s ${formatPrefix(standInRangeOf(network, family))} -d ${pool} -i ${tunnelDeviceName(network)} -j ACCEPT`;
     return (['pools', 'docker', 'raw'] as const).map((chain) => ({ family, chain, text }));
   });
   return { ...state, firewall: { ...firewall, rules: [...firewall.rules, ...rules] } };

@@ -11,7 +11,7 @@ import {
 } from '@hedgerow/core/address';
 import { familyOf, validAddresses } from '../../../support/addresses.ts';
 import { parseJsonRows, type RunIp } from '../kernel/runIp.ts';
-import { noRules, type Section } from '../kernel/sections.ts';
+import { noRules, type RuleSection } from '../kernel/sections.ts';
 import { interfaceAddresses } from '../routes/networks.ts';
 import { tunnelPacketMatch } from './filter.ts';
 
@@ -54,7 +54,7 @@ export async function hostInterfaces(run: RunIp): Promise<HostInterfaces> {
 }
 
 /** True if the address is in the interface's network. */
-export function isInside({ prefix }: InterfaceAddress, address: string): boolean {
+export function isInInterfaceNetwork({ prefix }: InterfaceAddress, address: string): boolean {
   return validAddresses([address]).some((each) => contains(prefixOf(prefix), each));
 }
 
@@ -80,7 +80,8 @@ export async function vpnDestinations(
   const isRouted = (address: string): boolean =>
     hosts.has(address) ||
     networks.some((network) => validAddresses([address]).some((each) => contains(network, each)));
-  return (address) => isRouted(address) && !plain.some((each) => isInside(each, address));
+  return (address) =>
+    isRouted(address) && !plain.some((each) => isInInterfaceNetwork(each, address));
 }
 
 /**
@@ -102,8 +103,8 @@ export function vpnInUse(
   if (plain.some(({ address }) => address === source)) return [];
   if (source !== undefined) return known.filter(({ address }) => address === source);
   return known
-    .filter((each) => !plain.some(({ address }) => isInside(each, address)))
-    .filter((each) => endpoints.some((endpoint) => isInside(each, endpoint)));
+    .filter((each) => !plain.some(({ address }) => isInInterfaceNetwork(each, address)))
+    .filter((each) => endpoints.some((endpoint) => isInInterfaceNetwork(each, endpoint)));
 }
 
 /**
@@ -114,7 +115,9 @@ export function preferVpn(
   announced: readonly string[],
   vpn: readonly InterfaceAddress[],
 ): readonly string[] {
-  const inside = announced.filter((address) => vpn.some((each) => isInside(each, address)));
+  const inside = announced.filter((address) =>
+    vpn.some((each) => isInInterfaceNetwork(each, address)),
+  );
   if (inside.length > 0) return inside;
   const [ownAddress] = validAddresses(vpn.map(({ address }) => address));
   if (ownAddress === undefined) return announced;
@@ -128,11 +131,11 @@ export function preferVpn(
  * Returns the nftables rules that drop tunnel packets which leave or arrive outside the VPN. Without a configured
  * `source`, they drop only packets to and from the VPN's networks.
  */
-export function vpnGuard(
+export function vpnOnlyTunnelRules(
   network: string,
   { port, source }: { readonly port: number; readonly source?: string | undefined },
   vpn: readonly InterfaceAddress[],
-): Section {
+): RuleSection {
   if (vpn.length === 0) return noRules;
   const devices = [...new Set(vpn.map(({ device }) => JSON.stringify(device)))].join(', ');
   const drops = (link: 'iifname' | 'oifname', peer: 'saddr' | 'daddr'): readonly string[] => {

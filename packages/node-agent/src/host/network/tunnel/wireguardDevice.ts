@@ -3,10 +3,10 @@
  * then binds the tunnel to this device in both directions, and deletes the two together. So no firewall rule is needed
  * to keep the tunnel's packets encrypted.
  */
-import { type KernelAccess, outputOf, showRows } from '../kernel/access.ts';
+import { type KernelAccess, outputOf, readShowCommandRows } from '../kernel/access.ts';
 import { planTables } from '../kernel/nftables.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
-import { arrivalAddress, linkLocalOf, wireguardDeviceName } from './carrier.ts';
+import { linkLocalOf, wireguardArrivalAddress, wireguardDeviceName } from './carrier.ts';
 import {
   aliasOf,
   deviceExists,
@@ -14,7 +14,7 @@ import {
   macOf,
   mtuOf,
   type TunnelSettings,
-  tunnelDevice,
+  tunnelDeviceName,
   vxlanOverheadBytes,
 } from './device.ts';
 import { readWireguard } from './wireguardPeers.ts';
@@ -25,14 +25,14 @@ export async function planWireguard(
   network: string,
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
-  const tunnel = tunnelDevice(network);
+  const tunnel = tunnelDeviceName(network);
   const device = wireguardDeviceName(tunnel);
   if (settings?.key === undefined) {
     if (!deviceExists(kernel, device)) return [];
     const filter = settings ? [] : await planTables(kernel, [{ name: tunnel, chains: [] }]);
     return [...filter, ...batchRepair(kernel, 'ip', [`link delete ${device}`])];
   }
-  const links = await showRows<LinkRow>(kernel, 'ip address show');
+  const links = await readShowCommandRows<LinkRow>(kernel, 'ip address show');
   const found = links.find(({ ifname }) => ifname === device);
   const isUnencrypted =
     deviceExists(kernel, tunnel) && !(await aliasOf(kernel, tunnel))?.includes(device);
@@ -45,7 +45,7 @@ export async function planWireguard(
     ...(found ? [] : [createDeviceRepair(kernel, device)]),
     ...(hasKeyAndPort ? [] : [setKeyRepair(kernel, device, settings.port)]),
     ...ipv6Repairs(kernel, device, found !== undefined),
-    ...batchRepair(kernel, 'ip', fixCommands(device, settings, links)),
+    ...batchRepair(kernel, 'ip', deviceFixCommands(device, settings, links)),
   ];
 }
 
@@ -90,7 +90,7 @@ function ipv6Repairs(kernel: KernelAccess, device: string, isPresent: boolean): 
   ];
 }
 
-function fixCommands(
+function deviceFixCommands(
   device: string,
   settings: TunnelSettings,
   links: readonly LinkRow[],
@@ -105,7 +105,7 @@ function fixCommands(
     lines.push(`link set ${device} mtu ${mtu} up`);
   if (lacksAddress(ownAddress)) lines.push(`address add ${ownAddress}/64 dev ${device} nodad`);
   // A deprecated address is not chosen as a source. Peers would reject this one.
-  if (lacksAddress(arrivalAddress))
-    lines.push(`address add ${arrivalAddress}/64 dev ${device} nodad preferred_lft 0`);
+  if (lacksAddress(wireguardArrivalAddress))
+    lines.push(`address add ${wireguardArrivalAddress}/64 dev ${device} nodad preferred_lft 0`);
   return lines;
 }

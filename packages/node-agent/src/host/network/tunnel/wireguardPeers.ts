@@ -23,7 +23,7 @@ export interface ListedPeer extends WireguardPeer {
 }
 
 /** The configuration of a WireGuard device, without its private key. */
-interface Listing {
+interface WireguardDeviceConfig {
   readonly key: string;
   readonly port: number;
   readonly peers: readonly ListedPeer[];
@@ -33,7 +33,10 @@ interface Listing {
 const keepaliveSeconds = '25';
 
 /** Reads a WireGuard device. Rejects if it or `wg` is missing. */
-export async function readWireguard(kernel: KernelAccess, device: string): Promise<Listing> {
+export async function readWireguard(
+  kernel: KernelAccess,
+  device: string,
+): Promise<WireguardDeviceConfig> {
   const output = await kernel.run('wg', ['show', device, 'dump']);
   if (output.status === notInstalledStatus)
     throw new Error('wg is missing: install wireguard-tools');

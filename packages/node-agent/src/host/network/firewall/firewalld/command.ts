@@ -18,6 +18,6 @@ export function commandRepair(
 }
 
 /** Returns the command that changes the permanent configuration. */
-export function permanentCommand(isRunning: boolean): readonly [string, ...string[]] {
+export function permanentConfigCommand(isRunning: boolean): readonly [string, ...string[]] {
   return isRunning ? ['firewall-cmd', '--permanent'] : ['firewall-offline-cmd'];
 }

@@ -4,15 +4,15 @@
  */
 import { familyOf } from '../../../../support/addresses.ts';
 import type { KernelAccess } from '../../kernel/access.ts';
-import { firewallCmd, type Kind } from './read.ts';
+import { type FirewalldObjectKind, firewallCmd } from './read.ts';
 import { itemsOf } from './zones.ts';
 
 /**
  * Creates a permanent firewalld policy or zone, which takes effect at the next reload. Rejects if firewalld refuses.
  */
-export async function createObject(
+export async function createPolicyOrZone(
   kernel: KernelAccess,
-  kind: Kind,
+  kind: FirewalldObjectKind,
   name: string,
   sources: readonly string[],
 ): Promise<undefined> {

@@ -5,11 +5,11 @@
 import type { KernelAccess } from '../../kernel/access.ts';
 import type { NftTable } from '../../kernel/nftables.ts';
 import { addressMatches } from '../poolFilter.ts';
-import { captures } from './read.ts';
+import { firstCaptureGroups } from './read.ts';
 import type { Zone } from './zones.ts';
 
 /** firewalld accepts these packets in a zone with the default target. */
-const alwaysAdmitted: readonly string[] = [
+const alwaysAdmittedMatches: readonly string[] = [
   'ct state established,related',
   'ct status dnat',
   'iifname "lo"',
@@ -17,7 +17,7 @@ const alwaysAdmitted: readonly string[] = [
 ];
 
 /** Returns the nftables table that guards the host against these pools. Without pools it is removed. */
-export function hostGuard(
+export function hostGuardTable(
   kernel: KernelAccess,
   device: string,
   pools: readonly string[],
@@ -32,7 +32,7 @@ export function hostGuard(
   );
   const fallback = zones.find(({ isDefault }) => isDefault);
   const rules = [
-    ...alwaysAdmitted.map((match) => `${match} accept`),
+    ...alwaysAdmittedMatches.map((match) => `${match} accept`),
     ...byInterface,
     ...(fallback === undefined ? ['reject'] : zoneRules(kernel, fallback)),
   ];
@@ -63,7 +63,8 @@ function serviceMatches(kernel: KernelAccess, services: readonly string[]): read
     const text = kernel.readFile(`/etc/${file}`) || kernel.readFile(`/usr/lib/${file}`);
     const xml = text.replace(/<!--.*?-->/gs, '').replaceAll("'", '"');
     if (xml.includes('<destination')) continue;
-    for (const included of captures(xml, /<include service="([^"]+)"/g)) names.add(included);
+    for (const included of firstCaptureGroups(xml, /<include service="([^"]+)"/g))
+      names.add(included);
     const ports = xml.matchAll(/<port(?=[^>]*\sprotocol="(\w+)")[^>]*\sport="([\w-]+)"/g);
     for (const [, protocol, port] of ports) matches.push(`${protocol} dport ${port}`);
   }

@@ -1,6 +1,6 @@
 /**
  * Forwards the pools until firewalld has loaded the cluster's policy. A running firewalld takes no new policy or zone,
- * so the pools join the zone `trustedZone` at runtime. The reload that loads the policy also ends that.
+ * so the pools join the zone `trusted` at runtime. The reload that loads the policy also ends that.
  */
 import {
   covers,
@@ -15,14 +15,14 @@ import {
 import type { KernelAccess } from '../../kernel/access.ts';
 import { planTables } from '../../kernel/nftables.ts';
 import type { Repair } from '../../kernel/repair.ts';
-import { commandRepair, permanentCommand } from './command.ts';
-import { hostGuard } from './hostGuard.ts';
+import { commandRepair, permanentConfigCommand } from './command.ts';
+import { hostGuardTable } from './hostGuard.ts';
 import { type RunningFirewalld, storedSources } from './read.ts';
 import { runningZones, type Zone } from './zones.ts';
 
 const trustedZone = 'trusted';
 
-interface InterimPools {
+interface InterimTrustInputs {
   readonly device: string;
   /** The prefixes of all pools. */
   readonly pools: readonly string[];
@@ -30,11 +30,11 @@ interface InterimPools {
   readonly pendingPools: readonly string[];
 }
 
-/** Plans the changes after which the agent has only the waiting pools in the zone `trustedZone`, behind their guard. */
-export async function planInterimTrust(
+/** Plans the changes after which the agent has only the waiting pools in the zone `trusted`, behind their guard. */
+export async function planInterimTrustedZone(
   kernel: KernelAccess,
   running: RunningFirewalld | undefined,
-  { device, pools, pendingPools }: InterimPools,
+  { device, pools, pendingPools }: InterimTrustInputs,
 ): Promise<readonly Repair[]> {
   const needsZones =
     running !== undefined && (pendingPools.length > 0 || running.hasTrustedSources);
@@ -63,9 +63,9 @@ export async function planInterimTrust(
   const sources = [
     ...change(['firewall-cmd'], 'add', added),
     ...change(['firewall-cmd'], 'remove', removed),
-    ...change(permanentCommand(running !== undefined), 'remove', stored),
+    ...change(permanentConfigCommand(running !== undefined), 'remove', stored),
   ];
-  const guard = await planTables(kernel, [hostGuard(kernel, device, trustedPools, zones)]);
+  const guard = await planTables(kernel, [hostGuardTable(kernel, device, trustedPools, zones)]);
   return [
     ...(trustedPools.length > 0 ? [...guard, ...sources] : [...sources, ...guard]),
     ...pendingPools.flatMap((pool) => reloadRequest(pool, userAssignedZone(zones, pool) ?? zone)),

@@ -9,18 +9,18 @@ import { familyOf } from '../../../../support/addresses.ts';
 import type { KernelAccess } from '../../kernel/access.ts';
 import type { Repair } from '../../kernel/repair.ts';
 import type { Cluster } from '../../state.ts';
-import { tunnelDevice } from '../../tunnel/device.ts';
-import { commandRepair, permanentCommand } from './command.ts';
-import { createObject } from './create.ts';
-import { planInterimTrust } from './interim.ts';
+import { tunnelDeviceName } from '../../tunnel/device.ts';
+import { commandRepair, permanentConfigCommand } from './command.ts';
+import { createPolicyOrZone } from './create.ts';
+import { planInterimTrustedZone } from './interim.ts';
 import {
   acceptedSources,
-  dispatchedSources,
-  isInstalled,
-  type Kind,
-  nameOf,
+  type FirewalldObjectKind,
+  isFirewalldInstalled,
+  policyOrZoneName,
   type RunningFirewalld,
   runningFirewalld,
+  sourcesSentToZone,
   storedSources,
 } from './read.ts';
 import { runningZones } from './zones.ts';
@@ -29,8 +29,8 @@ import { runningZones } from './zones.ts';
  * The source prefixes of a firewalld policy or zone. `stored` or `active` is undefined if the permanent or the running
  * configuration lacks that object.
  */
-interface Sources {
-  readonly kind: Kind;
+interface PolicyOrZoneSources {
+  readonly kind: FirewalldObjectKind;
   readonly name: string;
   readonly wanted: readonly string[];
   readonly stored: readonly string[] | undefined;
@@ -46,8 +46,8 @@ export async function planFirewalld(
   { network, pools }: Cluster,
   sources: readonly string[],
 ): Promise<readonly Repair[]> {
-  if (!isInstalled(kernel)) return [];
-  const device = tunnelDevice(network);
+  if (!isFirewalldInstalled(kernel)) return [];
+  const device = tunnelDeviceName(network);
   const running = await runningFirewalld(kernel);
   // A stopped firewalld gets nothing new. Its start changes the kernel's rules, which makes the agent read them again.
   const objects = running ? await readSources(kernel, running, device, sources) : [];
@@ -57,14 +57,14 @@ export async function planFirewalld(
   const known = [...pools, ...stored.filter((prefix) => parseCidr(prefix).ok)];
   const isRemoving = sources.length === 0;
   const steps = [
-    ...(isRemoving ? [] : objects.flatMap((object) => planPermanent(kernel, object))),
+    ...(isRemoving ? [] : objects.flatMap((object) => planPermanentConfig(kernel, object))),
     ...objects.flatMap((object) => sourceChanges(kernel, object, 'active')),
-    ...(await planInterimTrust(kernel, running, {
+    ...(await planInterimTrustedZone(kernel, running, {
       device,
       pools: known,
       pendingPools: isLoaded ? [] : sources,
     })),
-    ...(isRemoving ? deletions(kernel, device, running !== undefined) : []),
+    ...(isRemoving ? planPolicyAndZoneRemoval(kernel, device, running !== undefined) : []),
   ];
   const apply = async (): Promise<undefined> => {
     for (const step of steps) await step.apply();
@@ -77,13 +77,13 @@ async function readSources(
   running: RunningFirewalld,
   device: string,
   wanted: readonly string[],
-): Promise<readonly Sources[]> {
-  const name = nameOf('policy', device);
+): Promise<readonly PolicyOrZoneSources[]> {
+  const name = policyOrZoneName('policy', device);
   const stored = storedSources(kernel, 'policy', name);
   const active = await acceptedSources(kernel, running, name);
-  const policy: Sources = { kind: 'policy', name, wanted, stored, active };
+  const policy: PolicyOrZoneSources = { kind: 'policy', name, wanted, stored, active };
   if (!running.needsZone) return [policy];
-  return [await readZone(kernel, running, nameOf('zone', device), wanted), policy];
+  return [await readZone(kernel, running, policyOrZoneName('zone', device), wanted), policy];
 }
 
 async function readZone(
@@ -91,9 +91,9 @@ async function readZone(
   { rules }: RunningFirewalld,
   name: string,
   pools: readonly string[],
-): Promise<Sources> {
+): Promise<PolicyOrZoneSources> {
   const stored = storedSources(kernel, 'zone', name);
-  const dispatched = dispatchedSources(rules, name);
+  const dispatched = sourcesSentToZone(rules, name);
   // The kernel's rules suffice while the zone has all pools.
   if (pools.every((pool) => dispatched.includes(pool)))
     return { kind: 'zone', name, wanted: pools, stored, active: dispatched };
@@ -105,11 +105,11 @@ async function readZone(
   return { kind: 'zone', name, wanted, stored, active };
 }
 
-function planPermanent(kernel: KernelAccess, object: Sources): readonly Repair[] {
+function planPermanentConfig(kernel: KernelAccess, object: PolicyOrZoneSources): readonly Repair[] {
   const { kind, name, wanted, stored } = object;
   if (stored !== undefined) return sourceChanges(kernel, object, 'stored');
   const changes = [`create the firewalld ${kind} ${name} for ${wanted.join(', ')}`];
-  return [{ changes, apply: () => createObject(kernel, kind, name, wanted) }];
+  return [{ changes, apply: () => createPolicyOrZone(kernel, kind, name, wanted) }];
 }
 
 /**
@@ -118,7 +118,7 @@ function planPermanent(kernel: KernelAccess, object: Sources): readonly Repair[]
  */
 function sourceChanges(
   kernel: KernelAccess,
-  object: Sources,
+  object: PolicyOrZoneSources,
   where: 'stored' | 'active',
 ): readonly Repair[] {
   const { kind, name, wanted, [where]: present } = object;
@@ -136,10 +136,14 @@ function sourceChanges(
   });
 }
 
-function deletions(kernel: KernelAccess, device: string, isRunning: boolean): readonly Repair[] {
+function planPolicyAndZoneRemoval(
+  kernel: KernelAccess,
+  device: string,
+  isRunning: boolean,
+): readonly Repair[] {
   return (['policy', 'zone'] as const).flatMap((kind) => {
-    const name = nameOf(kind, device);
+    const name = policyOrZoneName(kind, device);
     if (storedSources(kernel, kind, name) === undefined) return [];
-    return commandRepair(kernel, permanentCommand(isRunning), [`--delete-${kind}=${name}`]);
+    return commandRepair(kernel, permanentConfigCommand(isRunning), [`--delete-${kind}=${name}`]);
   });
 }

@@ -2,13 +2,13 @@
 import { type KernelAccess, outputOf } from '../../kernel/access.ts';
 
 /** The two kinds of firewalld objects that a cluster has. */
-export type Kind = 'policy' | 'zone';
+export type FirewalldObjectKind = 'policy' | 'zone';
 
 /**
  * Names the cluster's firewalld policy or zone after its tunnel device. firewalld limits names to 18 characters, and
  * does not let a policy and a zone share a name.
  */
-export function nameOf(kind: Kind, device: string): string {
+export function policyOrZoneName(kind: FirewalldObjectKind, device: string): string {
   return kind === 'zone' ? device : `${device}-out`;
 }
 
@@ -18,7 +18,7 @@ export async function firewallCmd(kernel: KernelAccess, args: readonly string[])
 }
 
 /** True if firewalld is installed. Its configuration files prove nothing, because they may outlast the package. */
-export function isInstalled(kernel: KernelAccess): boolean {
+export function isFirewalldInstalled(kernel: KernelAccess): boolean {
   return kernel.readFile('/usr/lib/firewalld/zones/public.xml') !== '';
 }
 
@@ -43,18 +43,18 @@ export async function runningFirewalld(
     // firewalld 2 and later need a zone for the pools. Those versions are recognized by the lack of the chain
     // INPUT_ZONES, since the names of their own chains vary.
     needsZone: !rules.includes('INPUT_ZONES'),
-    hasTrustedSources: dispatchedSources(rules, 'trusted').length > 0,
+    hasTrustedSources: sourcesSentToZone(rules, 'trusted').length > 0,
     rules,
   };
 }
 
 /** Returns the source prefixes that firewalld's rules send to this zone. Version 2.5 adds a suffix to its chain. */
-export function dispatchedSources(rules: string, zone: string): readonly string[] {
+export function sourcesSentToZone(rules: string, zone: string): readonly string[] {
   const dispatch = new RegExp(
     `(?:saddr|-s) (\\S+) (?:jump|goto|-j|-g) \\w*IN_${zone}(?:_|$)`,
     'gm',
   );
-  return [...new Set(captures(rules, dispatch))];
+  return [...new Set(firstCaptureGroups(rules, dispatch))];
 }
 
 /**
@@ -63,7 +63,7 @@ export function dispatchedSources(rules: string, zone: string): readonly string[
  */
 export function storedSources(
   kernel: KernelAccess,
-  kind: Kind,
+  kind: FirewalldObjectKind,
   name: string,
 ): readonly string[] | undefined {
   const [folder, pattern] =
@@ -71,7 +71,7 @@ export function storedSources(
       ? ['zones', /^ {2}<source address="([^"]+)"/gm]
       : ['policies', /<source address="([^"]+)"\/>\s*<accept\/>/g];
   const text = kernel.readFile(`/etc/firewalld/${folder}/${name}.xml`);
-  return text === '' ? undefined : captures(text, pattern);
+  return text === '' ? undefined : firstCaptureGroups(text, pattern);
 }
 
 /** Returns the prefixes that the running policy accepts, or undefined if firewalld has not loaded it. */
@@ -83,10 +83,10 @@ export async function acceptedSources(
   if (!rules.includes(name)) return undefined;
   const chain = `filter_FWD_policy_${name}_allow`;
   const { status, stdout } = await kernel.run('nft', ['list', 'chain', 'inet', 'firewalld', chain]);
-  if (status === 0) return captures(stdout, /^\s*ip6? saddr (\S+) accept$/gm);
+  if (status === 0) return firstCaptureGroups(stdout, /^\s*ip6? saddr (\S+) accept$/gm);
   const listed = await kernel.run('firewall-cmd', [`--policy=${name}`, '--list-rich-rules']);
   if (listed.stderr.includes('INVALID_POLICY')) return undefined;
-  return captures(outputOf('firewall-cmd', listed), /source address="([^"]+)" accept$/gm);
+  return firstCaptureGroups(outputOf('firewall-cmd', listed), /source address="([^"]+)" accept$/gm);
 }
 
 /** Lists firewalld's rules with either backend, or returns undefined if the kernel has none. */
@@ -97,12 +97,13 @@ async function listRules(kernel: KernelAccess): Promise<string | undefined> {
   const ipv4Output = await kernel.run('iptables-save', ['-t', 'filter']);
   if (!ipv4Output.stdout.includes(':FORWARD_direct')) return undefined;
   const ipv6Output = await kernel.run('ip6tables-save', ['-t', 'filter']);
-  return captures(ipv4Output.stdout + ipv6Output.stdout, /^(?:-A |:)((?:INPUT|IN|FWD)_.*)/gm).join(
-    '\n',
-  );
+  return firstCaptureGroups(
+    ipv4Output.stdout + ipv6Output.stdout,
+    /^(?:-A |:)((?:INPUT|IN|FWD)_.*)/gm,
+  ).join('\n');
 }
 
 /** Returns the first group of each match of a global pattern. */
-export function captures(text: string, pattern: RegExp): readonly string[] {
+export function firstCaptureGroups(text: string, pattern: RegExp): readonly string[] {
   return [...text.matchAll(pattern)].map(([, captured = '']) => captured);
 }

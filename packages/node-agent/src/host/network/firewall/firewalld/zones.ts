@@ -16,21 +16,23 @@ export interface Zone {
   readonly protocols: readonly string[];
 }
 
-const lastRead: WeakMap<KernelAccess, { readonly rules: string; readonly zones: readonly Zone[] }> =
-  new WeakMap();
+const zonesCache: WeakMap<
+  KernelAccess,
+  { readonly rules: string; readonly zones: readonly Zone[] }
+> = new WeakMap();
 
 /**
  * Lists the zones. It asks firewalld only if `rules`, its rules in the kernel, have changed since the last call.
  * Rejects if firewalld does not answer.
  */
 export async function runningZones(kernel: KernelAccess, rules: string): Promise<readonly Zone[]> {
-  const last = lastRead.get(kernel);
+  const last = zonesCache.get(kernel);
   if (last?.rules === rules) return last.zones;
   const listing = await firewallCmd(kernel, ['--list-all-zones']);
   const conf = kernel.readFile('/etc/firewalld/firewalld.conf');
   const [, defaultZone = 'public'] = /^\s*DefaultZone\s*=\s*(\S+)/m.exec(conf) ?? [];
   const zones = listing.split(/\n(?=\S)/).map((section) => parseZone(section, defaultZone));
-  lastRead.set(kernel, { rules, zones });
+  zonesCache.set(kernel, { rules, zones });
   return zones;
 }
 

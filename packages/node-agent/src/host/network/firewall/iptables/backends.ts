@@ -3,7 +3,7 @@
  * container image cannot know that choice, so it has only `iptables-nft` and `iptables-legacy`.
  */
 import type { KernelAccess } from '../../kernel/access.ts';
-import { nativeName } from './native.ts';
+import { nftTableName } from './native.ts';
 
 /** One backend of iptables for one address family. */
 export interface Backend {
@@ -28,6 +28,6 @@ export async function backendsInUse(base: Backend): Promise<readonly Backend[]> 
   const legacy = { ...base, program: `${program}-legacy` };
   const loaded = kernel.readFile(`/proc/self/net/${family === 4 ? 'ip' : 'ip6'}_tables_names`);
   if (!/^filter$/m.test(loaded)) return [modern];
-  const forward = await kernel.run('nft', [`list chain ${nativeName(family, 'filter')} FORWARD`]);
+  const forward = await kernel.run('nft', [`list chain ${nftTableName(family, 'filter')} FORWARD`]);
   return forward.status === 0 ? [modern, legacy] : [legacy];
 }

@@ -1,6 +1,6 @@
 /** Names the iptables chains of a cluster. Each holds only the agent's rules, and one rule in a shared chain jumps to it. */
 import { hash } from 'node:crypto';
-import { tunnelDevice } from '../../tunnel/device.ts';
+import { tunnelDeviceName } from '../../tunnel/device.ts';
 
 /** Where a jump stands among the rules of other programs. `jumpPositions` has the details. */
 export type JumpPosition = 'first' | 'last';
@@ -20,7 +20,7 @@ export type ChainId =
 export const tableNames = ['filter', 'nat', 'raw'] as const;
 
 /** How packets reach one of the agent's chains. */
-interface Hook {
+interface ChainEntryPoint {
   readonly table: (typeof tableNames)[number];
   /** The shared chain that has the jump. */
   readonly parent: string;
@@ -32,7 +32,7 @@ interface Hook {
 }
 
 /** Chains with the same parent are listed in the order of their jumps. */
-const hooks: Readonly<Record<ChainId, Hook>> = {
+const chainEntryPoints: Readonly<Record<ChainId, ChainEntryPoint>> = {
   input: { table: 'filter', parent: 'INPUT', place: 'first' },
   output: { table: 'filter', parent: 'OUTPUT', place: 'first' },
   pools: { table: 'filter', parent: 'FORWARD', place: 'first' },
@@ -54,16 +54,16 @@ export interface FirewallRule {
 }
 
 /** One of the agent's chains as it should be. Without rules, it is removed. */
-export interface OwnChain extends Hook {
+export interface OwnChain extends ChainEntryPoint {
   readonly name: string;
   readonly rules: readonly string[];
 }
 
 /** Sorts the rules of one family into the cluster's chains. Returns all chains, including those without rules. */
 export function ownChains(network: string, rules: readonly FirewallRule[]): readonly OwnChain[] {
-  return Object.entries(hooks).map(([id, hook]) => ({
+  return Object.entries(chainEntryPoints).map(([id, hook]) => ({
     ...hook,
-    name: `${tunnelDevice(network)}-${id}`,
+    name: `${tunnelDeviceName(network)}-${id}`,
     rules: rules.filter(({ chain }) => chain === id).map(({ text }) => text),
   }));
 }
@@ -73,18 +73,18 @@ export function ownChains(network: string, rules: readonly FirewallRule[]): read
  * digest in the comment. Release 0.4.0 knows this format: after a downgrade, it replaces each jump with its own rules.
  */
 function commentOf(network: string, place: JumpPosition, text: string): string {
-  return `${tunnelDevice(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
+  return `${tunnelDeviceName(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
 }
 
 /** All versions of iptables print these rules as they were written. Most packets between containers end at one. */
-const plainRule = /^-s \S+ -d \S+ -j ACCEPT$/;
+const verbatimRulePattern = /^-s \S+ -d \S+ -j ACCEPT$/;
 
 /**
  * Returns the rule as iptables takes it. The kernel evaluates a comment like any other match, so it comes last, and a
  * plain rule has none.
  */
 export function withComment(network: string, place: JumpPosition, text: string): string {
-  if (plainRule.test(text)) return text;
+  if (verbatimRulePattern.test(text)) return text;
   return text.replace('-j ', `-m comment --comment ${commentOf(network, place, text)} -j `);
 }
 
@@ -95,11 +95,13 @@ export function isListedAs(
   text: string,
   listed = '',
 ): boolean {
-  return plainRule.test(text) ? listed === text : listed.includes(commentOf(network, place, text));
+  return verbatimRulePattern.test(text)
+    ? listed === text
+    : listed.includes(commentOf(network, place, text));
 }
 
 /** Returns the place in a listed rule's comment, or undefined if it has no comment of this cluster. */
-export function placeByComment(network: string, text: string): JumpPosition | undefined {
+export function jumpPositionInComment(network: string, text: string): JumpPosition | undefined {
   const [, cluster, place] = /--comment "?(\w+)-(first|last)-/.exec(text) ?? [];
-  return cluster === tunnelDevice(network) ? (place as JumpPosition) : undefined;
+  return cluster === tunnelDeviceName(network) ? (place as JumpPosition) : undefined;
 }

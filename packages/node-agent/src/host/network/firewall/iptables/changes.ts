@@ -8,13 +8,13 @@ import type { Cluster } from '../../state.ts';
 import {
   isListedAs,
   type JumpPosition,
+  jumpPositionInComment,
   type OwnChain,
-  placeByComment,
   withComment,
 } from './chains.ts';
 import { type ListedRule, type ListedTable, withoutComment } from './listing.ts';
-import { type OlderRuleClassifier, positionOfCopies } from './olderRules.ts';
-import { jumpPositions, type Positions } from './rulePositions.ts';
+import { type OlderRuleClassifier, positionOfNftSavedCopies } from './olderRules.ts';
+import { type JumpPositions, jumpPositions } from './rulePositions.ts';
 
 /** A line for `iptables-restore`, or a rule or chain that nft deletes afterwards. */
 export type Change = string | { readonly kind: 'rule' | 'chain'; readonly path: string };
@@ -27,7 +27,7 @@ interface TableFacts extends Cluster {
 }
 
 /** A rule in a shared chain. */
-interface SharedRule extends ListedRule {
+interface SharedChainRule extends ListedRule {
   readonly kind: 'jump' | 'older' | 'foreign';
   readonly place: JumpPosition | undefined;
 }
@@ -45,11 +45,11 @@ export function tableChanges(facts: TableFacts): readonly Change[] {
   const removals = own
     .filter((chain) => chain.rules.length === 0 && isRemovable(listed, chain))
     .map(({ name }): Change => (needsNft ? { kind: 'chain', path: name } : `-X ${name}`));
-  return [...own.flatMap((chain) => contentChanges(facts, chain)), ...jumps, ...removals];
+  return [...own.flatMap((chain) => chainContentChanges(facts, chain)), ...jumps, ...removals];
 }
 
 /** Rewrites a chain that differs. Declaring a chain creates it, or empties it. */
-function contentChanges(
+function chainContentChanges(
   { network, listed }: TableFacts,
   { name, place, rules }: OwnChain,
 ): readonly Change[] {
@@ -74,7 +74,11 @@ function isJump(chain: OwnChain, parent: string, { text }: ListedRule): boolean 
   return chain.parent === parent && withoutComment(text) === `-j ${chain.name}`;
 }
 
-function classify({ own, olderPlace }: TableFacts, parent: string, rule: ListedRule): SharedRule {
+function classifySharedChainRule(
+  { own, olderPlace }: TableFacts,
+  parent: string,
+  rule: ListedRule,
+): SharedChainRule {
   const target = own.find((chain) => isJump(chain, parent, rule));
   // `finalJumpChanges` places this jump, so the others treat it as any rule.
   if (target?.isFinal) return { ...rule, kind: 'foreign', place: undefined };
@@ -86,7 +90,9 @@ function classify({ own, olderPlace }: TableFacts, parent: string, rule: ListedR
 /** Gives a shared chain one jump to each chain with rules, and deletes the rules of older releases. */
 function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   const { network, listed, own } = facts;
-  const present = (listed.get(parent) ?? []).map((rule) => classify(facts, parent, rule));
+  const present = (listed.get(parent) ?? []).map((rule) =>
+    classifySharedChainRule(facts, parent, rule),
+  );
   const wanted = own.filter(
     (chain) => chain.parent === parent && chain.rules.length > 0 && !chain.isFinal,
   );
@@ -94,12 +100,12 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   const jumps = present.filter(({ kind }) => kind === 'jump');
   const older = present.filter(({ kind }) => kind === 'older');
   if (wanted.length === 0) return [...older, ...jumps].map(deletion);
-  const positions = wantedPositions(facts, parent, present);
+  const positions = wantedJumpPositions(facts, parent, present);
   const isInPlace = ({ place }: OwnChain, at: number): boolean => {
     const jump = jumps[at];
     if (jump?.place !== place) return false;
-    const hasComment = jump.hidesComment || placeByComment(network, jump.text) === place;
-    return hasComment && countForeignAhead(present, 'jump', place) === positions[place];
+    const hasComment = jump.hidesComment || jumpPositionInComment(network, jump.text) === place;
+    return hasComment && countForeignRulesAhead(present, 'jump', place) === positions[place];
   };
   if (jumps.length === wanted.length && wanted.every(isInPlace)) return older.map(deletion);
   // The rules that nft deletes still count when iptables inserts the new ones.
@@ -139,25 +145,25 @@ function deletionFrom(parent: string, { text, handle }: ListedRule): Change {
     : { kind: 'rule', path: `${parent} handle ${handle}` };
 }
 
-function wantedPositions(
+function wantedJumpPositions(
   { listed, pools }: TableFacts,
   name: string,
-  present: readonly SharedRule[],
-): Positions {
+  present: readonly SharedChainRule[],
+): JumpPositions {
   const others = present.filter(({ kind }) => kind === 'foreign').map(({ text }) => text);
   const positionOf = (place: JumpPosition): number | undefined =>
-    countForeignAhead(present, 'jump', place) ??
-    countForeignAhead(present, 'older', place) ??
-    positionOfCopies(others, place);
+    countForeignRulesAhead(present, 'jump', place) ??
+    countForeignRulesAhead(present, 'older', place) ??
+    positionOfNftSavedCopies(others, place);
   const current = { first: positionOf('first'), last: positionOf('last') };
   const table = new Map([...listed].map(([chain, all]) => [chain, all.map(({ text }) => text)]));
   return jumpPositions({ name, others, current, table, pools });
 }
 
 /** Counts the rules of other programs ahead of our first rule of this kind and place. Undefined if there is no such rule. */
-function countForeignAhead(
-  present: readonly SharedRule[],
-  kind: SharedRule['kind'],
+function countForeignRulesAhead(
+  present: readonly SharedChainRule[],
+  kind: SharedChainRule['kind'],
   place: JumpPosition,
 ): number | undefined {
   const at = present.findIndex((rule) => rule.kind === kind && rule.place === place);

@@ -14,7 +14,7 @@ export interface ListedRule {
 export type ListedTable = ReadonlyMap<string, readonly ListedRule[]>;
 
 /** The tables of one address family by name. */
-export type Listing = ReadonlyMap<string, ListedTable>;
+export type ListedTables = ReadonlyMap<string, ListedTable>;
 
 /** Removes the comment from the text of a rule. */
 export function withoutComment(text: string): string {

@@ -4,20 +4,20 @@
  */
 import type { Backend } from './backends.ts';
 import type { OwnChain } from './chains.ts';
-import type { ListedRule, ListedTable, Listing } from './listing.ts';
-import { listNative, type NativeRule } from './native.ts';
-import { olderParents } from './olderRules.ts';
+import type { ListedRule, ListedTable, ListedTables } from './listing.ts';
+import { listRulesWithNft, type NftListedRule } from './native.ts';
+import { olderDnsParentChains } from './olderRules.ts';
 
 /** Lists these tables chain by chain. Rejects if nft cannot list them. */
 export async function listMixedTables(
   backend: Backend,
   tables: readonly string[],
   own: readonly OwnChain[],
-): Promise<Listing> {
-  const parents = [...own.map(({ parent }) => parent), ...olderParents];
+): Promise<ListedTables> {
+  const parents = [...own.map(({ parent }) => parent), ...olderDnsParentChains];
   const listing = new Map<string, ListedTable>();
   for (const table of tables) {
-    const native = await listNative(backend.kernel, backend.family, table);
+    const native = await listRulesWithNft(backend.kernel, backend.family, table);
     const chains = new Map<string, readonly ListedRule[]>(native);
     for (const [chain, rules] of native) {
       if (own.some(({ name }) => name === chain))
@@ -35,7 +35,7 @@ async function listSharedChain(
   backend: Backend,
   table: string,
   chain: string,
-  rules: readonly NativeRule[],
+  rules: readonly NftListedRule[],
 ): Promise<readonly ListedRule[]> {
   const needsIptables = rules.some(({ hasExtension }) => hasExtension);
   const iptablesRules = needsIptables ? await listWithIptables(backend, table, chain) : undefined;
@@ -47,7 +47,7 @@ async function listSharedChain(
 }
 
 /** Only some versions of nft show the comment of an iptables rule. */
-function withShownComment({ handle, printed, text, hasExtension }: NativeRule): ListedRule {
+function withShownComment({ handle, printed, text, hasExtension }: NftListedRule): ListedRule {
   const [, comment] = / comment ("[^"]*")/.exec(` ${printed}`) ?? [];
   if (comment === undefined) return { handle, text, hidesComment: hasExtension };
   return { handle, text: `-m comment --comment ${comment} ${text}` };

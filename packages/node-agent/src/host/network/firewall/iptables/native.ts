@@ -2,7 +2,7 @@
 import { type KernelAccess, outputOf } from '../../kernel/access.ts';
 
 /** A rule as nft lists it. */
-export interface NativeRule {
+export interface NftListedRule {
   readonly handle: number;
   /** The rule in nft's syntax. */
   readonly printed: string;
@@ -13,7 +13,7 @@ export interface NativeRule {
 }
 
 /** The replacements that turn nft's syntax into that of iptables, in order. */
-const translations: readonly (readonly [RegExp, string])[] = [
+const nftToIptablesRewrites: readonly (readonly [RegExp, string])[] = [
   [/ counter( packets \d+ bytes \d+)?| xt(?: match "?|_)comment"?| comment "[^"]*"/g, ''],
   [/ (?:meta l4proto|ip protocol) (\w+)(?= \1 dport)/, ''],
   [/ (tcp|udp) dport/, ' -p $1 --dport'],
@@ -41,24 +41,24 @@ const translations: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Returns a table's name as the commands of nft take it. */
-export function nativeName(family: 4 | 6, table: string): string {
+export function nftTableName(family: 4 | 6, table: string): string {
   return `${family === 4 ? 'ip' : 'ip6'} ${table}`;
 }
 
 /** Lists a table's rules by chain. A missing table has no chains. Rejects if nft fails. */
-export async function listNative(
+export async function listRulesWithNft(
   kernel: KernelAccess,
   family: 4 | 6,
   table: string,
-): Promise<ReadonlyMap<string, readonly NativeRule[]>> {
-  const args = ['--handle', '--terse', `list table ${nativeName(family, table)}`];
-  const chains = new Map<string, NativeRule[]>();
+): Promise<ReadonlyMap<string, readonly NftListedRule[]>> {
+  const args = ['--handle', '--terse', `list table ${nftTableName(family, table)}`];
+  const chains = new Map<string, NftListedRule[]>();
   const listed = await kernel.run('nft', args);
   if (listed.stderr.includes('No such file')) return chains;
   const extensionHandles = handlesWithExtension(
     outputOf('nft', await kernel.run('nft', ['--json', ...args])),
   );
-  let rules: NativeRule[] = [];
+  let rules: NftListedRule[] = [];
   for (const line of outputOf('nft', listed).split('\n')) {
     const [, chain] = /^\tchain (\S+) \{/.exec(line) ?? [];
     const [, printed, handle = ''] = /^\t\t(.*) # handle (\d+)$/.exec(line) ?? [];
@@ -66,7 +66,7 @@ export async function listNative(
       rules = [];
       chains.set(chain, rules);
     } else if (printed !== undefined) {
-      const text = translate(printed);
+      const text = toIptablesSyntax(printed);
       rules.push({
         handle: Number(handle),
         printed,
@@ -84,8 +84,9 @@ function handlesWithExtension(json: string): ReadonlySet<string> {
   return new Set(rules.flatMap((rule) => /"handle": (\d+)/.exec(rule)?.[1] ?? []));
 }
 
-function translate(printed: string): string {
+function toIptablesSyntax(printed: string): string {
   let text = ` ${printed}`.replace(/ +/g, ' ').trimEnd();
-  for (const [pattern, replacement] of translations) text = text.replace(pattern, replacement);
+  for (const [pattern, replacement] of nftToIptablesRewrites)
+    text = text.replace(pattern, replacement);
   return text.trim();
 }

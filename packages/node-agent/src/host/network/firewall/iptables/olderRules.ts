@@ -4,31 +4,31 @@
  */
 import type { Cluster, Firewall } from '../../state.ts';
 import { placeOfScriptRule } from '../upScript.ts';
-import { type JumpPosition, type OwnChain, placeByComment } from './chains.ts';
-import type { ListedRule, Listing } from './listing.ts';
+import { type JumpPosition, jumpPositionInComment, type OwnChain } from './chains.ts';
+import type { ListedRule, ListedTables } from './listing.ts';
 
 /** Returns the place of a rule in a shared chain if an older release wrote it. */
 export type OlderRuleClassifier = (rule: ListedRule) => JumpPosition | undefined;
 
 /** Release 0.3.0 diverted DNS queries in these chains. */
-export const olderParents: readonly string[] = ['PREROUTING', 'OUTPUT'];
+export const olderDnsParentChains: readonly string[] = ['PREROUTING', 'OUTPUT'];
 
-/** Such a rule, as `listNative` gives it. */
+/** Such a rule, as `listRulesWithNft` gives it. */
 const redirectPattern: RegExp =
   /--dport 53 xt match "?string"?( xt target "?(CT|REDIRECT)| redirect to :4753|$)/;
 
 /** Returns the function that recognizes the older rules in this listing. */
 export function olderRuleClassifier(
-  listing: Listing,
+  listing: ListedTables,
   { network, pools }: Cluster,
   own: readonly OwnChain[],
   scriptRules: Firewall['scriptRules'],
 ): OlderRuleClassifier {
-  const hidden = withHiddenComments(listing, network, own);
+  const hidden = olderRulesWithoutComments(listing, network, own);
   return (rule) => {
     if (rule.hidesComment) return redirectPattern.test(rule.text) ? 'first' : hidden.get(rule);
     const scriptPlace = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
-    return scriptPlace ?? placeByComment(network, rule.text);
+    return scriptPlace ?? jumpPositionInComment(network, rule.text);
   };
 }
 
@@ -36,8 +36,8 @@ export function olderRuleClassifier(
  * A native rule in a shared chain can hide the comments in that chain. There, the older rules are a run that equals
  * the whole chain that replaces it. They count only if the host has the rest of the cluster's older rules too.
  */
-function withHiddenComments(
-  listing: Listing,
+function olderRulesWithoutComments(
+  listing: ListedTables,
   network: string,
   own: readonly OwnChain[],
 ): ReadonlyMap<ListedRule, JumpPosition> {
@@ -46,7 +46,7 @@ function withHiddenComments(
     if (rules.length === 0 || isFinal) continue;
     const listed = listing.get(table)?.get(parent) ?? [];
     if (listed.some(({ text }) => text.endsWith(`-j ${name}`))) return new Map();
-    if (listed.some(({ text }) => placeByComment(network, text) === place)) continue;
+    if (listed.some(({ text }) => jumpPositionInComment(network, text) === place)) continue;
     const hidden = listed.filter(({ hidesComment }) => hidesComment);
     // One rule served both replies and DNAT, and nft shows only its DNAT.
     const run = rules.filter((text) => !text.includes('RELATED,ESTABLISHED'));
@@ -64,7 +64,7 @@ function withHiddenComments(
  * A ruleset that nft saved under an older release has inexact copies of its rules, without comments. They stay, but
  * would drop replies. Returns how many of a chain's rules precede the copies, so that the jump can go just ahead of them.
  */
-export function positionOfCopies(
+export function positionOfNftSavedCopies(
   rules: readonly string[],
   place: JumpPosition,
 ): number | undefined {

@@ -10,11 +10,11 @@ import { placeOfScriptRule } from '../upScript.ts';
 import { type Backend, backendsInUse, defaultBackend } from './backends.ts';
 import { type OwnChain, ownChains, tableNames } from './chains.ts';
 import { type Change, tableChanges } from './changes.ts';
-import type { Listing } from './listing.ts';
+import type { ListedTables } from './listing.ts';
 import { listMixedTables } from './mixed.ts';
-import { nativeName } from './native.ts';
+import { nftTableName } from './native.ts';
 import { olderRuleClassifier } from './olderRules.ts';
-import { needsNft, parseSaved } from './saved.ts';
+import { needsNft, parseIptablesSave } from './saved.ts';
 
 /** What one address family should have. */
 interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules'> {
@@ -71,7 +71,7 @@ async function planBackend(
   return planTables(backend, goal);
 }
 
-/** Compares all tables, or `onlyTable` one. Resolves to undefined if the backend is not installed. */
+/** Compares all tables, or only `onlyTable`. Resolves to undefined if the backend is not installed. */
 async function planTables(
   backend: Backend,
   goal: DesiredChains,
@@ -85,7 +85,7 @@ async function planTables(
   if (goal.isUnused && saved.status !== 0 && !isMixed) return [];
   const listing = isMixed
     ? await listMixedTables(backend, tables, goal.chains)
-    : parseSaved(outputOf(saveProgram, saved));
+    : parseIptablesSave(outputOf(saveProgram, saved));
   if (goal.scriptRules === 'await' && !hasScriptRules(listing, goal.pools)) return [];
   const chains: OwnChain[] = [];
   for (const chain of goal.chains)
@@ -101,7 +101,7 @@ async function planTables(
   return byTable.size === 0 ? [] : [buildRepair(backend, byTable)];
 }
 
-function hasScriptRules(listing: Listing, pools: readonly string[]): boolean {
+function hasScriptRules(listing: ListedTables, pools: readonly string[]): boolean {
   const rules = [...listing.values()].flatMap((chains) => [...chains.values()].flat());
   return rules.some(({ text }) => placeOfScriptRule(text, pools) !== undefined);
 }
@@ -109,7 +109,7 @@ function hasScriptRules(listing: Listing, pools: readonly string[]): boolean {
 /** True for an optional chain with rules whose parent the host lacks, and will not get from Docker. */
 async function shouldOmitChain(
   { kernel, program }: Backend,
-  listing: Listing,
+  listing: ListedTables,
   { table, parent, rules, isOptional }: OwnChain,
 ): Promise<boolean> {
   if (!isOptional || rules.length === 0 || listing.get(table)?.has(parent)) return false;
@@ -132,7 +132,7 @@ function buildRepair(
     for (const line of lines)
       descriptions.push(`${program} -t ${table} ${line.replace(/^:(\S+).*/, '-F $1')}`);
     for (const { kind, path } of changes.filter((change) => typeof change !== 'string'))
-      deletions.push(`delete ${kind} ${nativeName(family, table)} ${path}`);
+      deletions.push(`delete ${kind} ${nftTableName(family, table)} ${path}`);
   }
   const restoreProgram = `${program}-restore`;
   return {

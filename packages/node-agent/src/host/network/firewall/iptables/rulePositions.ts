@@ -9,7 +9,7 @@ import { withoutComment } from './listing.ts';
 type Chains = ReadonlyMap<string, readonly string[]>;
 
 /** How many rules of other programs precede each of our two jumps. */
-export interface Positions {
+export interface JumpPositions {
   readonly first: number;
   readonly last: number;
 }
@@ -19,7 +19,7 @@ interface ChainFacts {
   /** The rules of other programs in this chain. */
   readonly others: readonly string[];
   /** Where our two jumps are now. A position is undefined if the chain lacks that jump. */
-  readonly current: Readonly<Record<keyof Positions, number | undefined>>;
+  readonly current: Readonly<Record<keyof JumpPositions, number | undefined>>;
   readonly table: Chains;
   readonly pools: readonly string[];
 }
@@ -28,15 +28,15 @@ interface ChainFacts {
  * Decides where our jumps go in an iptables chain. They keep their positions, unless they would bypass `DOCKER-USER`,
  * or come after a rule that rejects all remaining packets.
  */
-export function jumpPositions({ name, others, current, table, pools }: ChainFacts): Positions {
+export function jumpPositions({ name, others, current, table, pools }: ChainFacts): JumpPositions {
   const rules = others.map(withoutComment);
   if (name !== 'FORWARD') {
-    const first = current.first ?? (name === 'DOCKER-USER' ? firstReturn(rules) : 0);
+    const first = current.first ?? (name === 'DOCKER-USER' ? firstReturnIndex(rules) : 0);
     return { first, last: Math.max(first, current.last ?? rules.length) };
   }
   // Look for a rule that rejects all packets, starting at Hedgerow's first rule. If the user has put such a rule ahead
   // of all of Hedgerow's, that order is deliberate.
-  const end = finalRejection(rules, current.first ?? 0, table);
+  const end = finalRejectionIndex(rules, current.first ?? 0, table);
   const reachableRules = rules.slice(0, end);
   const first = Math.max(
     current.first ?? reachableRules.findLastIndex((rule) => restrictsPool(rule, pools)) + 1,
@@ -46,13 +46,13 @@ export function jumpPositions({ name, others, current, table, pools }: ChainFact
 }
 
 /** Finds the first rule that hands new connections back to Docker, which may drop them. */
-function firstReturn(rules: readonly string[]): number {
+function firstReturnIndex(rules: readonly string[]): number {
   const at = rules.findIndex((rule) => rule.endsWith('-j RETURN') && !rule.includes('ESTABLISHED'));
   return at < 0 ? rules.length : at;
 }
 
 /** Finds where the rejection of all remaining packets begins, including the rules that log them. Without one, it is the chain's end. */
-function finalRejection(rules: readonly string[], from: number, table: Chains): number {
+function finalRejectionIndex(rules: readonly string[], from: number, table: Chains): number {
   let at = rules.findIndex((rule, index) => index >= from && rejectsAll(rule, table));
   if (at < 0) return rules.length;
   while (at > from && /^(-m limit .*)?-j (NF)?LOG\b/.test(rules[at - 1] ?? '')) at--;

@@ -1,6 +1,6 @@
 /** Reads the output of `iptables-save`, and knows when rules that were written with nft make it unreliable. */
 import type { IpOutput } from '../../kernel/runIp.ts';
-import type { ListedRule, Listing } from './listing.ts';
+import type { ListedRule, ListedTables } from './listing.ts';
 
 /** True if `iptables-save` has failed on a rule of nft, omitted a table for one, or may have misread one. */
 export function needsNft({ status, stdout, stderr }: IpOutput): boolean {
@@ -11,7 +11,7 @@ export function needsNft({ status, stdout, stderr }: IpOutput): boolean {
 }
 
 /** Parses the output of `iptables-save`. */
-export function parseSaved(output: string): Listing {
+export function parseIptablesSave(output: string): ListedTables {
   const tables = new Map<string, Map<string, ListedRule[]>>();
   let chains = new Map<string, ListedRule[]>();
   for (const line of output.split('\n')) {
