@@ -85,39 +85,48 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
     ['a refusal that a restart hides', '1x20', '0x14 890x5', 1],
     ['no refusal', '_x15 0x5', '_x15 890x5', 0],
     ['an old refusal', '0 1x20', '0x20', 0],
-  ])('evaluates HedgerowNoAddress after %s', (_, refusals, started, alerts) => {
-    const input_series = [
-      {
-        series: 'hedgerow_add_duration_seconds_count{instance="a",outcome="none"}',
-        values: refusals,
-      },
-      { series: 'process_start_time_seconds{instance="a"}', values: started },
-    ];
-    expectAlerts('HedgerowNoAddress', input_series, alerts);
-  });
+  ])(
+    'fires HedgerowNoAddress only for a recent refusal of an ADD: %s',
+    (_, refusals, started, alerts) => {
+      const input_series = [
+        {
+          series: 'hedgerow_add_duration_seconds_count{instance="a",outcome="none"}',
+          values: refusals,
+        },
+        { series: 'process_start_time_seconds{instance="a"}', values: started },
+      ];
+      expectAlerts('HedgerowNoAddress', input_series, alerts);
+    },
+  );
 
   it.each([
     ['three slow syncs', '0x15 3x5', '1', 1],
     ['three slow syncs in Prometheus 3', '0x15 3x5', '1.0', 1],
     ['two slow syncs', '0x15 2x5', '1', 0],
     ['old slow syncs', '0 9x20', '1', 0],
-  ])('evaluates HedgerowSlowDisk after %s', (_, values, bound, alerts) => {
-    const syncs = 'hedgerow_disk_sync_duration_seconds';
-    const input_series = [
-      { series: `${syncs}_count`, values },
-      { series: `${syncs}_bucket{le="${bound}"}`, values: '0x20' },
-      { series: `${syncs}_bucket{le="10"}`, values },
-    ];
-    expectAlerts('HedgerowSlowDisk', input_series, alerts);
-  });
+  ])(
+    'fires HedgerowSlowDisk only for at least three recent slow syncs: %s',
+    (_, values, bound, alerts) => {
+      const syncs = 'hedgerow_disk_sync_duration_seconds';
+      const input_series = [
+        { series: `${syncs}_count`, values },
+        { series: `${syncs}_bucket{le="${bound}"}`, values: '0x20' },
+        { series: `${syncs}_bucket{le="10"}`, values },
+      ];
+      expectAlerts('HedgerowSlowDisk', input_series, alerts);
+    },
+  );
 
   it.each([
     [30, 1],
     [5, 0],
-  ])('evaluates HedgerowSlowEventLoop for stalls of %i s a minute', (seconds, alerts) => {
-    const series = 'hedgerow_event_loop_delay_seconds_sum';
-    expectAlerts('HedgerowSlowEventLoop', [{ series, values: `0+${seconds}x20` }], alerts);
-  });
+  ])(
+    'fires HedgerowSlowEventLoop only for long stalls (%i s a minute, alerts: %i)',
+    (seconds, alerts) => {
+      const series = 'hedgerow_event_loop_delay_seconds_sum';
+      expectAlerts('HedgerowSlowEventLoop', [{ series, values: `0+${seconds}x20` }], alerts);
+    },
+  );
 
   function expectAlerts(name: string, input_series: readonly object[], alerts: number): void {
     const expr = `count(ALERTS{alertname="${name}"}) or vector(0)`;

@@ -110,7 +110,7 @@ describe.skipIf(requires({ ...labNeeds, release }))("the chart's objects", { tim
     ['their deletion', `${kubectl} delete secret hedgerow-join hedgerow-authority`],
     [`a replacing rollback to ${release}`, `${helm} rollback hedgerow 1 ${force}; ${install}`],
     ['a reinstallation', `${helm} uninstall hedgerow --wait; ${install} ${force}`],
-  ])('keep the same cluster through %s', async (_, script) => {
+  ])('keep the existing Hedgerow cluster after %s', async (_, script) => {
     await sh(script);
     await expectSameCluster();
   });

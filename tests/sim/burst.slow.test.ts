@@ -33,28 +33,31 @@ it.each([
   ['ack', 0],
   ['grant', 7],
   ['ack', 7],
-] as const)('a batch grant leaks nothing if, at the first %s, node %i crashes', (type, index) => {
-  const cluster = smallPoolCluster(testing);
-  const victim = nodeAt(cluster, index);
-  let [isBatch, hasCrashed] = [false, false];
-  intercept(cluster, (message) => {
-    isBatch ||= message.type === 'request' && message.batch !== undefined;
-    if (isBatch && !hasCrashed && message.type === type) {
-      hasCrashed = true;
-      cluster.after(3, () => victim.crash('during a batch', false));
-      cluster.after(500, () => victim.start());
-    }
-    return true;
-  });
-  start(nodeAt(cluster, 7), 50);
-  wait(cluster, 10 * minute);
-  expect(hasCrashed).toBe(true);
-  const { containers } = nodeAt(cluster, 7);
-  start(nodeAt(cluster, 7), usable - containers.running.length);
-  wait(cluster, minute);
-  expect(cluster.violation).toBeUndefined();
-  expect(containers.running).toHaveLength(usable);
-});
+] as const)(
+  'no address is lost in a batch grant if, at its first %s message, node %i crashes',
+  (type, index) => {
+    const cluster = smallPoolCluster(testing);
+    const victim = nodeAt(cluster, index);
+    let [isBatch, hasCrashed] = [false, false];
+    intercept(cluster, (message) => {
+      isBatch ||= message.type === 'request' && message.batch !== undefined;
+      if (isBatch && !hasCrashed && message.type === type) {
+        hasCrashed = true;
+        cluster.after(3, () => victim.crash('during a batch', false));
+        cluster.after(500, () => victim.start());
+      }
+      return true;
+    });
+    start(nodeAt(cluster, 7), 50);
+    wait(cluster, 10 * minute);
+    expect(hasCrashed).toBe(true);
+    const { containers } = nodeAt(cluster, 7);
+    start(nodeAt(cluster, 7), usable - containers.running.length);
+    wait(cluster, minute);
+    expect(cluster.violation).toBeUndefined();
+    expect(containers.running).toHaveLength(usable);
+  },
+);
 
 it.each([3, 5, 11])('bursts of ADDs leak nothing if one message in %i is lost', (period) => {
   const cluster = smallPoolCluster(testing, period);

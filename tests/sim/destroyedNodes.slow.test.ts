@@ -35,13 +35,13 @@ function expectRecovered(cluster: Cluster): void {
   }
 }
 
-it('force-forgets a destroyed majority', () => {
+it('the manager force-forgets a destroyed majority, and the one survivor owns all the space', () => {
   const cluster = busyCluster(1, 3);
   for (const node of cluster.nodes.slice(1)) destroy(node);
   expectRecovered(cluster);
 });
 
-it('spares a running node that is cut off while another is destroyed', () => {
+it('the manager does not remove a running node that is cut off while another node is destroyed', () => {
   const cluster = busyCluster(1, 3);
   cutLink(cluster, nodeAt(cluster, 0), nodeAt(cluster, 1));
   destroy(nodeAt(cluster, 2));

@@ -75,7 +75,7 @@ it('a guardian that was added after the owner died proposes no reclaim before th
   expect(kept).toEqual(Array(6).fill(true));
 });
 
-it('an owner abandons a draw of new guardians once the unreachable one is back, and replaces the next dead one', () => {
+it('an owner abandons a change of guardians once the unreachable guardian is back, and still replaces one that dies later', () => {
   const cluster = clusterOf(3, 24, { tuning, areReplicasShared: true });
   const owner = nodeAt(cluster, 1);
   const guardians = guardiansOf(owner);

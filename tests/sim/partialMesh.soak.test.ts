@@ -28,25 +28,28 @@ describe('a node that refuses dials, or is at its connection limit', () => {
   it.each([
     ['refuseDials', false],
     ['connectionLimit', true],
-  ])('rejects on-demand connections during %s (accepts a guardian: %s)', (fault, isTaken) => {
-    const cluster = new Cluster(1, 20, { tokenPlaces: 4 });
-    cluster.runUntil(300_000);
-    const { links, nodes } = cluster;
-    const node = nodes.at(-1) as SimNode;
-    const reaches = (from: SimNode): boolean => {
-      links.send(from, node.member, { type: 'resend', after: 0 });
-      cluster.runUntil(cluster.nowMs + 100);
-      return links.areLinked(from, node);
-    };
-    const visitor = nodes.find((each) => !links.areLinked(each, node)) as SimNode;
-    const [{ member } = node] = node.replica?.registers.latest(node.member)?.members ?? [];
-    const [guardian] = cluster.nodesOf(member) as [SimNode];
-    allFaultEvents.find(({ name }) => name === fault)?.play(cluster, [node.index, 1_000, 0]);
-    links.disconnect(guardian, node);
-    links.connect(guardian, node);
-    expect(links.areLinked(guardian, node)).toBe(isTaken);
-    expect(reaches(visitor)).toBe(false);
-    cluster.runUntil(cluster.nowMs + 1_000);
-    expect(reaches(visitor)).toBe(true);
-  });
+  ])(
+    'rejects on-demand connections until the fault %s ends (accepts its guardian meanwhile: %s)',
+    (fault, isTaken) => {
+      const cluster = new Cluster(1, 20, { tokenPlaces: 4 });
+      cluster.runUntil(300_000);
+      const { links, nodes } = cluster;
+      const node = nodes.at(-1) as SimNode;
+      const reaches = (from: SimNode): boolean => {
+        links.send(from, node.member, { type: 'resend', after: 0 });
+        cluster.runUntil(cluster.nowMs + 100);
+        return links.areLinked(from, node);
+      };
+      const visitor = nodes.find((each) => !links.areLinked(each, node)) as SimNode;
+      const [{ member } = node] = node.replica?.registers.latest(node.member)?.members ?? [];
+      const [guardian] = cluster.nodesOf(member) as [SimNode];
+      allFaultEvents.find(({ name }) => name === fault)?.play(cluster, [node.index, 1_000, 0]);
+      links.disconnect(guardian, node);
+      links.connect(guardian, node);
+      expect(links.areLinked(guardian, node)).toBe(isTaken);
+      expect(reaches(visitor)).toBe(false);
+      cluster.runUntil(cluster.nowMs + 1_000);
+      expect(reaches(visitor)).toBe(true);
+    },
+  );
 });

@@ -160,7 +160,7 @@ test('a database rollback is never reported as a wipe of the run directory', () 
   );
 });
 
-test('a DEL reports an address in a pool that the agent no longer knows', () => {
+test('a DEL is still reported to the agent if its address is in a pool that the agent no longer knows', () => {
   const side = new Side(claimsRunDir);
   side.play(['publish', 0]);
   expect(side.play(['add', 0])).toContain('got 1');

@@ -95,11 +95,11 @@ it('the name log keeps every name when all nodes lose power with full disks', ()
   play(3, actions);
 });
 
-it('the name log keeps serving, and excludes a detected clone', () => {
+it('the name log keeps serving after a member is cloned, and excludes the detected clone', () => {
   play(6, [at(150, 'clone', { node: 1, lastsMs: 120_000 })]);
 });
 
-it('the name log forms no majority of a restored voter and two that lag', () => {
+it('the name log loses no name when a partition leaves a restored voter together with two voters that lag behind', () => {
   play(5, [
     at(60, 'partition', { apart: [3, 4], lastsMs: 61_000 }),
     // These restarts write registers, which gives the restore a state from within the partition.

@@ -43,7 +43,7 @@ function stage(tolerated: readonly string[] = []) {
   return { cluster, node, run: node.run as ClaimsRunDir };
 }
 
-it('a node opens no released block, at whichever point of its start the operator accepts a wipe', () => {
+it('a restarting node with slow host scans opens no released block and keeps no alarm, however soon the operator accepts a wipe', () => {
   for (const afterMs of [1, 100, 300, 1_000, 2_000, 4_000]) {
     const { cluster, node } = stage();
     fill(cluster, node);
@@ -55,7 +55,7 @@ it('a node opens no released block, at whichever point of its start the operator
   }
 });
 
-it('a node closes a block that opened without a request, and has an alarm until the block is gone', () => {
+it('a node closes a block that opened without a request from the reducer, and raises an alarm until the block is gone', () => {
   const { cluster, node, run } = stage(['S2']);
   const prefix = '10.32.0.240/29';
   run.aim('publish', 'default', prefix);

@@ -31,6 +31,9 @@ it.each([
   ['Run `hedgerow forget b:4710`.', "Call remove('b:4710')."],
   ['"hedgerow status" shows why.', 'agent.status() shows why.'],
   ['run `hedgerow dispute ls`', 'run `hedgerow dispute ls` (needs `api: true`)'],
-])('the library rewrites the CLI advice in %s idempotently', (message, expected) => {
-  expect(rewordForLibrary(rewordForLibrary(message))).toBe(expected);
-});
+])(
+  'the library rewrites the CLI advice in %s, and a second rewrite changes nothing',
+  (message, expected) => {
+    expect(rewordForLibrary(rewordForLibrary(message))).toBe(expected);
+  },
+);

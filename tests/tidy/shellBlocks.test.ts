@@ -58,11 +58,14 @@ it.each([
     '```sh\nls\n```\n\n<!-- run by tests/agents/demo.system.test.ts -->',
     'is not a test that names',
   ],
-])('the shell block check gives the expected verdict on %j', (text, problem) => {
-  expect(parseBlocks('docs/how-to/lab.md', text).map(problemOf)).toEqual([
-    problem === undefined ? undefined : expect.stringContaining(problem),
-  ]);
-});
+])(
+  'the shell block check reports a problem in %j only if the block is mislabelled or does not say whether a test runs it',
+  (text, problem) => {
+    expect(parseBlocks('docs/how-to/lab.md', text).map(problemOf)).toEqual([
+      problem === undefined ? undefined : expect.stringContaining(problem),
+    ]);
+  },
+);
 
 it.each(Object.entries(documentedCommands))(
   'the docs still have the commands that the package tests run: %s',

@@ -118,12 +118,17 @@ test('a verb that the requested CNI version lacks fails with code 1', () => {
 test.each([
   [1, undefined],
   [layoutVersion + 1, 102],
-])('a run directory of layout %i is refused by ADD, and DEL ends with code %s', (layout, code) => {
-  const node = createTestNode(...blocks);
-  node.files.writeText('/run/hedgerow/agent.json', JSON.stringify({ layout }));
-  expect(node.call(envOf('ADD'), sound).answer).toMatchObject({ code: 102 });
-  expect(node.call(envOf('DEL'), sound).answer).toEqual(code && expect.objectContaining({ code }));
-});
+])(
+  'ADD refuses a run directory of layout %i, and DEL fails only if that layout is newer (error code: %s)',
+  (layout, code) => {
+    const node = createTestNode(...blocks);
+    node.files.writeText('/run/hedgerow/agent.json', JSON.stringify({ layout }));
+    expect(node.call(envOf('ADD'), sound).answer).toMatchObject({ code: 102 });
+    expect(node.call(envOf('DEL'), sound).answer).toEqual(
+      code && expect.objectContaining({ code }),
+    );
+  },
+);
 
 test('ADD fails with code 5 on damaged files in the run directory, and DEL still succeeds', () => {
   const node = createTestNode(...blocks);

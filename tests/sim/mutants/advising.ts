@@ -14,7 +14,7 @@ export const adviceMutants: readonly Mutant[] = [
       'members.every((member) => destroyed.has(member))',
       'members.some((member) => destroyed.has(member))',
     ),
-    test: [destroyedNodesFile, 'spares a running node'],
+    test: [destroyedNodesFile, 'does not remove a running node'],
   },
   {
     ...mutant(

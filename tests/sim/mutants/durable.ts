@@ -54,7 +54,7 @@ export const durable: readonly Mutant[] = [
     'false',
   ),
   killedBy(
-    'loss by wipe',
+    '(fault: wipe)',
     'durableNotReopened',
     'a lost block with durable addresses does not open again',
     'cluster/supply/offlineRecord.ts',
@@ -62,7 +62,7 @@ export const durable: readonly Mutant[] = [
     'false',
   ),
   killedBy(
-    'through a guardian',
+    'to a guardian',
     'durableForgottenUnconfirmed',
     'a forget needs no confirmation of durable addresses',
     'estate/durable.ts',
@@ -126,7 +126,7 @@ export const durable: readonly Mutant[] = [
     '',
   ),
   inheritanceMutant(
-    'vacated block',
+    'emptied for the transfer',
     'durableReopenedBare',
     'a closed block opens again without its durable claims',
     '../../node-agent/src/rundir/keeper.ts',
@@ -142,7 +142,7 @@ export const durable: readonly Mutant[] = [
     '',
   ),
   inheritanceMutant(
-    'both ends',
+    'both the donor and the recipient',
     'durableNotPassedOn',
     'a sealed donor passes a block on without its bindings',
     'estate/recovery.ts',
@@ -150,7 +150,7 @@ export const durable: readonly Mutant[] = [
     '',
   ),
   inheritanceMutant(
-    'counts a transfer',
+    'still in transfer',
     'durableTransferUncounted',
     'a force-forget ignores bindings in an outbox',
     'cluster/guarding/durable.ts',

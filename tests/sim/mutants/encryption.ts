@@ -4,7 +4,7 @@ import { type Mutant, mutant, type UnitTest } from './types.ts';
 const offerFile = '../../node-agent/src/agent/tasks/encryptionLevel.ts';
 const test: UnitTest = [
   '../../node-agent/src/agent/tasks/encryptionLevel.test.ts',
-  'announces a key only when all can read it',
+  'announces its tunnel key only once all members can read it',
 ];
 
 export const encryption: readonly Mutant[] = [

@@ -87,7 +87,7 @@ export const nameLog: readonly Mutant[] = [
     'if (false) options',
   ),
   killedBySituation(
-    'distant member',
+    'member on a slow link',
     'logNeverCurrent',
     'a slow member never becomes a voter of a busy log',
     'nameLog/voters.ts',
@@ -180,7 +180,7 @@ export const nameLog: readonly Mutant[] = [
     'a.term - b.term',
   ),
   killedByUnitTest(
-    'another database',
+    'a different database',
     'logEmptyDiskVotes',
     'a member with a new database counts as its former voter',
     'nameLog/voters.ts',
@@ -212,7 +212,7 @@ export const nameLog: readonly Mutant[] = [
     '',
   ),
   killedByLateCall(
-    'rest of its batch',
+    'calls of its batch',
     'logResendsCancelled',
     'a cancelled call is sent again with its batch',
     'nameLog/calls.ts',
@@ -244,7 +244,7 @@ export const nameLog: readonly Mutant[] = [
     'false',
   ),
   killedByRestore(
-    'neither side',
+    'neither fork',
     'logSettlesEarly',
     'a fork is settled without a majority while a member is unreachable',
     'nameLog/forks.ts',
@@ -260,7 +260,7 @@ export const nameLog: readonly Mutant[] = [
     '',
   ),
   killedByRestore(
-    'stored its mark',
+    'remembers how far',
     'logIgnoresMark',
     'a voter below its mark keeps voting',
     'nameLog/rollback.ts',
@@ -276,7 +276,7 @@ export const nameLog: readonly Mutant[] = [
     'false',
   ),
   killedByRestore(
-    'another copy',
+    'another copied replica',
     'logCopyWitness',
     'two copied stores confirm each other',
     'nameLog/confirmation.ts',
@@ -284,7 +284,7 @@ export const nameLog: readonly Mutant[] = [
     '',
   ),
   killedByRestore(
-    'forgotten vote',
+    'vote that it has lost',
     'logCopyForgetsVote',
     'a copied store does not take back its last vote',
     'nameLog/confirmation.ts',

@@ -20,7 +20,7 @@ function writerMutant(...[test, name, description, search, replace]: MutantArgs)
 
 export const nameLogSleepMutants: readonly Mutant[] = [
   sleepMutant(
-    'a is cut off',
+    'the member a notice',
     'logRestsForever',
     'a rest never ends',
     'sleep.remainingMs -= sleptMs;',
@@ -48,7 +48,7 @@ export const nameLogSleepMutants: readonly Mutant[] = [
     'false',
   ),
   sleepMutant(
-    'a spare member',
+    'a member that was not a voter',
     'logRestsWithSpare',
     'a rest delays the replacement of a voter',
     'standbyReadySinceMs !== undefined',

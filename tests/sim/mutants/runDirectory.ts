@@ -34,7 +34,7 @@ export const runDirectory: readonly Mutant[] = [
     '',
   ),
   killedBy(
-    ['cluster/blocks/requests.test.ts', 'after a check for a handover'],
+    ['cluster/blocks/requests.test.ts', 'for a handover'],
     'checkSupersedesWithdrawal',
     'a check for a handover makes a node drop the answer to a withdrawal',
     'cluster/blocks/handover.ts',

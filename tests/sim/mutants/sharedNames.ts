@@ -42,7 +42,7 @@ export const sharedNames: readonly Mutant[] = [
     'if (true) {',
   ),
   killedBy(
-    'a detected clone',
+    'the detected clone',
     'logRunsInDoubt',
     'a detected clone takes part in the name log',
     replicaFile,

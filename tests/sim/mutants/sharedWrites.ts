@@ -19,7 +19,7 @@ export const sharedWrites: readonly Mutant[] = [
     ),
   ),
   killedBy(
-    'keep their vote when a refused write follows',
+    'still get their vote',
     mutant(
       'refusedWriteSupersedes',
       'a refused write takes the place of the vote before it',
@@ -29,7 +29,7 @@ export const sharedWrites: readonly Mutant[] = [
     ),
   ),
   killedBy(
-    'are not superseded by another start',
+    'still get their own vote',
     mutant(
       'otherStartSupersedes',
       'the writes of two starts of an owner share one vote',

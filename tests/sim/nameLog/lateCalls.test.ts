@@ -100,7 +100,7 @@ describe('a name log call that reaches the leader after its timeout', () => {
     expect(namesOn(a)).toEqual([]);
   });
 
-  it('is not sent again with the rest of its batch', () => {
+  it('is not sent again with the calls of its batch that are still waiting', () => {
     const { world, a, b, c, release } = cluster(3);
     const results: CallResult[] = [];
     const allocateY = { ...allocateX, requests: [{ name: 'y', pools: ['vpn'] }] };
@@ -116,7 +116,7 @@ describe('a name log call that reaches the leader after its timeout', () => {
   });
 });
 
-it('a slow member gets its turn at a name that all others keep changing', () => {
+it('a slow member still gets answers to its calls for a name that all other members keep changing', () => {
   const { world, c } = cluster(5);
   const transmit = world.transmit.bind(world);
   world.transmit = (from, to, bytes) =>

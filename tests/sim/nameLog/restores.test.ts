@@ -57,7 +57,7 @@ describe('a member that was restored from a backup, and whose fork of the name l
     expect(a.status()).toMatchObject({ isUnverified: true, discarded: 0 });
   });
 
-  it('stops serving while neither side is a majority', () => {
+  it('stops serving while neither fork has a majority of the voters', () => {
     const { world, a, b, allocate, heal } = forked(2);
     world.machines[2]?.crash();
     heal();
@@ -69,7 +69,7 @@ describe('a member that was restored from a backup, and whose fork of the name l
 });
 
 describe('a voter whose disk was rolled back', () => {
-  it('forms no majority with a peer that stored its mark', () => {
+  it('forms no majority with a peer that remembers how far its log had reached', () => {
     const { world, a, b, c, allocate } = cluster(3);
     const backup = new Map(b.disk);
     allocate(a, 'x');
@@ -111,7 +111,7 @@ describe('a replica whose database was copied or moved', () => {
     },
   );
 
-  it('waits for the only peer that has the entries that it lost', () => {
+  it('answers no call until the only peer that has its lost entries is back', () => {
     const { world, a, b, c, allocate } = cluster(3);
     const backup = new Map(b.disk);
     c.crash();
@@ -135,7 +135,7 @@ describe('a replica whose database was copied or moved', () => {
     expect(a.status()).toMatchObject({ state: 'no-quorum', missing: [c.member] });
   });
 
-  it('cannot be confirmed by another copy', () => {
+  it("keeps waiting for an absent peer's confirmation, which another copied replica cannot give instead", () => {
     const { world, a, b, c } = cluster(5);
     a.crash();
     world.run(100);
@@ -144,7 +144,7 @@ describe('a replica whose database was copied or moved', () => {
     expect(b.status()?.unconfirmedBy).toEqual([a.member]);
   });
 
-  it('recovers its forgotten vote from a peer, although no peer stored a mark for it', () => {
+  it('recovers a vote that it has lost from a peer, although no peer recorded how far its log had reached', () => {
     const { world, a, b, c, allocate } = cluster(3);
     const backup = new Map(b.disk);
     c.crash();
@@ -197,7 +197,9 @@ describe('a revision from a lost update is refused as ifRevision', () => {
   });
 });
 
-it('the members settle the forks of random restores', { timeout: 240_000 }, () => {
+it('the members agree on one history again after random restores from backups have forked the name log', {
+  timeout: 240_000,
+}, () => {
   const discarded = Array.from({ length: 12 }, (_, seed) => simulateForks(seed));
   expect(discarded.filter((count) => count > 0).length).toBeGreaterThan(2);
 });

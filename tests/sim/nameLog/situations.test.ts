@@ -106,7 +106,7 @@ describe('the cluster', () => {
     }
   });
 
-  it('lets one of five voters leave while two are off, and takes those back', () => {
+  it('lets one of five voters leave while two are off, and makes those two voters again when they return', () => {
     const { world, a, b, allocate } = cluster(5);
     const off = world.machines.slice(3);
     for (const machine of off) machine.crash();
@@ -130,7 +130,7 @@ describe('the cluster', () => {
     expect(world.run(10_000, () => b.status()?.voters.length === 2)).toBe(true);
   });
 
-  it('lets its only member leave only once another has the names', () => {
+  it('lets its only member leave only once a new member has copied the names', () => {
     const { world, a, allocate } = cluster(1);
     allocate(a, 'x', { address: '10.0.0.9' });
     a.leave();
@@ -148,14 +148,14 @@ describe('the cluster', () => {
     expect(world.leader()?.member).toBe(a.member);
   });
 
-  it('replaces an absent voter with a spare member', () => {
+  it('replaces an absent voter with a member that was not a voter', () => {
     const { world, a, b } = cluster(6);
     b.crash();
     world.run(35_000);
     expect(a.status()?.voters).toEqual(['n1', 'n3', 'n4', 'n5', 'n6']);
   });
 
-  it('does not add a successor beside a voter that has just lost its volume', () => {
+  it('replaces a voter that has just lost its volume with the new member, instead of adding a fourth voter', () => {
     const { world, a, b, c } = cluster(3);
     world.destroy(c);
     const successor = world.join();
@@ -164,7 +164,7 @@ describe('the cluster', () => {
     expect(successor.status()?.voters).toEqual([a.member, b.member, successor.member]);
   });
 
-  it('drops an absent fourth voter until it returns', () => {
+  it('removes an absent fourth voter, so that it survives a second failure, and makes it a voter again when it returns', () => {
     const { world, a, b, c, allocate } = cluster(4);
     b.crash();
     world.run(5000);
@@ -246,7 +246,7 @@ describe('the cluster', () => {
   });
 });
 
-it('a distant member becomes a voter while the others are busy', () => {
+it('a member on a slow link becomes a voter although the log is never idle', () => {
   const { world, a } = cluster(3);
   const keepBusy = (): void => {
     a.call({ type: 'read' }, 10_000, () => world.after(1, keepBusy));

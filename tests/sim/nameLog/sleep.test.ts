@@ -40,11 +40,14 @@ describe('an idle name log', () => {
     expect(idleMessages(world)).toBe(3);
   });
 
-  it.each(['a', 'b'] as const)('notices within 63 s that %s is cut off', (name) => {
-    const { world, [name]: machine } = resting(3);
-    world.isolate(machine);
-    expect(losesLeader(world, machine, 63_000)).toBe(true);
-  });
+  it.each(['a', 'b'] as const)(
+    'lets the member %s notice within 63 s that it is cut off and has no leader',
+    (name) => {
+      const { world, [name]: machine } = resting(3);
+      world.isolate(machine);
+      expect(losesLeader(world, machine, 63_000)).toBe(true);
+    },
+  );
 
   it.each(['a', 'b'] as const)('notices at once that %s has lost its connections', (name) => {
     const { world, [name]: machine } = resting(3);
@@ -59,7 +62,7 @@ describe('an idle name log', () => {
     expect(losesLeader(world, b, 30_000)).toBe(false);
   });
 
-  it('keeps its fast heartbeat for a member that ignores the offer to idle, as 0.3.0 does', () => {
+  it('keeps sending frequent heartbeats to a member that ignores the offer to idle, as release 0.3.0 does', () => {
     const { world, c } = cluster(3);
     const receive = c.receive.bind(c);
     c.receive = (from, store, bytes) =>
@@ -67,7 +70,7 @@ describe('an idle name log', () => {
     expect(losesLeader(world, c, 30_000)).toBe(false);
   });
 
-  it('keeps a leaving voter if another voter has died unnoticed', () => {
+  it('keeps a leaving voter, and so its majority, if another voter has died unnoticed', () => {
     const { world, a, b, c, allocate } = resting(3);
     world.destroy(c);
     world.run(3000);
@@ -76,7 +79,7 @@ describe('an idle name log', () => {
     expect(allocate(a, 'x')).toBe('10.0.0.2');
   });
 
-  it('replaces one of five voters with a spare member', () => {
+  it('replaces a dead one of five voters with a member that was not a voter', () => {
     const { world, a, c } = resting(6);
     expect(a.status()?.voters).toContain(c.member);
     world.destroy(c);

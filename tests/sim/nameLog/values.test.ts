@@ -12,48 +12,51 @@ import { poolsOf } from './world.ts';
 it.each([
   ['a snapshot', 8],
   ['entries', 32_768],
-])('the longest names and values fit in frames, and reach a replica in %s', (_, tailRows) => {
-  const pool = 'p'.repeat(63);
-  const network = 'fd00:1111:2222:3333:4444:5555:6666';
-  const pools = poolsOf({ name: pool, prefix: `${network}:8000/113`, blockLength: 120 });
-  const { world, a, c } = cluster(5, pools, { tailRows });
-  // Each of these characters grows most when a message escapes it.
-  const nameOf = (text: string) => text.padEnd(256, '\u0001');
-  const value = JSON.stringify('"'.repeat(maxValueBytes / 2 - 1));
-  let longest = 0;
-  world.observe = (_, { sends }) => {
-    longest = Math.max(longest, ...sends.map(({ bytes }) => bytes.length));
-  };
-  function callEverywhere(commandFor: (id: number) => NameCommand): void {
-    for (const [place, machine] of world.machines.entries())
-      for (let at = 0; at < maxRequestsPerBatch; at++)
-        machine.call(commandFor(place * maxRequestsPerBatch + at), 5000, () => {});
-    world.run(2000);
-  }
+])(
+  'the longest names and values fit in frames, and reach a lagging replica in %s',
+  (_, tailRows) => {
+    const pool = 'p'.repeat(63);
+    const network = 'fd00:1111:2222:3333:4444:5555:6666';
+    const pools = poolsOf({ name: pool, prefix: `${network}:8000/113`, blockLength: 120 });
+    const { world, a, c } = cluster(5, pools, { tailRows });
+    // Each of these characters grows most when a message escapes it.
+    const nameOf = (text: string) => text.padEnd(256, '\u0001');
+    const value = JSON.stringify('"'.repeat(maxValueBytes / 2 - 1));
+    let longest = 0;
+    world.observe = (_, { sends }) => {
+      longest = Math.max(longest, ...sends.map(({ bytes }) => bytes.length));
+    };
+    function callEverywhere(commandFor: (id: number) => NameCommand): void {
+      for (const [place, machine] of world.machines.entries())
+        for (let at = 0; at < maxRequestsPerBatch; at++)
+          machine.call(commandFor(place * maxRequestsPerBatch + at), 5000, () => {});
+      world.run(2000);
+    }
 
-  c.crash();
-  callEverywhere((id) => ({
-    type: 'allocate',
-    requests: [{ name: nameOf(`${id}`), pools: [pool], value }],
-  }));
-  callEverywhere((id) => ({
-    type: 'update',
-    name: nameOf(`${id}`),
-    newName: nameOf(`+${id}`),
-    renameId: 'r'.repeat(22),
-    poolCount: 1,
-    value,
-    moves: [{ pool, address: `${network}:${9000 + id}` }],
-  }));
-  c.start();
-  world.run(3000);
-  const renamed = c.log?.table
-    .list(pool)
-    .filter((each) => each.name.startsWith('+') && each.value === value);
-  expect(renamed?.length).toBe(4 * maxRequestsPerBatch);
-  expect(c.log?.table.revision).toBe(a.log?.table.revision);
-  expect(longest).toBeLessThan(maxFrameBytes);
-});
+    c.crash();
+    callEverywhere((id) => ({
+      type: 'allocate',
+      requests: [{ name: nameOf(`${id}`), pools: [pool], value }],
+    }));
+    callEverywhere((id) => ({
+      type: 'update',
+      name: nameOf(`${id}`),
+      newName: nameOf(`+${id}`),
+      renameId: 'r'.repeat(22),
+      poolCount: 1,
+      value,
+      moves: [{ pool, address: `${network}:${9000 + id}` }],
+    }));
+    c.start();
+    world.run(3000);
+    const renamed = c.log?.table
+      .list(pool)
+      .filter((each) => each.name.startsWith('+') && each.value === value);
+    expect(renamed?.length).toBe(4 * maxRequestsPerBatch);
+    expect(c.log?.table.revision).toBe(a.log?.table.revision);
+    expect(longest).toBeLessThan(maxFrameBytes);
+  },
+);
 
 it('the name log stores no revision until the first name has a value', () => {
   const { a, allocate } = cluster(1);

@@ -29,7 +29,7 @@ export const census: readonly Regression[] = [
         replace: 'if (false)',
       },
     ],
-    test: ['cluster/census/poolAdditions.test.ts', 'a census takes over a pool'],
+    test: ['cluster/census/poolAdditions.test.ts', 'a census recovers a new pool'],
   },
   {
     name: 'censusIgnoresMove',
@@ -74,10 +74,7 @@ export const census: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/census/rounds.test.ts',
-      'a census continues at once when the heir answers last',
-    ],
+    test: ['cluster/census/rounds.test.ts', "the last missing answer is the heir's own"],
   },
   {
     name: 'noSyncBeforeBoot',
@@ -90,10 +87,7 @@ export const census: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/register/start.test.ts',
-      'a start without a quorum still compares its set with its peers',
-    ],
+    test: ['cluster/register/start.test.ts', 'a starting node without a quorum'],
   },
   {
     name: 'abstainsAgain',
@@ -106,10 +100,7 @@ export const census: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/register/adopt.test.ts',
-      'a rolled-back owner votes in the register that a census returns to it',
-    ],
+    test: ['cluster/register/adopt.test.ts', 'completes its start'],
   },
   {
     name: 'acceptedSpaceLeaked',
@@ -121,7 +112,7 @@ export const census: readonly Regression[] = [
         replace: 'continue;',
       },
     ],
-    test: ['cluster/census/contradiction.test.ts', 'lacks space which it has accepted'],
+    test: ['cluster/census/contradiction.test.ts', 'space that the owner had accepted is missing'],
   },
   {
     name: 'remainderLeaked',
@@ -157,7 +148,7 @@ export const census: readonly Regression[] = [
         replace: 'return;',
       },
     ],
-    test: ['cluster/guarding/acceptors.test.ts', 'an epoch that it has lost'],
+    test: ['cluster/guarding/acceptors.test.ts', 'an epoch that its store has no record of'],
   },
   {
     name: 'takeBackUnfinished',
@@ -193,7 +184,7 @@ export const census: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/census/participant.test.ts', 'publishes a grant that it holds'],
+    test: ['cluster/census/participant.test.ts', 'publishes the grant that it has accepted'],
   },
   {
     name: 'heldGrantNotRelayed',
@@ -235,10 +226,7 @@ export const census: readonly Regression[] = [
         replace: 'false',
       },
     ],
-    test: [
-      'cluster/recovery/takeBack.test.ts',
-      'a census recovers an unaccepted reclaim, with 1 of 5 members lost',
-    ],
+    test: ['cluster/recovery/takeBack.test.ts', 'never accepted, with 1 of 5 members lost'],
   },
   {
     name: 'fencingOvertakesReclaim',
@@ -250,10 +238,7 @@ export const census: readonly Regression[] = [
         replace: 'false',
       },
     ],
-    test: [
-      'cluster/recovery/takeBack.test.ts',
-      'a queued write that bars the heir leaves an unpublished reclaim in the outbox',
-    ],
+    test: ['cluster/recovery/takeBack.test.ts', 'while a write that bars the heir is queued'],
   },
   {
     name: 'grantToRetiredUnadvised',
@@ -265,7 +250,7 @@ export const census: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/census/stranded.test.ts', 'needs a census once its recipient is retired'],
+    test: ['cluster/census/stranded.test.ts', 'can only be recovered by a census'],
   },
   {
     name: 'takeBackWhileFencing',
@@ -336,7 +321,10 @@ export const census: readonly Regression[] = [
         replace: 'false',
       },
     ],
-    test: ['cluster/checkpoints/forgotten.test.ts', 'the first checkpoint > does not pass it'],
+    test: [
+      'cluster/checkpoints/forgotten.test.ts',
+      'the first checkpoint > does not make a joining node',
+    ],
   },
   {
     name: 'undoneCheckpointFromJoining',
@@ -348,9 +336,6 @@ export const census: readonly Regression[] = [
         replace: 'true',
       },
     ],
-    test: [
-      'cluster/checkpoints/forgotten.test.ts',
-      'a joining node offers > is not taken, earlier checkpoint: false',
-    ],
+    test: ['cluster/checkpoints/forgotten.test.ts', '(the node has an earlier checkpoint: false)'],
   },
 ];

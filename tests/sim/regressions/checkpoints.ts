@@ -27,7 +27,10 @@ export const checkpoints: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/checkpoints/checkpoints.test.ts', 'needs a majority of the previous voters'],
+    test: [
+      'cluster/checkpoints/checkpoints.test.ts',
+      "needs a majority of the previous checkpoint's voters",
+    ],
   },
   {
     name: 'retiredCountsAsAccepted',
@@ -52,10 +55,7 @@ export const checkpoints: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/checkpoints/vote.test.ts',
-      'the voters of a proposed checkpoint stay known after other proposals evict it from the cache',
-    ],
+    test: ['cluster/checkpoints/vote.test.ts', 'still knows the voters'],
   },
   {
     name: 'retiredRepeatsHello',
@@ -68,10 +68,7 @@ export const checkpoints: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/reducer/connections.test.ts',
-      'an unconfirmed start stops repeating its hello once it is retired',
-    ],
+    test: ['cluster/reducer/connections.test.ts', 'stops repeating its hello'],
   },
   {
     name: 'retiredRepeatsNotice',
@@ -84,10 +81,7 @@ export const checkpoints: readonly Regression[] = [
         replace: 'id === undefined',
       },
     ],
-    test: [
-      'cluster/checkpoints/notices.test.ts',
-      'a node announces its checkpoint unless it is retired',
-    ],
+    test: ['cluster/checkpoints/notices.test.ts', 'tells its peers which checkpoint it has'],
   },
   {
     name: 'censusBehindOneSponsor',
@@ -101,7 +95,7 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: [
       'cluster/checkpoints/checkpoints.test.ts',
-      'that a node has missed prevents its force-forget, even if one sponsor admitted all the voters',
+      'keeps that node from force-forgetting others',
     ],
   },
   {
@@ -114,7 +108,7 @@ export const checkpoints: readonly Regression[] = [
         replace: 'true',
       },
     ],
-    test: ['cluster/blocks/disputes.test.ts', 'unless it is withdrawn: phase withdrawn'],
+    test: ['cluster/blocks/disputes.test.ts', '(phase: withdrawn)'],
   },
   {
     name: 'gossipAfterRetirement',
@@ -126,7 +120,7 @@ export const checkpoints: readonly Regression[] = [
         replace: 'false',
       },
     ],
-    test: ['cluster/replication/gossip.test.ts', 'a retired node sends'],
+    test: ['cluster/replication/gossip.test.ts', 'a retired node can still encode'],
   },
   {
     name: 'firstCheckpointAmongJoining',
@@ -180,7 +174,7 @@ export const checkpoints: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/checkpoints/checkpoints.test.ts', 'are computed once each'],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'have their base computed only once'],
   },
   {
     name: 'outdatedBasesComputed',
@@ -192,7 +186,7 @@ export const checkpoints: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/checkpoints/checkpoints.test.ts', 'are not computed if they predate'],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'a member has joined since'],
   },
   {
     name: 'hopelessBasesComputed',
@@ -204,6 +198,6 @@ export const checkpoints: readonly Regression[] = [
         replace: 'false',
       },
     ],
-    test: ['cluster/checkpoints/checkpoints.test.ts', 'are not computed if they predate'],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'a member has joined since'],
   },
 ];

@@ -13,10 +13,7 @@ export const grants: readonly Regression[] = [
         replace: 'grantableEstate(turn, estate, [])',
       },
     ],
-    test: [
-      'cluster/commit/applyIntents.test.ts',
-      'grant other space than a block that the same write opens',
-    ],
+    test: ['cluster/commit/applyIntents.test.ts', 'do not grant a block that the same write opens'],
   },
   {
     ...mutantNamed('staleProvesRollback'),
@@ -151,7 +148,7 @@ export const grants: readonly Regression[] = [
         replace: 'true',
       },
     ],
-    test: ['cluster/exchange/donor.test.ts', 'grants space only once its record is in the set'],
+    test: ['cluster/exchange/donor.test.ts', 'only once the record of its own ownership'],
   },
   {
     name: 'grantToDeparted',
@@ -205,10 +202,7 @@ export const grants: readonly Regression[] = [
         replace: 'if (proposing === undefined || isRead) return true;',
       },
     ],
-    test: [
-      'cluster/exchange/suspectedRollback.test.ts',
-      'a requester reads its register again before it reports a rollback',
-    ],
+    test: ['cluster/exchange/suspectedRollback.test.ts', 'reads its register again'],
   },
   {
     name: 'openAfterRuling',
@@ -313,7 +307,7 @@ export const grants: readonly Regression[] = [
         replace: '!== pool.zone?.join());',
       },
     ],
-    test: ['cluster/exchange/requester.test.ts', 'whose new zones it has not applied yet'],
+    test: ['cluster/exchange/requester.test.ts', 'whose latest zones exclude it'],
   },
   {
     name: 'nameInUseAfterHandover',
@@ -366,7 +360,7 @@ export const grants: readonly Regression[] = [
         replace: 'excluded',
       },
     ],
-    test: ['cluster/supply/survey.test.ts', 'add up: with 61 in use'],
+    test: ['cluster/supply/survey.test.ts', 'a full block: with 61 in use'],
   },
   {
     name: 'refusedAsBlockOpens',
@@ -392,7 +386,7 @@ export const grants: readonly Regression[] = [
         replace: 'return false;',
       },
     ],
-    test: ['cluster/exchange/readiness.test.ts', 'requests space only once it has stopped waiting'],
+    test: ['cluster/exchange/readiness.test.ts', 'waits 3 s for them'],
   },
   {
     name: 'outdatedOffersRequested',
@@ -416,7 +410,7 @@ export const grants: readonly Regression[] = [
         replace: 'const minDualStackOpenMs = 0;',
       },
     ],
-    test: ['cluster/supply/survey.test.ts', 'keeps it for its own dual-stack container'],
+    test: ['cluster/supply/survey.test.ts', 'other pool has a name that sorts later'],
   },
   {
     name: 'handoverTakenForRepeat',

@@ -26,10 +26,7 @@ export const leaving: readonly Regression[] = [
         replace: 'given: ',
       },
     ],
-    test: [
-      'cluster/reducer/connections.test.ts',
-      'a hello to a departed member counts no grants, because some may have been taken back',
-    ],
+    test: ['cluster/reducer/connections.test.ts', 'a hello to a departed member'],
   },
   {
     name: 'guardianLeavesEarly',
@@ -86,10 +83,7 @@ export const leaving: readonly Regression[] = [
     patches: [
       { file: 'cluster/leaving/leave.ts', search: ' && !isAboutToGetGuardians(turn)', replace: '' },
     ],
-    test: [
-      'cluster/leaving/leave.test.ts',
-      'a new member does not seal its register before it has guardians',
-    ],
+    test: ['cluster/leaving/leave.test.ts', 'does not seal its register before it has guardians'],
   },
   {
     name: 'unguardedNeverAsked',
@@ -102,10 +96,7 @@ export const leaving: readonly Regression[] = [
         replace: 'undefined',
       },
     ],
-    test: [
-      'cluster/recovery/cases.test.ts',
-      'can only look up the grant counters of a member that left without ever having guardians',
-    ],
+    test: ['cluster/recovery/cases.test.ts', 'opens to look up its grant counters'],
   },
   {
     name: 'leaversSwapSpace',

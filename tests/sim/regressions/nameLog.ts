@@ -15,6 +15,6 @@ export const nameLog: readonly Regression[] = [
     patches: [
       { file: 'nameLog/census.ts', search: 'mayHaveMissedCensus(replica) ||', replace: '' },
     ],
-    test: ['../../../tests/sim/sharedNames.slow.test.ts', 'forgotten unawares'],
+    test: ['../../../tests/sim/sharedNames.slow.test.ts', 'was forgotten while cut off'],
   },
 ];

@@ -15,7 +15,7 @@ export const names: readonly Regression[] = [
     ],
     test: [
       'claims/allocation/vmAddresses.test.ts',
-      'a VM gets no new address while it may run elsewhere',
+      'cannot rule out that the VM runs on another host',
     ],
   },
 ];

@@ -27,10 +27,7 @@ export const recovery: readonly Regression[] = [
         replace: 'next',
       },
     ],
-    test: [
-      'estate/recovery.test.ts',
-      'an accepted record with a certificate is kept in the estate as unpublished',
-    ],
+    test: ['estate/recovery.test.ts', 'lists it as unpublished only if it has a certificate'],
   },
   {
     name: 'formerGuardianWatches',
@@ -43,10 +40,7 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/recovery/openingCases.test.ts',
-      'a guardian stops watching an owner once a later epoch is proven',
-    ],
+    test: ['cluster/recovery/openingCases.test.ts', 'once a later epoch is proven'],
   },
   {
     name: 'lookUpEveryHeartbeat',
@@ -75,10 +69,7 @@ export const recovery: readonly Regression[] = [
         replace: "if (recovery.kind === 'lookUp') recordAcceptedGrants(turn, read);",
       },
     ],
-    test: [
-      'cluster/recovery/nextStep.test.ts',
-      'an heir publishes its own grant that the silent owner had accepted',
-    ],
+    test: ['cluster/recovery/nextStep.test.ts', 'publishes its own earlier grant'],
   },
   {
     name: 'settleAfterReturn',
@@ -91,10 +82,7 @@ export const recovery: readonly Regression[] = [
         replace: 'settleGrantsToOthers()',
       },
     ],
-    test: [
-      'cluster/recovery/nextStep.test.ts',
-      'a guardian stops settling grants when the owner returns',
-    ],
+    test: ['cluster/recovery/nextStep.test.ts', 'when the owner returns'],
   },
   {
     name: 'abstainerWatches',
@@ -107,10 +95,7 @@ export const recovery: readonly Regression[] = [
         replace: 'true',
       },
     ],
-    test: [
-      'cluster/recovery/openingCases.test.ts',
-      'a guardian that has stopped voting acts on its copy only once per reclaim delay',
-    ],
+    test: ['cluster/recovery/openingCases.test.ts', 'a guardian that has stopped voting'],
   },
   {
     name: 'forgottenDelivers',
@@ -123,10 +108,7 @@ export const recovery: readonly Regression[] = [
         replace: 'const ownerDelivers = turn.state.peers.get(owner)?.connected === true',
       },
     ],
-    test: [
-      'cluster/recovery/nextStep.test.ts',
-      'a recipient collects the grant of a forgotten owner that is still connected',
-    ],
+    test: ['cluster/recovery/nextStep.test.ts', 'although that owner is still connected'],
   },
   {
     name: 'pendingRepublished',
@@ -165,10 +147,7 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: [
-      'cluster/recovery/nextStep.test.ts',
-      'a guardian publishes a grant that a dead recipient had accepted',
-    ],
+    test: ['cluster/recovery/nextStep.test.ts', 'that a dead recipient had accepted'],
   },
   {
     name: 'ownWaitBlocksOthers',
@@ -181,20 +160,14 @@ export const recovery: readonly Regression[] = [
         replace: 'if (collectStep !== undefined) return collectStep;',
       },
     ],
-    test: [
-      'cluster/recovery/nextStep.test.ts',
-      'a guardian settles other grants while a grant to itself has to wait',
-    ],
+    test: ['cluster/recovery/nextStep.test.ts', 'while it cannot yet accept the grant to itself'],
   },
   {
     name: 'missedSealNotRead',
     says: 'a guardian that missed a seal never reads the register',
     fix: '44ec4d33',
     patches: [{ file: 'cluster/recovery/checkGuarded.ts', search: 'isBehind || ', replace: '' }],
-    test: [
-      'cluster/recovery/openingCases.test.ts',
-      'a guardian that missed the seal reads the register',
-    ],
+    test: ['cluster/recovery/openingCases.test.ts', 'a seal that its own copy lacks'],
   },
   {
     name: 'unpublishedSealIgnored',
@@ -207,10 +180,7 @@ export const recovery: readonly Regression[] = [
         replace: ';',
       },
     ],
-    test: [
-      'cluster/recovery/openingCases.test.ts',
-      'a guardian acts on an unpublished seal although the owner is in contact',
-    ],
+    test: ['cluster/recovery/openingCases.test.ts', 'an unpublished seal'],
   },
   {
     name: 'reclaimNotTakenBack',
@@ -270,7 +240,10 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/reducer/remedies.test.ts', 'the only survivor of a partial mesh'],
+    test: [
+      'cluster/reducer/remedies.test.ts',
+      'the only survivor of a cluster too large for a full mesh',
+    ],
   },
   {
     name: 'runningMemberNamed',
@@ -330,7 +303,7 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/commit/afterCommit.test.ts', 'in one write open the block once'],
+    test: ['cluster/commit/afterCommit.test.ts', 'in the same write'],
   },
   {
     name: 'withdrawnReopened',
@@ -388,7 +361,7 @@ export const recovery: readonly Regression[] = [
         replace: 'true',
       },
     ],
-    test: ['cluster/recovery/nextStep.test.ts', 'waits for another heir only until'],
+    test: ['cluster/recovery/nextStep.test.ts', 'once that heir has published the transfer'],
   },
   {
     name: 'forgetOutbidsHeir',

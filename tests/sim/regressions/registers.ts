@@ -7,7 +7,7 @@ export const registers: readonly Regression[] = [
     says: 'an outbid owner retries with a ballot that guardians have passed during its pause',
     fix: '22abcf1b',
     patches: [{ file: 'register/proposer.ts', search: 'withBallotBoost(next)', replace: 'next' }],
-    test: ['register/outbid.test.ts', 'although a guardian prepares during each of its pauses'],
+    test: ['register/outbid.test.ts', 'although a guardian prepares a higher ballot'],
   },
   {
     name: 'loneWriteDropped',
@@ -16,10 +16,7 @@ export const registers: readonly Regression[] = [
     patches: [
       { file: 'register/proposer.ts', search: 'state.tries >= lonePatience', replace: 'true' },
     ],
-    test: [
-      'register/choice.test.ts',
-      'a proposer that alone reports its own write waits for a late guardian, because another may be rolled back',
-    ],
+    test: ['register/choice.test.ts', 'waits for a late guardian'],
   },
   {
     name: 'ownAcceptorConfirms',
@@ -32,10 +29,7 @@ export const registers: readonly Regression[] = [
         replace: 'const storesAlone = state.register.self !== undefined &&',
       },
     ],
-    test: [
-      'cluster/register/start.test.ts',
-      'a disk from just before the first reconfiguration needs confirmation by another member',
-    ],
+    test: ['cluster/register/start.test.ts', 'just before its first change of guardians'],
   },
   {
     name: 'writeBeforeConfirmed',
@@ -103,10 +97,7 @@ export const registers: readonly Regression[] = [
         replace: 'return;',
       },
     ],
-    test: [
-      'cluster/proposing/proposing.test.ts',
-      'returns to the previous guardians as soon as the others cannot form a quorum',
-    ],
+    test: ['cluster/proposing/proposing.test.ts', 'too many are unseeded for a quorum'],
   },
   {
     name: 'provenStopIgnored',
@@ -195,7 +186,7 @@ export const registers: readonly Regression[] = [
         replace: 'if (members === undefined) return;\n  register.drawn = [];',
       },
     ],
-    test: ['../../../tests/sim/lostGuardians.soak.test.ts', 'an owner abandons a draw'],
+    test: ['../../../tests/sim/lostGuardians.soak.test.ts', 'abandons a change of guardians'],
   },
   {
     name: 'contradictedNoAdvice',
@@ -232,7 +223,10 @@ export const registers: readonly Regression[] = [
         replace: 'retryMs',
       },
     ],
-    test: ['cluster/register/start.test.ts', 'requests a tick for the end of listening'],
+    test: [
+      'cluster/register/start.test.ts',
+      'asks to be woken exactly when it should stop listening',
+    ],
   },
   {
     name: 'deadCloneHidesGuardian',

@@ -39,15 +39,18 @@ test.each([
   ['alone', 0, true, [5_000]],
   ['in a burst', 40, true, Array(6).fill(5_000)],
   ['in a burst, with a waitMs of the network', 40, false, [5_000]],
-])('an ADD does not poll if the agent will wake it: %s', (_, others, mayExtend, all) => {
-  const { files, place, sleeps, waiting } = stage(true);
-  for (let at = 0; at < others; at++)
-    files.writeText(`${wakeupTicketsPath(place)}/default@1-${at}`, '');
-  const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
-  const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
-  while (wait(request, none));
-  expect(sleeps).toEqual(all);
-});
+])(
+  'a waiting ADD does not poll if the agent will wake it, when it waits %s',
+  (_, others, mayExtend, all) => {
+    const { files, place, sleeps, waiting } = stage(true);
+    for (let at = 0; at < others; at++)
+      files.writeText(`${wakeupTicketsPath(place)}/default@1-${at}`, '');
+    const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
+    const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
+    while (wait(request, none));
+    expect(sleeps).toEqual(all);
+  },
+);
 
 test.each([
   ['any address extends its wait', request, 30_000],

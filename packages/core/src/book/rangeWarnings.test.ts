@@ -10,6 +10,9 @@ test.each([
   ['192.0.2.1-192.0.2.9/24', /192\.0\.2\.1 is listed, but .* default gateway/],
   [`${slice}/24,static=${slice}`, /every container must request one/],
   ['10.0.0.0/16,static=10.0.9.0/28', /16 static addresses lie in blocks of \/26/],
-])('rangeWarnings returns the expected warning, if any, for pool %s', (text, warning) => {
-  expect(rangeWarnings(must(parsePoolSpec(`lan=${text}`))).join()).toMatch(warning);
-});
+])(
+  'rangeWarnings warns about pool %s only if a range lists the gateway, or static addresses fill the range or lie in large blocks',
+  (text, warning) => {
+    expect(rangeWarnings(must(parsePoolSpec(`lan=${text}`))).join()).toMatch(warning);
+  },
+);

@@ -15,15 +15,18 @@ it.each([
   ['only donors', mostTraded, 0],
   ['only recipients', 0, mostTraded],
   ['donors and recipients', 1_000, mostTraded - 1_000],
-])('a register accepts new grant partners exactly up to the limit: %s', (_, taken, given) => {
-  const full = dealt(dealings(0, taken), dealings(taken, given));
-  const less = dealt(
-    dealings(1, Math.max(taken - 1, 0)),
-    dealings(taken, taken === 0 ? given - 1 : given),
-  );
-  expect([isTradedOut(full), isTradedOut(less)]).toEqual([true, false]);
-  expect([mayTrade(full, 'new'), mayTrade(less, 'new')]).toEqual([false, true]);
-});
+])(
+  'a register exchanges grants with a new member only while it is below its limit of partners, which are %s',
+  (_, taken, given) => {
+    const full = dealt(dealings(0, taken), dealings(taken, given));
+    const less = dealt(
+      dealings(1, Math.max(taken - 1, 0)),
+      dealings(taken, taken === 0 ? given - 1 : given),
+    );
+    expect([isTradedOut(full), isTradedOut(less)]).toEqual([true, false]);
+    expect([mayTrade(full, 'new'), mayTrade(less, 'new')]).toEqual([false, true]);
+  },
+);
 
 it('a member that is both donor and recipient counts as one grant partner', () => {
   const half = mostTraded / 2;

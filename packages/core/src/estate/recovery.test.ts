@@ -216,7 +216,7 @@ it('every address stays in the holdings or the outbox through any sequence of re
   );
 });
 
-it('an accepted record with a certificate is kept in the estate as unpublished', () => {
+it('an estate that accepts a record lists it as unpublished only if it has a certificate', () => {
   const sealed = must(applyChange(dead(), inherit(dead(), 'h', 'seal')));
   const [entry] = sealed.outbox as [Estate['outbox'][number]];
   const votes = new Uint8Array([1]);

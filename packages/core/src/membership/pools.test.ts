@@ -43,16 +43,19 @@ describe('a grown pool', () => {
     ['10.0.1.0/24,gateway=none', ['10.0.0.0/23'], 'none', '10.0.1.0/31'],
     ['fd00:0:0:1::/64', ['fd00::/48'], 'fd00:0:0:1::1', 'fd00:0:0:1::/128'],
     ['10.0.1.0/24,block=26,subnet=block', ['10.0.0.0/23'], undefined, undefined],
-  ])('%s grown to %j has the gateway %s and excludes %s', (spec, steps, gateway, exclude) => {
-    const born: readonly Pool[] = [must(parsePoolSpec(`lan=${spec}`))];
-    const [grown] = steps.reduce((pools, prefix) => must(grow(pools, prefix)), born);
-    const pool = withFormerReservedAddresses(grown as Pool);
-    expect([pool.prefix, pool.gateway, pool.exclude?.join(' ')]).toEqual([
-      steps.at(-1),
-      gateway,
-      exclude,
-    ]);
-  });
+  ])(
+    'that began as %s and grew to %j has the gateway %s and excludes %s',
+    (spec, steps, gateway, exclude) => {
+      const born: readonly Pool[] = [must(parsePoolSpec(`lan=${spec}`))];
+      const [grown] = steps.reduce((pools, prefix) => must(grow(pools, prefix)), born);
+      const pool = withFormerReservedAddresses(grown as Pool);
+      expect([pool.prefix, pool.gateway, pool.exclude?.join(' ')]).toEqual([
+        steps.at(-1),
+        gateway,
+        exclude,
+      ]);
+    },
+  );
 
   test.each([
     ['10.0.1.0/24', '10.0.1.0/25', /cannot shrink.* such as 10.0.0.0\/23/],

@@ -97,7 +97,7 @@ it('a new leader first proposes the accepted entry with the highest term', () =>
   expect(first).toMatchObject({ type: 'lead', entry: entryBy('new') });
 });
 
-it('a candidate does not count a promise from another database', () => {
+it('a candidate does not count the promise of a voter that answers from a different database than before', () => {
   const log = candidate();
   tell(log, 'd', { type: 'promise', start: 'A', store: 'empty' });
   tell(log, 'b', { type: 'promise', start: 'A' });

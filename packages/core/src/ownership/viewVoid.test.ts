@@ -38,7 +38,7 @@ describe('record validation', () => {
       'a reclaim without certificates',
       successorRecord([wholePool], '10.0.0.0/17', 'eve', { kind: 'reclaim' }),
     ],
-  ])('a record and its successors are void for: %s', (_, body) => {
+  ])('a record and its successors are void if that record is invalid: %s', (_, body) => {
     const view = viewOf(wholePool, root('10.0.0.0/16', 'ann', 'other'));
     view.add(signedBy('ann', upperHalf));
     const before = view.canonicalBytes();

@@ -78,7 +78,7 @@ describe('writes that queue behind a disk write', () => {
     expect([state.record.accepted?.digest, effects]).toEqual(['1.1.a', []]);
   });
 
-  it('keep their vote when a refused write follows', () => {
+  it('still get their vote when a refused write follows them in the queue', () => {
     const [state] = afterFirst(accept(ballot(3), 'c', '1.2.zz', '1.3.zzc'));
     expect(step(state, { type: 'persisted' })[1]).toMatchObject([
       vote('1.2.ab'),
@@ -86,7 +86,7 @@ describe('writes that queue behind a disk write', () => {
     ]);
   });
 
-  it('are not superseded by another start of the owner', () => {
+  it('still get their own vote when a write from another start of the owner follows them', () => {
     const [state] = afterFirst(accept(ballot(9, 'x', 'other'), 'c', '1.2.ab', '1.3.abc'));
     expect(step(state, { type: 'persisted' })[1]).toMatchObject([vote('1.2.ab'), write('1.3.abc')]);
   });

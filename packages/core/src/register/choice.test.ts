@@ -248,7 +248,7 @@ describe("a guardian that lacks the parent cell of another guardian's write", ()
   });
 });
 
-it('a proposer that alone reports its own write waits for a late guardian, because another may be rolled back', () => {
+it('a restarted proposer waits for a late guardian if only its own copy has its last write, because another guardian may be rolled back', () => {
   const guardians = new Guardians(four);
   const written = guardians.run(start(newProposer('a', 'n', four), write('v')), 'a', 'b', 'c');
   expect(value(written)).toBe('v');

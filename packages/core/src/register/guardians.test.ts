@@ -75,12 +75,15 @@ describe('the choice of guardians', () => {
     [8, 4, 3],
     [9, 6, 4],
     [50, 6, 4],
-  ])('%i members: %i guardians, quorum %i', (size, count, needed) => {
-    const members = cluster(size);
-    expect(names(members)).toHaveLength(count);
-    expect(quorum(members)).toBe(needed);
-    expect(names(members).includes('m0')).toBe(size < 5);
-  });
+  ])(
+    'gives a cluster of %i members %i guardians for each register, with a quorum of %i',
+    (size, count, needed) => {
+      const members = cluster(size);
+      expect(names(members)).toHaveLength(count);
+      expect(quorum(members)).toBe(needed);
+      expect(names(members).includes('m0')).toBe(size < 5);
+    },
+  );
 
   it('takes two per zone with seven or more members in three zones', () => {
     const members = cluster(9, 3);

@@ -28,7 +28,7 @@ it('an owner writes without a timeout after a guardian has raised the ballot cou
   expect([value(step), timeouts]).toEqual(['v', 0]);
 });
 
-it('an owner gets its write through although a guardian prepares during each of its pauses', () => {
+it("an owner's write is decided although a guardian prepares a higher ballot during each of the owner's pauses", () => {
   const set = setOf(1, 'a', 'b', 'c', 'd');
   const guardians = new Guardians(set);
   let counter = 0;

@@ -23,12 +23,15 @@ test.each([
   [4, 0.2],
   [12, 0.1],
   [24, 0.05],
-])('the colours of %i members are more than %f apart', (count, distance) => {
-  for (let cluster = 0; cluster < 50; cluster++) {
-    expect(closest(idsOf(cluster, count), 'light')).toBeGreaterThan(distance);
-    expect(closest(idsOf(cluster, count), 'dark')).toBeGreaterThan(distance);
-  }
-});
+])(
+  'the map gives %i members colours whose distance from each other exceeds %f',
+  (count, distance) => {
+    for (let cluster = 0; cluster < 50; cluster++) {
+      expect(closest(idsOf(cluster, count), 'light')).toBeGreaterThan(distance);
+      expect(closest(idsOf(cluster, count), 'dark')).toBeGreaterThan(distance);
+    }
+  },
+);
 
 test('nodes that list the members in different orders show the same colours', () => {
   const members = idsOf(0, 40);

@@ -114,10 +114,13 @@ describe('an allocator beside a running agent', () => {
       /^`pools` must be a list of strings, not "lan"$/,
     ],
     ['bad-exclude', { pools: ['lan'], exclude: ['x'] }, /x/],
-  ])('refuses with the code %s', async (code, request, message) => {
-    const refused = await docker.allocate({ attachment: 'd', ...request });
-    expect(refused).toMatchObject({ error: { code, message: expect.stringMatching(message) } });
-  });
+  ])(
+    'refuses a request that it cannot serve with the code %s, and says why',
+    async (code, request, message) => {
+      const refused = await docker.allocate({ attachment: 'd', ...request });
+      expect(refused).toMatchObject({ error: { code, message: expect.stringMatching(message) } });
+    },
+  );
 
   it('stops waiting when the caller aborts', async () => {
     const exclude = ['10.9.0.0/24'];

@@ -21,9 +21,12 @@ it.each<[Partial<Options>, number, number | undefined]>([
   [{ routes: 'wireguard' }, 1500, 1370],
   [{ tunnelMtu: 1400 }, 1500, 1400],
   [{ routes: 'host-gw' }, 1500, undefined],
-])('with %j and an uplink of %i bytes, the network gets the MTU %s', (options, uplink, mtu) => {
-  expect(fitted(options, uplink)).toEqual([{ type: 'ptp', mtu }, { type: 'portmap' }]);
-});
+])(
+  'with the options %j and an uplink MTU of %i, the network gets the MTU %s',
+  (options, uplink, mtu) => {
+    expect(fitted(options, uplink)).toEqual([{ type: 'ptp', mtu }, { type: 'portmap' }]);
+  },
+);
 
 it("a network that sets its own MTU keeps it instead of the tunnel's", () => {
   expect(fitted({}, 1500, { mtu: 1500 })[0].mtu).toBe(1500);

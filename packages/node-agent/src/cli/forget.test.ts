@@ -317,14 +317,17 @@ test.each([
   ['forget birch', { obstacle: 'it has only just stopped' }, 'only just stopped'],
   ['forget birch --unsafe', { forceObstacle: 'a quorum is reachable' }, 'quorum is reachable'],
   ['forget birch', {}, '--release-durable 2'],
-])('%s is refused before the confirmation with %j', async (args, more, expected) => {
-  writeKey(join(base, 'lies-elsewhere.key'), authority);
-  const preview = { forceWith: [], hasGuardians: true, ...more };
-  await serve({ forgets: [ok({ ...plan, durable: 2, preview })] });
-  const { err } = await hedgerow(`${args} ${keyFlag()}`, 'birch');
-  expect(err).toContain(expected);
-  expect(err).not.toContain('Type birch');
-});
+])(
+  "`%s` is refused before it asks for confirmation if the agent's preview contains %j",
+  async (args, more, expected) => {
+    writeKey(join(base, 'lies-elsewhere.key'), authority);
+    const preview = { forceWith: [], hasGuardians: true, ...more };
+    await serve({ forgets: [ok({ ...plan, durable: 2, preview })] });
+    const { err } = await hedgerow(`${args} ${keyFlag()}`, 'birch');
+    expect(err).toContain(expected);
+    expect(err).not.toContain('Type birch');
+  },
+);
 
 describe("while a powered-off member's last contact is still recent,", () => {
   const silent = (contactLeftMs: number): ForgetReport => ({
@@ -335,7 +338,7 @@ describe("while a powered-off member's last contact is still recent,", () => {
   test.each([
     ['forget birch', 'birch'],
     ['forget birch --yes --wait', undefined],
-  ])('%s waits before it gives the order', async (args, typed) => {
+  ])('`%s` waits before it tells the agent to forget the member', async (args, typed) => {
     const asked = await serve({ forgets: [silent(90_000), silent(1), plan, done].map(ok) });
     expect(await hedgerow(args, typed)).toMatchObject({
       code: 0,

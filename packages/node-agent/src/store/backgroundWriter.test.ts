@@ -82,7 +82,7 @@ function rowsAfterPowerCut(survives: (offset: number) => boolean): number {
   }
 }
 
-it('a power cut during any sync keeps every confirmed write', async () => {
+it('a power cut during any disk sync loses no confirmed write', async () => {
   void keepWriting();
   const cuts = [() => false, () => random.chance(0.5), (offset: number) => offset > 30_000];
   let merges = 0;
@@ -95,7 +95,7 @@ it('a power cut during any sync keeps every confirmed write', async () => {
   expect(fs.statSync(log).size).toBeLessThan(1024 * 1024);
 });
 
-it('another transaction first syncs an unfinished merge or restart of the write-ahead log', async () => {
+it('while the write-ahead log is being merged or restarted, another transaction first syncs the file that is being changed', async () => {
   await runUntilMerge();
   must(store.putNotes({ during: 'the merge' }));
   expect(blockingSyncs).toEqual([main]);

@@ -89,7 +89,7 @@ it('durable addresses survive random reboots and torn writes', () => {
   expect(cluster.registers.all().map(durableAddressCount)).toEqual([0, 0, 0]);
 });
 
-it('a node that boots alone opens offline blocks with the claims of their durable addresses', () => {
+it('a node that boots alone restores the claims of its durable addresses when it opens offline blocks', () => {
   const { owner, powerOff, fill, isolate } = stage(3, { offlineBlocks: 2 });
   powerOff();
   isolate();
@@ -108,7 +108,7 @@ it('a node with a restored disk recovers its durable addresses from its guardian
   expect(durableAddressCount(owner.disk.register.estate)).toBe(2);
 });
 
-it('a node keeps durable claims that its restored disk lacks until its guardians answer', () => {
+it('a node whose restored disk lacks its durable addresses keeps their claims until its guardians answer', () => {
   const { owner, run, wait, isolate } = stage(4, { checkers: () => [durableKept()] });
   const before = run.stock('default', []);
   owner.crash('stop', false);
@@ -158,7 +158,7 @@ it('a start drops the claim of a durable allocation that a crash interrupted', (
 });
 
 it.each(['wipe', 'tidy'] as const)(
-  'a node restores its durable claims after an accepted loss by %s',
+  'a node restores the claims of its durable addresses once the operator accepts the loss of its run directory (fault: %s)',
   (loss) => {
     const { owner, run, wait, fill } = stage(3, { checkers: () => [durableKept()] });
     run[loss]();
@@ -174,7 +174,7 @@ it.each(['wipe', 'tidy'] as const)(
   },
 );
 
-it('below feature level 4, a forget through a guardian must confirm how many durable addresses it releases', () => {
+it('below feature level 4, a forget that is forwarded to a guardian is refused until the operator confirms how many durable addresses it releases', () => {
   const { cluster, owner, powerOff, wait } = stage(8, {
     featureLevels: [3],
     checkers: () => [durableKept()],

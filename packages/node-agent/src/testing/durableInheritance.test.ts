@@ -99,7 +99,7 @@ it("an heir opens a forgotten member's block with durable addresses after its ho
   fill(heir);
 });
 
-it('an heir that already has a durable name keeps both of its addresses after forget --now', () => {
+it('an heir that inherits a durable name which it already has keeps both addresses after forget --now', () => {
   const { owner, heir, add, forget, fill } = stage(3);
   add(heir, 'a');
   forget(owner, heir, true);
@@ -128,7 +128,7 @@ it('a leaving node transfers its durable addresses once the containers in the bl
   fill(heir);
 });
 
-it('a leaving node restores its durable claims before a vacated block opens again', () => {
+it('a leaving node restores the claims of its durable addresses before a block that it had emptied for the transfer opens again', () => {
   const { owner, wait, leave } = stage(3);
   const { pool, prefix } = blocksOf(owner)[0] ?? expect.fail();
   const run = owner.run as ClaimsRunDir;
@@ -148,7 +148,7 @@ it('a donor of durable addresses takes them back if their recipient is forgotten
   expect(nodes.flatMap(namesOn)).toEqual(['a', 'b']);
 });
 
-it('durable addresses survive if both ends of a transfer are forgotten', () => {
+it('durable addresses survive if both the donor and the recipient are forgotten during their transfer', () => {
   const { nodes, owner, heir, third, wait, until, forget, interruptTransfer } = stage(6);
   interruptTransfer();
   // The others replace the dead heir as a guardian, so that they survive the second loss.
@@ -158,7 +158,7 @@ it('durable addresses survive if both ends of a transfer are forgotten', () => {
   until(() => nodes.flatMap(namesOn).join() === 'a,b');
 });
 
-it('a force-forget counts a transfer of durable addresses to the forgotten member among those that it would release', () => {
+it('when a force-forget counts the durable addresses that it would release, it includes those still in transfer to the forgotten member', () => {
   const { owner, heir, wait, interruptTransfer } = stage(2);
   interruptTransfer();
   wait(60_000);

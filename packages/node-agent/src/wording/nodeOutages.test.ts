@@ -17,7 +17,7 @@ test.each<[string, Partial<Status>, readonly string[]]>([
   ['lacks only a quorum', { ...waits('quorum'), hasOpenBlock: true }, []],
   ['lacks a route', waits('route'), ['no-route']],
   ['does not forward', waits('forwarding'), ['no-route']],
-])('finds the outages of a node that %s', (_, changes, codes) => {
+])('outagesOf lists the outages, if any, of a node that %s', (_, changes, codes) => {
   const status: Status = { ...testAgent.status(), state: 'ready', waiting: [], ...changes };
   const circumstances = { servesUnconfirmed: false, hasContainers: true };
   expect(outagesOf(status, circumstances, 700).map(({ code }) => code)).toEqual(codes);

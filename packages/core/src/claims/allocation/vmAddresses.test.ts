@@ -30,7 +30,7 @@ function node() {
 
 const refusal = (text: string) => ({ error: { message: expect.stringContaining(text) } });
 
-test('a VM gets no new address while it may run elsewhere', () => {
+test('an ADD refuses a VM a new address while the node cannot rule out that the VM runs on another host', () => {
   const { add } = node();
   expect(add({ doubt: 'no-agent' })).toMatchObject(refusal('stopped or still starting'));
   expect(add({ doubt: 'no-majority' })).toMatchObject(refusal('too few hosts'));

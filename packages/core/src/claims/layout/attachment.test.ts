@@ -31,10 +31,18 @@ test.each([
   ['interface', { ifname: 'a:b' }, /interface name/],
   ['interface', { ifname: 'a b' }, /interface name/],
   ['interface', { ifname: 'sixteen-letters-' }, /at most 15/],
-])('a name (%s) that is unsafe in a path is refused: %j', (_, wrong, message) => {
-  const checked = checkAttachment({ network: 'pods', containerId: 'c', ifname: 'eth0', ...wrong });
-  expect(checked.ok ? '' : checked.error.message).toMatch(message);
-});
+])(
+  'an attachment with a name that is unsafe in a path is refused (%s): %j',
+  (_, wrong, message) => {
+    const checked = checkAttachment({
+      network: 'pods',
+      containerId: 'c',
+      ifname: 'eth0',
+      ...wrong,
+    });
+    expect(checked.ok ? '' : checked.error.message).toMatch(message);
+  },
+);
 
 test('a claim record round-trips with any network namespace name', () => {
   fc.assert(

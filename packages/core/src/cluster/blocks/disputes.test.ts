@@ -30,7 +30,7 @@ it.each([
   ['withdrawing', 'closed', ['checkpoint']],
   ['withdrawn', 'withdrawn', []],
 ] as const)(
-  'when a checkpoint assigns a block to another member, the node closes it unless it is withdrawn: phase %s',
+  'when a checkpoint assigns a block to another member, the node closes it and raises an alarm, unless it is already withdrawn (phase: %s)',
   (before, after, alarms) => {
     const node = bootedNode();
     const turn = node.turn();

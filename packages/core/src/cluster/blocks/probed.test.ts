@@ -104,11 +104,14 @@ describe('an expired hold-down', () => {
   it.each([
     ['probe-failed', { failure: 'no ip' }],
     ['answers', { answered: ['10.0.1.70'], failure: 'no ip' }],
-  ])('continues for all blocks if the probe fails, with the cause %s', (cause, result) => {
-    const node = heir();
-    report(node, whole, result);
-    expect([resting(node), causes(node)]).toEqual([[`${whole} resting`], [cause]]);
-  });
+  ])(
+    'continues for all blocks if the probe fails, and is reported with the cause %s',
+    (cause, result) => {
+      const node = heir();
+      report(node, whole, result);
+      expect([resting(node), causes(node)]).toEqual([[`${whole} resting`], [cause]]);
+    },
+  );
 
   it('is reported as extended, and not released, if its former owner is in contact during the probe', () => {
     const node = heir();

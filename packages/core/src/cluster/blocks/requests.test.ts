@@ -33,7 +33,7 @@ it('a node does not mistake a stale "published" reply for a refused withdrawal',
   expect(node.blocks).toEqual([`${at.prefix} withdrawing`]);
 });
 
-it('a node still accepts the reply to a withdrawal after a check for a handover', () => {
+it('a node that checks whether to close a block for a handover still accepts the reply to its earlier request to withdraw that block', () => {
   const node = bootedNode();
   const request = requested(node, withdraw);
   closeForHandover(node.turn(), at, 'vm');

@@ -17,7 +17,7 @@ function problemWith(own: object, other: object = {}): string | undefined {
   return findContradiction(view, stuck, answers)?.problem;
 }
 
-it('a census returns no register to a member that lacks space which it has accepted', () => {
+it('a census refuses to return a register to its owner if space that the owner had accepted is missing from all answers', () => {
   expect(problemWith({})).toContain(`a has accepted ${owned[0]?.prefix} of pool`);
 });
 

@@ -62,7 +62,7 @@ it('a node that has never synchronized still refuses after it meets another unsy
   expect(problemOn(cluster, 'c')).toMatch(/never synchronized/);
 });
 
-it('an unsynchronized node does not advise rejoining while a checkpoint awaits the operator', () => {
+it("a node that has never synchronized gives no advice to rejoin while a checkpoint awaits the operator's decision", () => {
   const plan = readOn(joinedTooLate(), 'c', ({ state, env }) => {
     const waiting = { ...state, checkpoints: { offered: { independent: 1 } } };
     return remediesOf(waiting as typeof state, env);

@@ -8,7 +8,7 @@ import { founder } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
 import { answerCensusIfReady } from './participant.ts';
 
-it("in a census, a guardian of the donor publishes a grant that it holds, and no other grant in the donor's outbox", () => {
+it("in a census, a recipient that is also its donor's guardian publishes the grant that it has accepted, and no other grant in the donor's outbox", () => {
   const donor = bootedNode().estate;
   const turn = bootedNode({ member: 'b' }).turn();
   const { state } = turn;

@@ -21,7 +21,7 @@ const silence = {
 };
 const done = 'done: this host now owns its addresses';
 
-test('a census takes over a pool whose addition only the guardians of the lost member knew of', () => {
+test("a census recovers a new pool whose record only the lost member's guardians had stored", () => {
   const spare = {
     name: 'more',
     prefix: '10.96.0.0/24',

@@ -34,7 +34,7 @@ function answer(node: TestNode, stuck: CensusScope['stuck'] = []): CensusAnswer 
   return { owners, stuck, owned, isShut: true, held: [], leaving: [], additions: [], dealings: [] };
 }
 
-it('a census continues at once when the heir answers last', () => {
+it("a census continues without a pause when the last missing answer is the heir's own", () => {
   const node = asking();
   onCensusAnswer(node.turn(), 'b', answer(node));
   expect(censusWakeMs(node.turn().state)).toBeGreaterThan(node.clock.nowMs);

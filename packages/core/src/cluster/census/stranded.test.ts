@@ -3,7 +3,7 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, pool } from '../reducer/testEntries.ts';
 import { hasSpaceNeedingCensus } from './conditions.ts';
 
-it("a forgotten donor's grant needs a census once its recipient is retired", () => {
+it("a forgotten donor's unacknowledged grant can only be recovered by a census once its recipient is retired", () => {
   const cluster = new TestCluster([...'abcde'], { heartbeatMs: 5_000 });
   const inCounter = cluster.node('e').estate.in[founder] ?? 0;
   const request = { type: 'request', pool: pool.name, length: 26, needed: true } as const;

@@ -37,7 +37,7 @@ function withPendingGrant() {
   return { cluster, donor, shown, until, isTakenBack, isHeld, census };
 }
 
-it('a donor completes a published take-back before it bars the recipient', () => {
+it('a donor completes a published take-back, and so holds the space again, before a census makes it bar the recipient', () => {
   const { donor, until, isTakenBack, isHeld, census } = withPendingGrant();
   until(isTakenBack);
   // A restart loses what the donor has read of the recipient's register.

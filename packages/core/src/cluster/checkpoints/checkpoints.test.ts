@@ -91,7 +91,7 @@ describe('a checkpoint', () => {
     expect(five.flatMap((member) => cluster.node(member).alarms)).toEqual([]);
   });
 
-  it('needs a majority of the previous voters as long as that many are still members', () => {
+  it("needs a majority of the previous checkpoint's voters, unless too few of them are still members", () => {
     // The interval is long, so that the guardians are replaced before the next checkpoint.
     const cluster = new TestCluster([...'abcdef'], { ...tuning, checkpointMs: 400_000 });
     const forget = (member: string) => {
@@ -191,7 +191,7 @@ describe('a checkpoint', () => {
     expect(statusOf(cluster, 'a').id).toBe(statusOf(cluster, 'e').id);
   });
 
-  it('that a node has missed prevents its force-forget, even if one sponsor admitted all the voters', () => {
+  it('that a node has missed keeps that node from force-forgetting others, even if one sponsor admitted all the voters', () => {
     const cluster = afterTurnover();
     const node = cluster.node('a');
     const { state, env } = node.turn();
@@ -204,7 +204,7 @@ describe('a checkpoint', () => {
     );
   });
 
-  it('keeps a node without a checkpoint from voting, until no peer offers it', () => {
+  it('that peers offer to a node which has none keeps that node from voting, until no peer offers it', () => {
     const cluster = afterTurnover();
     expect(statusOf(cluster, 'a').generation).toBe(0);
     expect(mayVote(cluster.node('a').turn())).toBe(false);
@@ -351,7 +351,7 @@ describe('outdated checkpoint proposals', () => {
     return cached.mock.calls.length;
   }
 
-  it('are computed once each, although the cache cannot hold them all', () => {
+  it('have their base computed only once each, although the cache cannot hold all the bases', () => {
     const cluster = upgraded(five);
     const entries = proposals(cluster, ['a']);
     for (let count = 0; count < 100; count += 1) announce(cluster, 'a');
@@ -359,7 +359,7 @@ describe('outdated checkpoint proposals', () => {
     expect(computations(cluster, entries)).toBe(6);
   });
 
-  it('are not computed if they predate a member and have few supporters', () => {
+  it('do not have their base computed if a member has joined since and few members support them', () => {
     const cluster = upgraded(five);
     age(cluster);
     const entries = proposals(cluster, ['a', 'b']);

@@ -4,7 +4,7 @@ import { moveToGeneration } from '../reducer/testSets.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import { announceCheckpoint } from './notices.ts';
 
-it('a node announces its checkpoint unless it is retired', () => {
+it('a node tells its peers which checkpoint it has, unless it is retired', () => {
   const sent = (...retired: readonly string[]): readonly string[] => {
     const node = bootedNode({ member: 'b' });
     node.connect('a');

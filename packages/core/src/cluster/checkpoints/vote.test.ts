@@ -7,7 +7,7 @@ import { announcements, founder, network, sealProof } from '../reducer/testEntri
 import { bootedNode } from '../reducer/testNode.ts';
 import { cacheBase, computedBase, mayVote, votersOf } from './vote.ts';
 
-it('the voters of a proposed checkpoint stay known after other proposals evict it from the cache', () => {
+it('a node still knows the voters of a proposed checkpoint after other proposals have evicted its base from the cache', () => {
   const node = bootedNode();
   node.receiveGossip(...announcements('a', 'b', 'c'));
   const turn = node.turn();

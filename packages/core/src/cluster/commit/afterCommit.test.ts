@@ -64,7 +64,7 @@ it('the end of a hold-down does not open a block whose commit is not stored yet'
   expect(after(node, commit)).toEqual(['publishBlock 10.0.1.0/26']);
 });
 
-it('the end of a hold-down and a commit in one write open the block once', () => {
+it('a block opens only once if its hold-down ends and it is committed in the same write', () => {
   const node = new TestNode({ past: { holdings: [{ ...holding, use: 'committed' }] } });
   expect([...after(node, rested), ...after(node, commit)]).toEqual(['publishBlock 10.0.1.0/26']);
 });

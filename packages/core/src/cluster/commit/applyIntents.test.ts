@@ -38,7 +38,7 @@ describe('intents that are combined into one write', () => {
     expect(result.applied).toHaveLength(1);
   });
 
-  it('grant other space than a block that the same write opens', () => {
+  it('do not grant a block that the same write opens, but other space instead', () => {
     const result = folded(grant, commit('10.0.0.64/26'));
     expect(kinds(result)).toEqual(['grant', 'commit']);
     expect(result.estate.outbox[0]?.record.body.prefix).toBe('10.0.0.192/26');

@@ -252,7 +252,7 @@ it("a refusal reports the donor's remaining reserve, and the members that own mo
   expect(full).toMatchObject({ message: { hint: { left: 1_023, better: ['c'] } } });
 });
 
-it('a donor grants space only once its record is in the set', () => {
+it('a donor grants space only once the record of its own ownership is in the replicated set', () => {
   const record = grantRecord('10.0.4.0/22', 'b');
   const node = bootedNode({ member: 'b', past: { holdings: [grantedHolding(record)] } });
   const message: Message = {

@@ -32,7 +32,7 @@ function requestsBlock(node: TestNode): boolean {
   return requests(describeEffects(turn.effects)).length > 0;
 }
 
-it('a node requests space only once it has stopped waiting for guardians', () => {
+it('a new member that has no guardians yet waits 3 s for them before it requests space', () => {
   const node = thirdMember();
   expect(requests([...node.connect('a'), ...node.advance(2_999)])).toEqual([]);
   expect(requestsBlock(node)).toBe(false);

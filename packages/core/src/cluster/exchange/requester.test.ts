@@ -42,7 +42,7 @@ function requests(said: readonly string[]): readonly string[] {
   return said.filter((text) => text.includes(': request'));
 }
 
-it('a joining node requests no space of a pool whose new zones it has not applied yet', () => {
+it('a joining node requests no space of a pool whose latest zones exclude it, even before it has applied that change', () => {
   const node = newcomer(['a']);
   const { state, env } = node.turn();
   const requested = (zones: object) => {

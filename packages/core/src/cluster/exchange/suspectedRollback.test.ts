@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 
-it('a requester reads its register again before it reports a rollback', () => {
+it('a requester that a donor refuses as rolled back reads its register again before it raises the alarm', () => {
   const cluster = new TestCluster([...'abc']);
   const node = cluster.node('b');
   const message: Message = {

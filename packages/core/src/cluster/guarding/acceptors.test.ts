@@ -33,7 +33,7 @@ describe('a guardian', () => {
     expect(asked(node, prepare)).toEqual(['x: refused unseeded']);
   });
 
-  it('refuses to vote when it is seeded for an epoch that it has lost', () => {
+  it('refuses to vote when it is seeded for an epoch that its store has no record of', () => {
     const stop = { version: 1, mark: '', value: node.estate, next: setOf(2, 'g', 'h', 'x') };
     const seed = { from: setOf(1, 'x'), stop, ballot, votes: [] };
     expect(asked(node, { type: 'seed', owner: 'x', epoch: 2, seed })).toEqual([

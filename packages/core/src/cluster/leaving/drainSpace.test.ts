@@ -16,7 +16,7 @@ describe('an unused block that was opened for a waiting container', () => {
     return node;
   }
 
-  it('is withdrawn when a drain begins, which evicts that container', () => {
+  it('is withdrawn when a drain begins, because the drain evicts that container', () => {
     const node = fullNode();
     node.apply(request);
     node.advance(2_000);

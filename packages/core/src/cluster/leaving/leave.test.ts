@@ -170,7 +170,7 @@ it.each([
   },
 );
 
-it('a new member does not seal its register before it has guardians', () => {
+it('a new member that is told to leave does not seal its register before it has guardians', () => {
   const node = bootedNode({ member: 'b' });
   node.receiveGossip(...announcements('a', 'b', 'c'));
   node.connect('a', 'c');

@@ -121,7 +121,7 @@ describe('a proposer that meets unseeded guardians', () => {
     return work;
   }
 
-  it('returns to the previous guardians as soon as the others cannot form a quorum', () => {
+  it('returns to the previous guardians as soon as too many are unseeded for a quorum', () => {
     const work = knowing();
     expect(work.unseeded('g')).toEqual([]);
     expect(work.proposing.proposer.set).toEqual(next);

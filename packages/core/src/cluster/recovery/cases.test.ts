@@ -33,7 +33,7 @@ describe('a recovery case', () => {
     expect([state.errands.size, turn.state.errands.get(owner)?.kind]).toEqual([0, 'collect']);
   });
 
-  it('can only look up the grant counters of a member that left without ever having guardians', () => {
+  it('for a member that left without ever having guardians opens to look up its grant counters, but not to settle its grants', () => {
     const node = bootedNode();
     node.receiveGossip(...announcements(owner), sealProof(owner));
     expect([openCase(node.turn(), 'settle'), openCase(node.turn(), 'lookUp')]).toEqual([

@@ -87,7 +87,7 @@ describe('a forget is refused with an explanation', () => {
     ['b', 'connected'],
     ['c', 'no-guardians'],
     ['d', 'never-started'],
-  ] as const)('for member %s, with the cause %s', (member, cause) => {
+  ] as const)('for the member "%s", whose cause of refusal is "%s"', (member, cause) => {
     const node = bootedNode();
     node.receiveGossip(...announcements('b', 'c'));
     const admitted = { network, member: 'd', sequence: 1, salt: '0'.repeat(32) };

@@ -47,7 +47,7 @@ describe('a forget', () => {
     expect(describeNextStep(heir().turn(), 'forget', decidedCell())).toBe('write seal');
   });
 
-  it('waits for another heir only until that has published the transfer', () => {
+  it('waits while another heir takes over the space, and ends once that heir has published the transfer', () => {
     const [node, entry] = [heir(), onItsWay('h')];
     const next = () =>
       describeNextStep(node.turn(), 'forget', decidedCell({ sealed: true, outbox: [entry] }));
@@ -250,7 +250,7 @@ it('a donor drops a grant from its outbox after reading that the silent recipien
   expect(node.queue).toEqual([{ kind: 'change', change }]);
 });
 
-it('an heir publishes its own grant that the silent owner had accepted', () => {
+it('an heir that reclaims from a silent owner publishes its own earlier grant to that owner, if the owner had accepted it', () => {
   const record = grantRecord('10.0.1.0/26', owner);
   const node = bootedNode({ past: { out: { x: 1 }, outbox: [{ to: owner, counter: 1, record }] } });
   node.receiveGossip(guardiansProof(owner, setOf(2, 'a', 'h', 'i')));
@@ -258,7 +258,7 @@ it('an heir publishes its own grant that the silent owner had accepted', () => {
   expect(node.queue).toContainEqual({ kind: 'publish', entries: [record] });
 });
 
-it('a guardian stops settling grants when the owner returns', () => {
+it("a guardian stops settling a silent owner's unfinished grants when the owner returns", () => {
   const node = heir();
   node.receiveGossip(sealProof('z'));
   node.receive(owner, { type: 'collect', owner: 'nobody' });
@@ -267,7 +267,7 @@ it('a guardian stops settling grants when the owner returns', () => {
   );
 });
 
-it('a recipient collects the grant of a forgotten owner that is still connected', () => {
+it("a recipient accepts a grant from a forgotten owner's outbox although that owner is still connected", () => {
   const node = heir();
   node.receiveGossip(sealProof(owner));
   node.connect(owner);
@@ -275,7 +275,7 @@ it('a recipient collects the grant of a forgotten owner that is still connected'
   expect(node.queue).toMatchObject([{ change: { kind: 'accept', from: owner } }]);
 });
 
-it('a guardian publishes a grant that a dead recipient had accepted', () => {
+it("a guardian publishes a silent owner's grant that a dead recipient had accepted", () => {
   const node = heir();
   const entry = onItsWay('z');
   sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
@@ -283,7 +283,7 @@ it('a guardian publishes a grant that a dead recipient had accepted', () => {
   expect(node.queue).toEqual([{ kind: 'publish', entries: [entry.record] }]);
 });
 
-it('a guardian settles other grants while a grant to itself has to wait', () => {
+it("a guardian marks a silent owner's other grants as acknowledged while it cannot yet accept the grant to itself", () => {
   const node = heir();
   const other = onItsWay('z');
   node.receiveGossip(other.record);

@@ -47,7 +47,7 @@ function caseAfter(node: TestNode, heartbeats: number): string | undefined {
   return openCaseKind(node.turn());
 }
 
-it('a guardian stops watching an owner once a later epoch is proven', () => {
+it('a guardian opens no more recovery cases for a silent owner once a later epoch is proven that has other guardians', () => {
   const node = guardian(grantTo('a'));
   expect(caseAfter(node, 5)).toBe('collect');
   node.preload(
@@ -56,19 +56,19 @@ it('a guardian stops watching an owner once a later epoch is proven', () => {
   expect(caseAfter(node, 1)).toBe(undefined);
 });
 
-it('a guardian that has stopped voting acts on its copy only once per reclaim delay', () => {
+it('a guardian that has stopped voting opens a recovery case for a silent owner only once per reclaim delay', () => {
   const node = guardian(grantTo('a'), { abstains: 'rolled back' });
   expect([caseAfter(node, 10), caseAfter(node, 5)]).toEqual(['collect', undefined]);
 });
 
-it('a guardian that missed the seal reads the register', () => {
+it('a guardian opens a recovery case when the replicated set proves a seal that its own copy lacks', () => {
   const node = guardian({});
   expect(caseAfter(node, 10)).toBe(undefined);
   node.preload(sealProof(owner));
   expect(caseAfter(node, 10)).toBe('settle');
 });
 
-it('a guardian acts on an unpublished seal although the owner is in contact', () => {
+it('a guardian whose copy holds an unpublished seal opens a recovery case, although the owner is in contact', () => {
   expect(caseAfter(guardian(grantTo('a')), 0)).toBe(undefined);
   expect(caseAfter(guardian({ ...grantTo('a'), sealed: true }), 0)).toBe('collect');
 });

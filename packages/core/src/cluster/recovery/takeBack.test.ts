@@ -34,7 +34,7 @@ it('an owner takes back a reclaim whose heir was forgotten before accepting it',
 });
 
 it.each([1, 3, 4])(
-  'a census recovers an unaccepted reclaim, with %i of 5 members lost',
+  'a census recovers reclaimed space that the lost heir never accepted, with %i of 5 members lost',
   (count) => {
     const { cluster, owner, heir, others } = withUnacceptedReclaim();
     const alsoLost = others.filter((each) => each !== heir).slice(0, count - 1);
@@ -53,7 +53,7 @@ it.each([1, 3, 4])(
   },
 );
 
-it('a queued write that bars the heir leaves an unpublished reclaim in the outbox', () => {
+it('an owner does not take back an unpublished reclaim while a write that bars the heir is queued', () => {
   const { cluster, owner, heir } = withUnacceptedReclaim();
   const { outbox } = owner.disk.register.estate;
   assert(owner.state);

@@ -5,7 +5,7 @@ import { bootedNode, TestNode } from './testNode.ts';
 import { moveToGeneration } from './testSets.ts';
 import { describeEffects } from './testTexts.ts';
 
-it('a hello to a departed member counts no grants, because some may have been taken back', () => {
+it('a hello to a departed member reports a grant counter of 0, because some grants may have been taken back', () => {
   const node = bootedNode({ past: { out: { b: 2, c: 2 } } });
   node.receiveGossip(sealProof('b'));
   const givenTo = (peer: string): readonly number[] =>
@@ -17,7 +17,7 @@ it('a hello to a departed member counts no grants, because some may have been ta
   expect([givenTo('b'), givenTo('c')]).toEqual([[0], [2]]);
 });
 
-it('an unconfirmed start stops repeating its hello once it is retired', () => {
+it('a node whose start is not confirmed stops repeating its hello once its member is retired', () => {
   const node = new TestNode({ member: 'b' });
   node.preload(...announcements('a', 'b'));
   node.start();

@@ -16,7 +16,7 @@ function restarted(connected: readonly string[]): TestNode {
   return node;
 }
 
-it('the only survivor of a partial mesh advises a force-forget of all other members', () => {
+it('the only survivor of a cluster too large for a full mesh advises a force-forget of all other members', () => {
   const { state, env } = restarted([]).turn();
   expect(state.booted).toBe(false);
   expect(remediesOf(state, env)).toEqual(

@@ -81,7 +81,7 @@ describe('a starting node whose register was last written by', () => {
   });
 });
 
-it('a rolled-back owner votes in the register that a census returns to it', () => {
+it('a rolled-back owner that has stopped voting completes its start once a census returns its register to it', () => {
   const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
   node.start();
   finds(node, { bootNonce: 'unknown' });

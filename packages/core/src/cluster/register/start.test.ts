@@ -45,7 +45,7 @@ describe('a starting node without guardians', () => {
     expect(node.isBooted).toBe(true);
   });
 
-  it('requests a tick for the end of listening, whenever its last input came', () => {
+  it('asks to be woken exactly when it should stop listening for peers, whenever its last input came', () => {
     const node = before();
     const endMs = node.clock.nowMs + defaultTuning.listenMs;
     node.start();
@@ -212,7 +212,7 @@ describe('blocks that a starting agent finds in the run directory', () => {
   });
 });
 
-it('a disk from just before the first reconfiguration needs confirmation by another member', () => {
+it('a node whose disk dates from just before its first change of guardians completes its start only once another member confirms it', () => {
   const node = before('b');
   const guardian = { member: 'a', store: 'sa' };
   node.start({
@@ -224,7 +224,7 @@ it('a disk from just before the first reconfiguration needs confirmation by anot
   expect(node.isBooted).toBe(true);
 });
 
-it('a start without a quorum still compares its set with its peers', () => {
+it('a starting node without a quorum still compares its replicated set with its peers', () => {
   const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
   node.start();
   node.connect('b');

@@ -30,7 +30,7 @@ it('a node gossips its pending entries once, a second after its first peer conne
   expect(isTold(5_000)).toBe(false);
 });
 
-it('a retired node sends a pending update without its removed log', () => {
+it('a retired node can still encode a pending update after a checkpoint has removed its log', () => {
   const node = bootedNode();
   toldSince(node, 'one');
   toldSince(node, 'two');

@@ -48,7 +48,7 @@ describe('a donor whose last block is requested for a waiting container', () => 
     return node;
   }
 
-  it("keeps it for its own dual-stack container only if the other pool's name sorts later", () => {
+  it("keeps the block for a local dual-stack container only if that container's other pool has a name that sorts later", () => {
     const closes = (other: string): boolean =>
       isClosable(donorAwaiting(other).turn(), block.pool, block.prefix);
     expect([closes('0-earlier'), closes('z-later')]).toEqual([true, false]);
@@ -98,13 +98,16 @@ it.each<[string, Partial<SurveyAnswer>, string]>([
   ['is closing a block', { moving: 1 }, 'requesting'],
   ['has a partly used block', { stranded: 3 }, 'stranded'],
   ['has a block in cooldown', { stranded: 3, cooling: 1, cooldownMs: 9_000 }, 'cooldown'],
-])('if the only owner %s, the node reports %j as %s', (_, stock, cause) => {
-  const node = bootedNode({ member: 'new' });
-  node.connect(founder);
-  const id = beginSurvey(node);
-  node.receive(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
-  expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
-});
+])(
+  'if the only owner %s and answers a survey with %j, the node reports the waiting cause "%s"',
+  (_, stock, cause) => {
+    const node = bootedNode({ member: 'new' });
+    node.connect(founder);
+    const id = beginSurvey(node);
+    node.receive(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
+    expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
+  },
+);
 
 it('a node skips an offered block that another node has taken meanwhile', () => {
   const node = bootedNode({ member: 'new' });

@@ -33,7 +33,7 @@ describe('a simulated cluster', () => {
     ['reclaimMs is "10m", not a number of at least 0', { tuning: { reclaimMs: '10m' } }],
     ['founders is 0, not a whole number of at least 1', { founders: 0 }],
     ['maxSteps is NaN, not a whole number', { maxSteps: Number.NaN }],
-  ])('is refused: %s', (message, options) => {
+  ])('with invalid options is refused with the message "%s"', (message, options) => {
     expect(() => new Cluster(1, 1, options as ClusterOptions)).toThrow(message);
   });
 
@@ -86,7 +86,7 @@ describe('a simulation script', () => {
         events: { actions: [], net: [net], writeErrors: 0 },
       },
     ],
-  ])('is refused: %s', (message, wrong) => {
+  ])('with an invalid field is refused with the message "%s"', (message, wrong) => {
     expect(() => checkScript({ ...script, ...wrong }, allFaultEvents)).toThrow(message);
   });
 

@@ -68,13 +68,16 @@ it.each<[string, string, string, RegExp]>([
   ['lan', 'exclude=192.0.2.0/28', 'same', /already has these/],
   ['lan', 'exclude=default', 'ownerless', /192\.0\.2\.0\/28 was excluded when .* no host owns it/],
   ['lan', 'exclude=192.0.2.0/29', 'ownerless', /192\.0\.2\.8\/29 .* exclude\+=192\.0\.2\.8\/29/],
-])('a change of %s to %s is refused as %s', (pool, text, code, message) => {
-  const planned = plan(pool, text);
-  if (planned.ok) throw new Error('planned');
-  expect(planned.error.code).toBe(code);
-  expect(planned.error.message).toMatch(message);
-  expect(planned.error.message).toMatch(/Nothing was changed\.$/);
-});
+])(
+  'changing the pool %s with "%s" is refused with the code %s, and nothing changes',
+  (pool, text, code, message) => {
+    const planned = plan(pool, text);
+    if (planned.ok) throw new Error('planned');
+    expect(planned.error.code).toBe(code);
+    expect(planned.error.message).toMatch(message);
+    expect(planned.error.message).toMatch(/Nothing was changed\.$/);
+  },
+);
 
 it('a key that is not an authority cannot change a pool', () => {
   const nonMember = signerOf(createKey());

@@ -11,16 +11,19 @@ import { tunnelAddresses } from './tunnelAddresses.ts';
 it.each([
   ['resting', true],
   ['reserve', false],
-])('a leaving node with %s space needs an address to probe from: %s', async (use, isNeeded) => {
-  const register = { value: { estate: { holdings: [{ use, prefix: '10.0.0.0/26' }] } } };
-  const node = {
-    options: { runDir: '/nonexistent' },
-    bootId: 'boot',
-    pools: [{ name: 'default', prefix: '10.0.0.0/24' }],
-    shell: { state: { isLeaving: true, register } },
-  } as unknown as Parameters<typeof tunnelAddresses>[0];
-  expect(await tunnelAddresses(node)).toEqual({ addresses: [], isComplete: !isNeeded });
-});
+])(
+  'a leaving node needs an address for the hold-down probe only if it has space in hold-down (its space: %s, needed: %s)',
+  async (use, isNeeded) => {
+    const register = { value: { estate: { holdings: [{ use, prefix: '10.0.0.0/26' }] } } };
+    const node = {
+      options: { runDir: '/nonexistent' },
+      bootId: 'boot',
+      pools: [{ name: 'default', prefix: '10.0.0.0/24' }],
+      shell: { state: { isLeaving: true, register } },
+    } as unknown as Parameters<typeof tunnelAddresses>[0];
+    expect(await tunnelAddresses(node)).toEqual({ addresses: [], isComplete: !isNeeded });
+  },
+);
 
 /** Starts a boot with one open block. `store` does what the agent does once a second. */
 function boot(bootId: string) {

@@ -62,7 +62,7 @@ test.each<[string, string, Partial<PoolFacts>, UnavailableCause[]]>([
   ['this node owns outside the zones', ',zone=b', {}, ['outside-zone']],
   ['a node of another zone owns', ',zone=b', { holdings: [] }, []],
 ])(
-  'causesAt lists every reason not to allocate an address that %s',
+  'causesAt lists all the reasons, if any, not to allocate an address that %s',
   (_, settings, facts, expected) => {
     const pool = must(parsePoolSpec(`p=10.0.0.0/24,block=26${settings}`));
     const unavailable = unavailablePrefixes(pool, { ...nothing, ...facts });

@@ -7,7 +7,7 @@ import { prepareLevelAnnouncement } from './encryptionLevel.ts';
 
 const key = `${'a'.repeat(42)}A=`;
 
-it('announces a key only when all can read it, and keeps it through checkpoints and restarts', () => {
+it('a node announces its tunnel key only once all members can read it, and keeps it through checkpoints and restarts', () => {
   const checkpoints = { entries: 20, everyMs: 5_000 };
   const cluster = new Cluster(1, 3, { checkers: allCheckers, checkpoints });
   const [first, second, last] = cluster.nodes as [SimNode, SimNode, SimNode];

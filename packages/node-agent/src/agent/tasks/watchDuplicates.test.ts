@@ -70,7 +70,7 @@ it.each<[string, Answers, Answers]>([
   ['an address that moved between two answers', [held('db')], [held('web'), undefined]],
   ['an address that moved back', [held('db')], [held('web'), held('web', { claim: 'second' })]],
   ['an inherited durable name', [held('db', { durable: true })], [held('db', { durable: true })]],
-])('does not report %s', async (_, b, c) => {
+])('the duplicate address check reports no duplicate for %s', async (_, b, c) => {
   expect(await nodeBeside({ b, c }).task.compareAll()).toMatchObject({
     duplicates: [],
     compared: 3,

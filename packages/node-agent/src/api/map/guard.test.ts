@@ -10,7 +10,7 @@ describe('a map request with the token', () => {
     [`/${token}/`, '/'],
     [`/${token}/page.js`, '/page.js'],
     [`/${token}/v1/block?block=10.0.0.0%2F26`, '/v1/block?block=10.0.0.0%2F26'],
-  ])('is admitted for %s', (url, inside) => {
+  ])('is admitted for the URL %s, and passed on as %s', (url, inside) => {
     expect(ask(url)).toEqual({ url: inside });
   });
 

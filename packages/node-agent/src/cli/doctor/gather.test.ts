@@ -67,12 +67,15 @@ test.each([
   [{ subnet: '10.1.0.0/16' }, ['lan']],
   [{ ranges: [[{ subnet: '10.1.0.0/16' }]] }, ['lan']],
   [{ ranges: 'wrong' }, []],
-])('a network with %j uses the pools %j', async (keys, pools) => {
-  const network = { name: 'a', type: 'bridge', ipam: { type: 'hedgerow-ipam', ...keys } };
-  writeFileSync(join(base, 'net.d', 'a.conf'), JSON.stringify(network));
-  const lan = { name: 'lan', prefix: '10.1.0.0/16', blockLength: 24, subnet: 'pool' } as const;
-  expect((await gatherCni(places(), [lan])).networks).toMatchObject([{ pools }]);
-});
+])(
+  'doctor finds that a CNI network with the ipam keys %j uses the pools %j',
+  async (keys, pools) => {
+    const network = { name: 'a', type: 'bridge', ipam: { type: 'hedgerow-ipam', ...keys } };
+    writeFileSync(join(base, 'net.d', 'a.conf'), JSON.stringify(network));
+    const lan = { name: 'lan', prefix: '10.1.0.0/16', blockLength: 24, subnet: 'pool' } as const;
+    expect((await gatherCni(places(), [lan])).networks).toMatchObject([{ pools }]);
+  },
+);
 
 test('doctor runs on a host without an agent or a plugin, reports both, and exits with 1', async () => {
   const server = createServer().listen(0, '127.0.0.1');

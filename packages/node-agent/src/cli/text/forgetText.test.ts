@@ -60,17 +60,20 @@ test.each<[string, (lost: ForgetReport) => string]>([
   ['a forget', (lost) => forgetPlanText(lost, true)],
   ['a force-forget', (lost) => forceForgetPlanText([lost], true, 'alder')],
   ['a later confirmation', alreadyForgottenPlanText],
-])('%s with --now warns of a later boot, and of a host that may run', (_, textOf) => {
-  expect(textOf(pinned)).toMatch(
-    /never boot again.*immediately \(--now\).*Risk: .*or boots again/s,
-  );
-  expect(textOf(pinned)).not.toContain('stay unused');
-  expect(textOf({ ...report, triedMs: 0 })).toContain('birch IS STILL RUNNING');
-  expect(textOf({ ...report, answers: 'wrong key' })).toContain(
-    'birch SEEMS TO BE RUNNING: wrong key',
-  );
-  expect(textOf({ ...report, isRevoked: true })).toContain('does not prove that it is off');
-});
+])(
+  'the plan of %s with --now warns that the host must never boot again, and says if it may still be running',
+  (_, textOf) => {
+    expect(textOf(pinned)).toMatch(
+      /never boot again.*immediately \(--now\).*Risk: .*or boots again/s,
+    );
+    expect(textOf(pinned)).not.toContain('stay unused');
+    expect(textOf({ ...report, triedMs: 0 })).toContain('birch IS STILL RUNNING');
+    expect(textOf({ ...report, answers: 'wrong key' })).toContain(
+      'birch SEEMS TO BE RUNNING: wrong key',
+    );
+    expect(textOf({ ...report, isRevoked: true })).toContain('does not prove that it is off');
+  },
+);
 
 test('the prompt says whether durable addresses are kept or released', () => {
   const lost: ForgetReport = { ...report, durable: 2, keepsDurable: true };

@@ -63,9 +63,12 @@ test.each([
   noGuardian('cedar'),
   waiting('space', 'full', { ...short, isRestricted: false }),
   { code: 'of-a-later-release', message: 'something new' },
-])('an unreachable member does not hide the unrelated $code', (other) => {
-  expect(textOf({ waiting: [down, other] })).toContain(other.message);
-});
+])(
+  'the status still shows the unrelated waiting code $code while a member is unreachable',
+  (other) => {
+    expect(textOf({ waiting: [down, other] })).toContain(other.message);
+  },
+);
 
 test.each([quorum, noSpace, noGuardian('birch')])(
   'status shows the waiting code $code if no other cause explains it',

@@ -84,9 +84,12 @@ it.each<[string, ImportFacts, string]>([
     { ...switched, allocator: heldBy('old', 'db'), cluster: cluster('imported') },
     'gone',
   ],
-])('the import plans the right step for a leased address that %s', (_, facts, state) => {
-  expect(planSteps(facts, [lease]).map((step) => step.state)).toEqual([state]);
-});
+])(
+  'the import plan gives the matching state, such as adopt, hold or refused, to a leased address that %s',
+  (_, facts, state) => {
+    expect(planSteps(facts, [lease]).map((step) => step.state)).toEqual([state]);
+  },
+);
 
 it.each<[string, ImportFacts, readonly string[]]>([
   ['stops the import', before, ['refused']],

@@ -32,22 +32,25 @@ test.each<[string, MemberReport[], NodeHealth | undefined, string]>([
     { ...well, outages: [{ code: 'no-allocation', message: '' }] },
     'no-allocation',
   ],
-])('judges a Node whose member %s', async (_, members, health, code) => {
-  const runDir = mkdtempSync(join(tmpdir(), 'hedgerow-'));
-  const askHealth = async (id: string) => (id === 'a' ? well : health);
-  const api = must(await startApi(runDir, { ...testAgent, askHealth }));
-  onTestFinished(async () => {
-    await api.close();
-    rmSync(runDir, { recursive: true });
-  });
-  const pollResults = new Map([['b', true]]);
-  const evidence = { pollResults, suspects: new Set<string>(), runtimes: new Map() };
-  const view = viewOf(members, ['a', 'b'], threeNodes);
-  expect(codesOf(await examineNodes(examinerOn(runDir), view, evidence))).toEqual([
-    'healthy',
-    code,
-  ]);
-});
+])(
+  'the health check returns the matching status code for a Node whose member %s',
+  async (_, members, health, code) => {
+    const runDir = mkdtempSync(join(tmpdir(), 'hedgerow-'));
+    const askHealth = async (id: string) => (id === 'a' ? well : health);
+    const api = must(await startApi(runDir, { ...testAgent, askHealth }));
+    onTestFinished(async () => {
+      await api.close();
+      rmSync(runDir, { recursive: true });
+    });
+    const pollResults = new Map([['b', true]]);
+    const evidence = { pollResults, suspects: new Set<string>(), runtimes: new Map() };
+    const view = viewOf(members, ['a', 'b'], threeNodes);
+    expect(codesOf(await examineNodes(examinerOn(runDir), view, evidence))).toEqual([
+      'healthy',
+      code,
+    ]);
+  },
+);
 
 test("no Node is healthy while the manager's own agent is down", async () => {
   const { nodes } = viewOf([], ['a', 'b']);

@@ -104,16 +104,19 @@ it('the upgrade from 0.1.0 needs no export of a member that any node knows to ha
 it.each([
   [1, true],
   [8, false],
-])('%i founders with 1,000 IPv4 prefixes each fit into a genesis: %s', (count, fits) => {
-  const pools = [
-    { name: 'default', prefix: '10.0.0.0/8', blockLength: 24, subnet: 'pool' as const },
-  ];
-  const founders = Array.from({ length: count }, (_, node) => ({
-    member: `${node + 1}`.repeat(52),
-    prefixes: Array.from({ length: 1000 }, (_, at) => ({
-      pool: 'default',
-      prefix: `10.${node * 4 + (at >> 8)}.${at & 255}.0/24`,
-    })),
-  }));
-  expect(checkGenesisLimits({ cluster: 'c', pools }, founders).ok).toBe(fits);
-});
+])(
+  'the size limit of a genesis is checked for %i founders with 1,000 IPv4 prefixes each (fits: %s)',
+  (count, fits) => {
+    const pools = [
+      { name: 'default', prefix: '10.0.0.0/8', blockLength: 24, subnet: 'pool' as const },
+    ];
+    const founders = Array.from({ length: count }, (_, node) => ({
+      member: `${node + 1}`.repeat(52),
+      prefixes: Array.from({ length: 1000 }, (_, at) => ({
+        pool: 'default',
+        prefix: `10.${node * 4 + (at >> 8)}.${at & 255}.0/24`,
+      })),
+    }));
+    expect(checkGenesisLimits({ cluster: 'c', pools }, founders).ok).toBe(fits);
+  },
+);

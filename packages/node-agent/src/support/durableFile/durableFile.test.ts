@@ -132,7 +132,7 @@ test.each([
   '[{"address":"1"},{"address":"2"},{"address":"3"},not JSON]',
   'name,address\na,1\nb,2\nc,3\n"not CSV',
   `name,address\n${'a,1\n'.repeat(5)}"not CSV`,
-])('the limit on names stops the parser before the end of %j', async (text) => {
+])('the parser refuses too many names before it reaches the malformed end of %j', async (text) => {
   expect(await parseFile(text, undefined, { capacity: 2 })).toMatchObject({
     error: { code: 'limit' },
   });

@@ -97,10 +97,13 @@ test.each<[string, ApiState, Partial<Roster>]>([
   ['an agent runs', { uids: ['n', 'x'], pods: [agent] }, {}],
   ['it had durable addresses', { uids: ['n'] }, { remainder: 'durable addresses' }],
   ['its members were not recorded', { uids: ['n'] }, { network: 'other' }],
-])('the manager does not replace the cluster if %s', async (_, state, recorded) => {
-  const { recover } = await afterLoss(state, recorded);
-  expect(await recover()).toMatchObject({ isNew: false });
-});
+])(
+  'the manager does not replace a seemingly lost cluster with a new one if %s',
+  async (_, state, recorded) => {
+    const { recover } = await afterLoss(state, recorded);
+    expect(await recover()).toMatchObject({ isNew: false });
+  },
+);
 
 test('by default, the manager replaces a lost cluster only after the operator sets the advised annotation', async () => {
   const { recover, annotate } = await afterLoss({ uids: ['n'] });

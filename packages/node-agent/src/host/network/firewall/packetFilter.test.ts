@@ -44,20 +44,23 @@ test.each<Partial<KernelInputs>>([
     options: { ...options, routes: 'wireguard' },
     sessions: { key: 'own', endpoints: new Map(), expired: [] },
   },
-])('no section accepts a packet, which would skip the sections after it (%#)', (changes) => {
-  const probeRoutes = [
-    tunnelRouteBuilder(testInputs().network)('10.0.9.0/26', 'cedar', '192.0.2.3'),
-  ];
-  const pools = testPools('a=10.0.0.0/16', 'b=10.8.0.0/16,isolated=true');
-  const closedBridges = [
-    { device: 'br-a', subnet: '10.0.0.0/16', restriction: 'internal' },
-  ] as const;
-  const chains = chainsWith({ ...changes, probeRoutes, pools, closedBridges });
-  expect(chains.flatMap(({ rules }) => rules).join()).not.toContain('accept');
-  const hooked = chains.filter(({ hook }) => hook !== undefined);
-  expect(hooked.flatMap(({ rules }) => rules).join()).not.toMatch(/goto|return/);
-  expect(new Set(chains.map(({ name }) => name)).size).toBe(chains.length);
-});
+])(
+  'no section of the packet filter accepts a packet, because that would skip the later sections (case %#)',
+  (changes) => {
+    const probeRoutes = [
+      tunnelRouteBuilder(testInputs().network)('10.0.9.0/26', 'cedar', '192.0.2.3'),
+    ];
+    const pools = testPools('a=10.0.0.0/16', 'b=10.8.0.0/16,isolated=true');
+    const closedBridges = [
+      { device: 'br-a', subnet: '10.0.0.0/16', restriction: 'internal' },
+    ] as const;
+    const chains = chainsWith({ ...changes, probeRoutes, pools, closedBridges });
+    expect(chains.flatMap(({ rules }) => rules).join()).not.toContain('accept');
+    const hooked = chains.filter(({ hook }) => hook !== undefined);
+    expect(hooked.flatMap(({ rules }) => rules).join()).not.toMatch(/goto|return/);
+    expect(new Set(chains.map(({ name }) => name)).size).toBe(chains.length);
+  },
+);
 
 test('the agent keeps exactly one nftables table, named like the last table that 0.5.0 writes for the same options', async () => {
   const kernel = new FakeKernel();
