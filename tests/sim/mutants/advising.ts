@@ -42,8 +42,8 @@ export const adviceMutants: readonly Mutant[] = [
       'noAdviceWithoutQuorum',
       'a node without a quorum does not advise a force-forget',
       plannerFile,
-      'const isBlocked = lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absent);',
-      'const isBlocked = lacksMemberToConfirmState(node, absent);',
+      'lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absent);',
+      'lacksMemberToConfirmState(node, absent);',
     ),
   ),
   withSituation(

@@ -97,7 +97,7 @@ export const drains: readonly Mutant[] = [
       'cooldownIgnored',
       'a block in cooldown is opened',
       'cluster/blocks/usableEstate.ts',
-      'withoutUnusableBlocks, withoutStickyBlocks, withoutCooldowns]',
+      'withoutUnusableBlocks,\n    withoutStickyBlocks,\n    withoutCooldowns,\n  ]',
       'withoutUnusableBlocks, withoutStickyBlocks]',
     ),
     mutant(

@@ -70,7 +70,7 @@ export const leaving: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/checkGuarded.ts',
-        search: ' || isDeadOwnerCheckDue(turn, owner)',
+        search: 'isDeadOwnerCheckDue(turn, owner) ||',
         replace: '',
       },
     ],

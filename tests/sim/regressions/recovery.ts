@@ -219,8 +219,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/checkGuarded.ts',
-        search: '=> withOwnGuardiansVotes(turn, record)',
-        replace: '=> record',
+        search: 'withOwnGuardiansVotes(turn, record),',
+        replace: 'record,',
       },
     ],
     test: [

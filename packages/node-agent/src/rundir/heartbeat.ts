@@ -130,7 +130,7 @@ export function createHeartbeat(
   let readiness = initialReadiness(ownFile);
   // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
   let wasReady = ownFile?.wasReady ?? false;
-  let allocationLimit = inheritedTimeLimit(last);
+  let limit = inheritedTimeLimit(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
@@ -150,16 +150,13 @@ export function createHeartbeat(
       readiness = { ...readiness, confirmed: false };
     }
     const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
-    if (confirmed) allocationLimit = { confirmedSeconds: now };
+    if (confirmed) limit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
-      allocationLimit = offlineTimeLimit(
-        Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2),
-        now,
-      );
-    allocationLimit = withQuorumDeadline(allocationLimit, readiness, forgetRestMs, now);
+      limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
+    limit = withQuorumDeadline(limit, readiness, forgetRestMs, now);
     const pins = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
     const state = { ready, wasReady, reasons, pools, ...pins };
-    const seconds = { uptimeSeconds: now, ...allocationLimit };
+    const seconds = { uptimeSeconds: now, ...limit };
     const writeError = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
     if (writeError === undefined) writtenAt = now;
     failure = writeError ?? checkWritable(now);
@@ -173,10 +170,7 @@ export function createHeartbeat(
     },
     beat() {
       const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
-      if (
-        isMissing ||
-        uptimeSeconds() - writtenAt >= writeIntervalSeconds(allocationLimit, periodSeconds)
-      )
+      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(limit, periodSeconds))
         write();
     },
     stop(why) {
@@ -186,7 +180,7 @@ export function createHeartbeat(
     hasExpired: () =>
       !readiness.confirmed &&
       readiness.pinned === undefined &&
-      isLimitExpired({ forgetRestMs, ...allocationLimit }, uptimeSeconds()),
+      isLimitExpired({ forgetRestMs, ...limit }, uptimeSeconds()),
     get failure() {
       return failure;
     },
@@ -264,7 +258,7 @@ function withQuorumDeadline(
 }
 
 /** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
-function offlineTimeLimit(leftMs: number, nowSeconds: number): AllocationTimeLimit {
+function offlineLimit(leftMs: number, nowSeconds: number): AllocationTimeLimit {
   if (leftMs < 1) return { confirmedSeconds: 0, forgetRestMs: 1, isOffline: true };
   return { confirmedSeconds: nowSeconds, forgetRestMs: 2 * Math.floor(leftMs), isOffline: true };
 }

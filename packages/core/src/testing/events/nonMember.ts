@@ -36,6 +36,12 @@ function registerMessages({
   };
 }
 
+const heartbeatMessages = {
+  heartbeat: { type: 'heartbeat', bootNonce: 'x', isLast: false },
+  disowned: { type: 'disowned', disowned: [] },
+  heartbeatReply: { type: 'heartbeatReply', bootNonce: 'x' },
+} as const;
+
 const nameMessages = {
   names: { type: 'names', bindings: [], hash: zeroHash },
   findVm: { type: 'findVm', id: zeroHash, key: '0', vm: 'lab/virt-launcher-vm0-' },
@@ -80,6 +86,13 @@ function forgeGrant(
   });
 }
 
+/** The non-member's admission of itself, as an operator. */
+function selfAdmission(network: string): ReturnType<typeof signAdmission> {
+  const salt = zeroHash.slice(32);
+  const body = { network, member: nonMemberId, sequence: 1, role: 'operator', salt } as const;
+  return signAdmission(fakeSigner(nonMemberId), body);
+}
+
 /** One message of each type, as plausible as a non-member can make it. */
 function allMessageTypes(
   cluster: World,
@@ -89,9 +102,7 @@ function allMessageTypes(
   const network = target.state?.network ?? '';
   const pool = cluster.poolNames[0] ?? '';
   const signer = fakeSigner(nonMemberId);
-  const salt = zeroHash.slice(32);
-  const body = { network, member: nonMemberId, sequence: 1, role: 'operator', salt } as const;
-  const admission = signAdmission(signer, body);
+  const admission = selfAdmission(network);
   const update = cluster.replicas.published(signer, 'strange', entryId(admission), admission);
   const counters = { epoch: 9, taken: 9, given: 9 };
   const record = forgeGrant(cluster, network, pool, member);
@@ -129,9 +140,7 @@ function allMessageTypes(
     syncIds: { type: 'syncIds', slice: '', ids: [], reply: true },
     ...checkpointMessages([admission]),
     ...registerMessages(target),
-    heartbeat: { type: 'heartbeat', bootNonce: 'x', isLast: false },
-    disowned: { type: 'disowned', disowned: [] },
-    heartbeatReply: { type: 'heartbeatReply', bootNonce: 'x' },
+    ...heartbeatMessages,
     collect: { type: 'collect', owner: member },
     stillHeard: { type: 'stillHeard', owner: member },
     holdDown: { type: 'holdDown', owner: member, blocks: [] },

@@ -51,28 +51,21 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
   if (!token.ok) return token;
   const { network } = token.value.invitation;
   const isConfirmed = secret.value.metadata.annotations?.[destroyedAnnotation] === network;
-  const storedRoster = await readRoster(client, rosterSecretName(joinSecret));
-  if (!storedRoster.ok) return storedRoster;
-  if (!(await isWithoutMember(manager, !storedRoster.value.isOfThisCluster))) return ok(false);
-  const roster =
-    storedRoster.value.roster?.network === network ? storedRoster.value.roster : undefined;
+  const stored = await readRoster(client, rosterSecretName(joinSecret));
+  if (!stored.ok) return stored;
+  if (!(await isWithoutMember(manager, !stored.value.isOfThisCluster))) return ok(false);
+  const roster = stored.value.roster?.network === network ? stored.value.roster : undefined;
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   if (!nodes.value.has(nodeName)) return ok(false);
-  const remainingBindings = (roster?.bindings ?? []).filter(
+  const remaining = (roster?.bindings ?? []).filter(
     (each) =>
       each.name !== nodeName &&
       !hasLostNode(each, nodes.value) &&
       !isReinstalled(each, nodes.value),
   );
-  if (remainingBindings.length > 0) {
-    const written = await redirectToken(
-      manager,
-      secret.value,
-      token.value,
-      remainingBindings,
-      nodes.value,
-    );
+  if (remaining.length > 0) {
+    const written = await redirectToken(manager, secret.value, token.value, remaining, nodes.value);
     return written.ok ? ok(false) : written;
   }
   const agents = await readAgentNodes(client);
@@ -86,13 +79,13 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
   ]);
   if (reachableAddress !== undefined) {
     const isTokenUsable =
-      !storedRoster.value.isOfThisCluster ||
+      !stored.value.isOfThisCluster ||
       sponsors.some((multiaddr) => multiaddr.startsWith(reachableAddress));
     if (isTokenUsable) return ok(false);
     const written = await setTokenAddresses(manager, secret.value, token.value, [reachableAddress]);
     return written.ok ? ok(false) : written;
   }
-  const survivalReason = whyClusterMaySurvive(manager, roster, storedRoster.value.isOfThisCluster);
+  const survivalReason = whyClusterMaySurvive(manager, roster, stored.value.isOfThisCluster);
   if (survivalReason === undefined || isConfirmed)
     return replaceLostCluster(manager, secret.value, network);
   const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedAnnotation}=${network}`;
