@@ -39,13 +39,13 @@ export interface AddressRoutes {
 export const addressHandlers: Handlers<AddressRoutes> = {
   'GET /v1/addresses': {
     id: 'listAddresses',
-    summary: 'The allocations on this node',
+    summary: 'The allocations on this host',
     input: emptyInput,
     run: async (agent) => ok(await agent.listAddresses()),
   },
   'GET /v1/address': {
     id: 'showAddress',
-    summary: 'What this node knows about one address',
+    summary: 'What this host knows about one address',
     input: addressInput,
     run: (agent, { address }) => agent.showAddress(address),
   },
@@ -57,7 +57,7 @@ export const addressHandlers: Handlers<AddressRoutes> = {
   },
   'POST /v1/address/release': {
     id: 'releaseAddress',
-    summary: 'Release an address on this node; refused while its container may use it',
+    summary: 'Release an address on this host; refused while its container may use it',
     input: releaseInput,
     run: (agent, { address, force }) => agent.releaseAddress(address, force),
   },

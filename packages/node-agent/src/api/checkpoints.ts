@@ -12,7 +12,7 @@ export interface CheckpointRoutes {
 export const checkpointHandlers: Handlers<CheckpointRoutes> = {
   'POST /v1/checkpoint/take': {
     id: 'takeCheckpoint',
-    summary: 'Take a checkpoint that other members offer and this node cannot confirm',
+    summary: 'Take a checkpoint that other hosts offer and this host cannot confirm',
     input: z.strictObject({ id: z.string().max(256) }),
     run: (agent, { id }) => agent.takeCheckpoint(id),
   },

@@ -44,7 +44,7 @@ export const clusterViewHandlers: Handlers<ClusterViewRoutes> = {
   },
   'POST /v1/cluster/duplicates': {
     id: 'findDuplicates',
-    summary: 'Look for addresses that are live on two nodes',
+    summary: 'Look for addresses that are live on two hosts',
     input: emptyInput,
     run: (agent) => agent.findDuplicates(),
   },

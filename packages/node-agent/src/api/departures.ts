@@ -82,13 +82,13 @@ export interface DepartureRoutes {
 export const departureHandlers: Handlers<DepartureRoutes> = {
   'GET /v1/forget': {
     id: 'getForget',
-    summary: 'What a member owns, and the result of the last attempt to forget it',
+    summary: 'What a host owns, and the result of the last attempt to forget it',
     input: memberInput,
     run: (agent, { member }) => agent.aboutForget(member),
   },
   'POST /v1/forget': {
     id: 'forget',
-    summary: 'Start to forget a permanently stopped member; returns at once, so poll with GET',
+    summary: 'Start to forget a permanently stopped host; returns at once, so poll with GET',
     input: forgetInput,
     run: (agent, { member, unsafe, order, ...options }) =>
       agent.forget(member, {
@@ -99,13 +99,13 @@ export const departureHandlers: Handlers<DepartureRoutes> = {
   },
   'POST /v1/forget/plan': {
     id: 'planRemoval',
-    summary: 'The commands that would remove lost members; changes nothing',
+    summary: 'The commands that would forget lost hosts; changes nothing',
     input: z.strictObject({ lost: z.array(textSchema).optional() }),
     run: (agent, request) => agent.planRemoval(request),
   },
   'GET /v1/leave': {
     id: 'getLeave',
-    summary: "This node's progress in leaving",
+    summary: "This host's progress in leaving",
     input: emptyInput,
     run: (agent) => ok(agent.leaving()),
   },
@@ -117,7 +117,7 @@ export const departureHandlers: Handlers<DepartureRoutes> = {
   },
   'POST /v1/members/leave': {
     id: 'orderLeave',
-    summary: 'Order another node to leave, as an operator or an authority',
+    summary: 'Order another host to leave, as an operator or an authority',
     input: leaveOrderInput,
     run: (agent, { member, order }) => agent.orderLeave(member, order && decodeSignature(order)),
   },

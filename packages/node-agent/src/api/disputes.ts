@@ -18,7 +18,7 @@ export interface DisputeRoutes {
 export const disputeHandlers: Handlers<DisputeRoutes> = {
   'GET /v1/disputes': {
     id: 'listDisputes',
-    summary: 'Addresses that a member granted more than once, and who has them',
+    summary: 'Addresses that a host granted more than once, and who has them',
     input: emptyInput,
     run: (agent) => ok(agent.disputes()),
   },

@@ -17,13 +17,13 @@ export interface DrainRoutes {
 export const drainHandlers: Handlers<DrainRoutes> = {
   'GET /v1/drains': {
     id: 'getDrains',
-    summary: 'What the draining and deleted members still guard and own',
+    summary: 'What the draining and deleted hosts still guard and own',
     input: emptyInput,
     run: (agent) => ok(agent.drains()),
   },
   'POST /v1/drains': {
     id: 'orderDrains',
-    summary: 'Name all draining and deleted members, as an operator; repeat it, or it lapses',
+    summary: 'Name all draining and deleted hosts, as an operator; repeat it, or it lapses',
     input: z.strictObject({
       draining: memberListSchema,
       cordoned: memberListSchema.optional(),

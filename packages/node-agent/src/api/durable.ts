@@ -36,7 +36,7 @@ const textSchema = z.string();
 export const durableHandlers: Handlers<DurableRoutes> = {
   'GET /v1/durable': {
     id: 'listDurable',
-    summary: 'The durable allocations of this node and of the durable=only pools',
+    summary: 'The durable allocations of this host and of the durable=only pools',
     input: emptyInput,
     run: (agent) => agent.listDurable(),
   },

@@ -36,13 +36,13 @@ export interface MemberRoutes {
 export const memberHandlers: Handlers<MemberRoutes> = {
   'GET /v1/members': {
     id: 'listMembers',
-    summary: 'All members, with their roles and sponsors',
+    summary: 'All hosts, with their roles and sponsors',
     input: emptyInput,
     run: (agent) => ok(agent.members()),
   },
   'GET /v1/members/revocation': {
     id: 'getRevocation',
-    summary: 'What an authority signs to revoke a member',
+    summary: 'What an authority signs to revoke a host',
     input: z.strictObject({ member: memberSchema }),
     run: (agent, input) => agent.planRevocation(input.member),
   },

@@ -42,7 +42,7 @@ export function createMetrics(agent: MeasuredAgent, version: string): Metrics {
   addCounters(registry, sample);
   addProcessMetrics(registry);
   const { status } = sample;
-  const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that a node owns', [
+  const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that this host owns', [
     'pool',
   ]);
   const stopCounting = countGrants(registry, agent, status.member);
@@ -113,10 +113,10 @@ function addStatusMetrics(registry: Registry, sample: MetricsSample, version: st
     ['version', 'member', 'name'],
     (metric) => metric.set({ version, member: sample.status.member, name: sample.status.name }, 1),
   );
-  gauge(registry, 'state', '1 for the current state of the node', ['state'], (metric) => {
+  gauge(registry, 'state', '1 for the current state of the host', ['state'], (metric) => {
     for (const state of states) metric.set({ state }, sample.status.state === state ? 1 : 0);
   });
-  gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (metric) => {
+  gauge(registry, 'pool_blocks', 'Open blocks on this host', ['pool'], (metric) => {
     for (const { name: pool, holdings } of sample.status.pools) {
       metric.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
     }
@@ -127,7 +127,7 @@ function addStatusMetrics(registry: Registry, sample: MetricsSample, version: st
       metric.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
     }
   });
-  gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (metric) => {
+  gauge(registry, 'members', 'Hosts, including this one', ['heard'], (metric) => {
     const members = sample.status.peers.filter(({ gone }) => gone !== true);
     const connectedCount = members.filter(({ connected }) => connected).length;
     const indirectCount = members.filter((peer) => peer.apart === true).length;
@@ -135,7 +135,7 @@ function addStatusMetrics(registry: Registry, sample: MetricsSample, version: st
     metric.set({ heard: 'no' }, members.length - connectedCount - indirectCount);
     metric.set({ heard: 'apart' }, indirectCount);
   });
-  gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (metric) => {
+  gauge(registry, 'guardians', 'Guardians of this host', ['reachable'], (metric) => {
     const { members, reachable } = sample.status.guardians;
     metric.set({ reachable: 'yes' }, reachable);
     metric.set({ reachable: 'no' }, Math.max(0, members.length - reachable));
@@ -156,7 +156,7 @@ function addStatusMetrics(registry: Registry, sample: MetricsSample, version: st
 }
 
 function addSpaceMetrics(registry: Registry, sample: MetricsSample): void {
-  gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (metric) => {
+  gauge(registry, 'pool_addresses', 'Addresses of this host', ['pool', 'use'], (metric) => {
     for (const counts of sample.pools)
       for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
         metric.set({ pool: counts.pool, use }, counts[use]);
@@ -167,14 +167,14 @@ function addSpaceMetrics(registry: Registry, sample: MetricsSample): void {
     for (const { name, names } of sample.status.sharedNames?.pools ?? [])
       metric.set({ pool: name }, names);
   });
-  const help = 'Addresses that this node may allocate automatically, free or in use';
+  const help = 'Addresses that this host may allocate automatically, free or in use';
   gauge(registry, 'pool_capacity_addresses', help, ['pool'], (metric) => {
     for (const { pool, capacity } of sample.pools) metric.set({ pool }, capacity);
   });
 }
 
 function addForeignMetrics(registry: Registry, sample: MetricsSample): void {
-  const help = 'Addresses of this node that other machines use';
+  const help = 'Addresses of this host that other machines use';
   gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (metric) => {
     const { pools, foreign = [] } = sample.status;
     for (const { name: pool } of pools)
@@ -221,17 +221,17 @@ function addCounters(registry: Registry, sample: MetricsSample): void {
   };
   addTotal(
     'register_writes_total',
-    'Writes to the register of this node',
+    'Writes to the register of this host',
     (metric) => metric.registerWrites,
   );
   addTotal(
     'messages_total',
-    'Messages between members, including gossip',
+    'Messages between hosts, including gossip',
     (metric) => metric.messages,
   );
   addTotal(
     'message_bytes_total',
-    'Bytes of messages between members, without transport overhead',
+    'Bytes of messages between hosts, without transport overhead',
     (metric) => metric.bytes,
   );
 }
@@ -290,7 +290,7 @@ function observeDelays(registry: Registry): () => void {
 function countGrants(registry: Registry, agent: MeasuredAgent, self: string): () => void {
   const grants = new Counter({
     name: `${metricPrefix}grants_total`,
-    help: 'Prefixes that this node granted to or accepted from other nodes',
+    help: 'Prefixes that this host granted to or accepted from other hosts',
     labelNames: ['direction'],
     registers: [registry],
   });
@@ -333,7 +333,7 @@ const podMetricName = 'hedgerow_pod_addresses';
 /** Formats the per-pod metric in slices. prom-client would format all its samples in one turn of the event loop. */
 async function podMetric(uses: readonly PodUse[]): Promise<string> {
   const lines = [
-    `# HELP ${podMetricName} Addresses allocated to a pod on this node`,
+    `# HELP ${podMetricName} Addresses allocated to a pod on this host`,
     `# TYPE ${podMetricName} gauge`,
   ];
   await eachInTurns(uses, ({ pod: text, pool, addresses }) => {

@@ -30,32 +30,32 @@ export interface StatusRoutes {
 export const statusHandlers: Handlers<StatusRoutes> = {
   'GET /v1/status': {
     id: 'getStatus',
-    summary: "This node's pools, blocks, peers, alarms and waiting codes",
+    summary: "This host's pools, blocks, other hosts, alarms and waiting codes",
     input: emptyInput,
     run: (agent) => ok(agent.status()),
   },
   'GET /v1/nodes': {
     id: 'listNodes',
-    summary: 'All members, with the space that they own and use; queries the connected ones',
+    summary: 'All hosts, with the space that they own and use; queries the connected ones',
     input: emptyInput,
     run: async (agent) => ok(await agent.nodes()),
   },
   'GET /v1/node/alarms': {
     id: 'getNodeAlarms',
-    summary: 'The alarms of the member with this id; queries that member',
+    summary: 'The alarms of the host with this id; queries that host',
     input: memberInput,
     async run(agent, { member }) {
       const alarms = await agent.askAlarms(member);
       if (alarms !== undefined) return ok(alarms);
       return refuse(
         'no-answer',
-        `No alarm report from ${member}: this is not a member id, the host is unreachable, or its agent is too old. Run "hedgerow status" on that host.`,
+        `No alarm report from ${host}: this is not a member id, the host is unreachable, or its agent is too old. Run "hedgerow status" on that host.`,
       );
     },
   },
   'GET /v1/node/routes': {
     id: 'getNodeRoutes',
-    summary: 'How the member with this id routes; queries that member',
+    summary: 'How the host with this id routes; queries that host',
     input: memberInput,
     async run(agent, { member }) {
       const routes = await agent.askRoutes(member);
@@ -65,8 +65,7 @@ export const statusHandlers: Handlers<StatusRoutes> = {
   },
   'GET /v1/node/health': {
     id: 'getNodeHealth',
-    summary:
-      'Whether containers can start and talk on the member with this id; queries that member',
+    summary: 'Whether containers can start and talk on the host with this id; queries that host',
     input: memberInput,
     async run(agent, { member }) {
       const health = await agent.askHealth(member);
@@ -82,7 +81,7 @@ export const statusHandlers: Handlers<StatusRoutes> = {
   },
   'GET /v1/map': {
     id: 'getMap',
-    summary: "This node's ownership view",
+    summary: "This host's ownership view",
     input: poolInput,
     run(agent, { pool }) {
       const report = agent.map(pool);

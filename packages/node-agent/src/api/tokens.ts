@@ -63,25 +63,25 @@ export const tokenHandlers: Handlers<TokenRoutes> = {
   },
   'GET /v1/tokens': {
     id: 'listTokens',
-    summary: 'Tokens created or used on this node, and the members that joined with them',
+    summary: 'Tokens created or used on this host, and the members that joined with them',
     input: emptyInput,
     run: (agent) => agent.tokens(),
   },
   'POST /v1/tokens/revoke': {
     id: 'revokeToken',
-    summary: 'Revoke a token on this node',
+    summary: 'Revoke a token on this host',
     input: z.strictObject({ id: memberSchema }),
     run: (agent, { id }) => agent.revokeToken(id),
   },
   'POST /v1/reconnect': {
     id: 'reconnect',
-    summary: "Look for missing members at a token's addresses",
+    summary: "Look for missing hosts at a token's addresses",
     input: z.strictObject({ token: z.string().min(1) }),
     run: (agent, { token }) => agent.reconnect(token),
   },
   'POST /v1/roster': {
     id: 'setRoster',
-    summary: 'Name members whose machines exist, and get those that this node does not know',
+    summary: 'Name members whose machines exist, and get those that this host does not know',
     input: z.strictObject({
       members: z.array(
         z.strictObject({ member: memberSchema, address: z.string().max(400).exactOptional() }),
