@@ -65,7 +65,7 @@ groups:
             The restored host may use addresses that it has since granted to others. It stops allocating once it detects this, and the two hosts transfer no space.
             1. Find the host whose state directory was restored from a snapshot or backup: this one, or the host that the message names.
             2. Stop the restored host's containers and agent, move its state directory away and run `hedgerow join TOKEN`.
-            3. On another host, remove its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
+            3. On another host, forget its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
             Risk: A force-forget cannot be undone. If that host still runs, its addresses are allocated twice.
           runbook: docs/runbooks/restored-disk.md#alarm-rolled-back
       - alert: HedgerowAlarm

@@ -170,7 +170,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     steps: [
       'Find the host whose state directory was restored from a snapshot or backup: this one, or the host that the message names.',
       `${replaceRestoredAdvice}.`,
-      `On another host, remove its old id: ${forceForgetCommand}.`,
+      `On another host, forget its old id: ${forceForgetCommand}.`,
     ],
     risk: risks.forceForget,
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',

@@ -129,7 +129,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'census-begun': ({ member }) =>
         `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,
       'quorum-reachable': ({ member }) =>
-        `enough hosts answer to remove ${member} normally: forget it without \`unsafe\` first`,
+        `enough hosts answer to forget ${member} normally: try it without \`unsafe\` first`,
       'census-incomplete': ({ members }) =>
         `${joinNames(members)} ${members.length > 1 ? 'are' : 'is'} unreachable, and every remaining host must answer. Start them. If they are permanently off, run \`hedgerow doctor\``,
     },

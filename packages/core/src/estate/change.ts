@@ -106,7 +106,7 @@ function changeBlockUse(
     return refuse(code, `${block} of pool ${pool} is not ${from} here; nothing was changed`);
   }
   if (from === 'committed' && holding.promisedTo !== undefined)
-    return refuse('not-committed', `${block} of pool ${pool} is promised to another node`);
+    return refuse('not-committed', `${block} of pool ${pool} is promised to another host`);
   const endsHoldDown = from === 'resting' && holding.prefix === block;
   if (holding.durableKeys !== undefined && !endsHoldDown)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);

@@ -107,7 +107,7 @@ export function applyDurableChange(estate: Estate, change: DurableChange): Chang
   const isOpen = holding?.use === 'committed' && holding.promisedTo === undefined;
   const isHeldDown = holding?.use === 'resting' && kind !== 'bindDurable';
   if (!isOpen && !isHeldDown)
-    return refuse('not-committed', `${block} of pool ${pool} is not open on this node`);
+    return refuse('not-committed', `${block} of pool ${pool} is not open on this host`);
   if (BigInt(`0x${offset}`) >= sizeOf(prefixOf(block)))
     return refuse('not-committed', `the address is outside ${block}`);
   const next = changedHolding(estate, holding, change);

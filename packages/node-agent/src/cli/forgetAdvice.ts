@@ -15,7 +15,7 @@ import { runbookPath } from './manual.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */
 export const keyNeededAdvice: string =
-  'This host has no authority key. To remove a dead host, pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
+  'This host has no authority key. To forget a dead host, pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
 
 /** Says what still works if no copy of the authority key exists. */
 export function keyLostAdvice(): string {

@@ -79,7 +79,7 @@ test.each<[Remedy['action'][]]>([
       '  - no connection to h2 (192.0.2.2): it does not answer. Check that it is on and has this address',
       'next',
       '  1. Start h2, or repair the network. The hosts then reconnect automatically.',
-      '  2. Only if h2 is permanently off, remove it.',
+      '  2. Only if h2 is permanently off, forget it.',
       '     Risk: This cannot be undone. If h2 still runs, two containers can get the same address. Check on that machine, because this host may be the one that is cut off.',
       '       hedgerow forget h2 --unsafe',
     ]);
@@ -93,7 +93,7 @@ test('without the authority key, status says which file forget needs, and what t
 });
 
 test('if one of three hosts is off, status advises an ordinary forget on a host that may run it', async () => {
-  expect(await printed({ count: 3 })).toMatch(/remove it\.\n.*Risk.*\n +hedgerow forget h2$/);
+  expect(await printed({ count: 3 })).toMatch(/forget it\.\n.*Risk.*\n +hedgerow forget h2$/);
   expect(await printed({ count: 3, operator: 'K3' })).toContain('Run this on h3.');
   expect(await printed({ count: 3, operator: 'K2' })).toMatch(
     /copy of authority\.key.*forget h2 --authority-key FILE$/s,

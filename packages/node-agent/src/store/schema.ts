@@ -162,7 +162,7 @@ export function markEncryption(database: DatabaseSync, path: string): StorageRes
 function refuseNotImported(path: string, version: number): StorageResult<never> {
   const next =
     version === exportedSchemaVersion
-      ? 'This node is exported already: "hedgerow import 623671a" lists the steps that remain'
+      ? 'This host is exported already: "hedgerow import 623671a" lists the steps that remain'
       : 'Run "hedgerow import 623671a", which lists the steps; containers keep running and keep their addresses';
   return refuse(
     'storage-older',

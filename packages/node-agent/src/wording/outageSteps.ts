@@ -125,14 +125,14 @@ function removalStep(
     return {
       action: 'forget',
       members: ids,
-      summary: `Only if ${subject} is permanently off, remove it.${runOnText}${first.needsKey ? keyFileHint : ''}`,
+      summary: `Only if ${subject} is permanently off, forget it.${runOnText}${first.needsKey ? keyFileHint : ''}`,
       risk: `${risk} Power it off first.`,
       commands,
     };
   }
   const condition = isSingleHost
-    ? `Only if ${subject} is permanently off, remove it.`
-    : `Only if all of ${formatList(first.names, maxAdvisedHosts)} are permanently off, remove them together.`;
+    ? `Only if ${subject} is permanently off, forget it.`
+    : `Only if all of ${formatList(first.names, maxAdvisedHosts)} are permanently off, forget them together.`;
   const key = isKeyStored ? '' : keyFileHint;
   const keyLostAdvice = isSingleHost && !isKeyStored ? ` ${keyLostText(locate)}` : '';
   return {

@@ -40,7 +40,7 @@ const kubernetesManage: CommandSpec = {
     );
     command.option(
       '--forget-deleted-after <time>',
-      'also do the work of "hedgerow controller": forget a member, with a hold-down, once its Node has been absent for this long',
+      'also do the work of "hedgerow controller": forget a host, with a hold-down, once its Node has been absent for this long',
     );
     addIgnoreLiveOption(command);
   },
@@ -105,7 +105,7 @@ const kubernetesInit: CommandSpec = {
 const kubernetesRenew: CommandSpec = {
   group: commandGroup,
   usage: 'renew',
-  help: 'store a new join token in the Secret, and make every member an operator; runs in a pod',
+  help: 'store a new join token in the Secret, and make every host an operator; runs in a pod',
   setUp: addSecretOptions,
   async run(context) {
     const settings = readKubernetesSettings(context);

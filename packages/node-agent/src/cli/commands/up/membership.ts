@@ -134,7 +134,7 @@ async function joinWithToken(host: Host, token: string, waitMs: number): Promise
   if (!staleTokenCodes.includes(joined.error.code)) return joined;
   return refuse(
     joined.error.code,
-    `${joined.error.message}\nRun "hedgerow up" on a running host of the cluster. It prints a new line for this host, and the command that removes a dead one.`,
+    `${joined.error.message}\nRun "hedgerow up" on a running host of the cluster. It prints a new line for this host, and the command that forgets a dead one.`,
   );
 }
 
