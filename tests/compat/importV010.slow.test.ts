@@ -19,7 +19,7 @@ import { packTree } from './storedTree.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-const recording = recordingOf('623671a');
+const recording = recordingOf('0.1.0');
 
 /** The command on the node whose directories are in this folder. */
 async function command(folder: string, ...words: string[]) {

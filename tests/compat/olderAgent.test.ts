@@ -46,7 +46,7 @@ describe.each(recordedReleases())('the agent of %s', (release) => {
   });
 });
 
-describe.each(recordedReleases().filter((each) => each !== '623671a'))('release %s', (release) => {
+describe.each(recordedReleases().filter((each) => each !== '0.1.0'))('release %s', (release) => {
   it.each(['status', 'member ls', 'pool ls', 'token ls', 'authority ls'])(
     'has an agent whose answers the current `%s` can display',
     async (line) => {
@@ -72,21 +72,21 @@ it.each([
   'forget birch --yes',
   'leave birch',
 ])('`%s` advises the import for an agent of 0.1.0, and sends it no change', async (line) => {
-  const agent = await agentOf('623671a');
+  const agent = await agentOf('0.1.0');
   const { code, err } = await agent.run(line);
   expect([code, err]).toEqual([1, expect.stringContaining('hedgerow import 623671a')]);
   expect(agent.posted).toEqual([]);
 });
 
 it('the CLI recognizes an agent of 0.1.0 by its answer if agent.json is missing', async () => {
-  const agent = await agentOf('623671a');
+  const agent = await agentOf('0.1.0');
   rmSync(join(agent.runDir, 'agent.json'));
   const { code, err } = await agent.run('status');
   expect([code, err]).toEqual([1, expect.stringContaining('hedgerow import 623671a')]);
 });
 
 it('the CLI names the version of an agent whose answer it cannot read', async () => {
-  const agent = await agentOf('45f18412', { '/v1/status': { version: '0.0.7' } });
+  const agent = await agentOf('0.1.1', { '/v1/status': { version: '0.0.7' } });
   const { code, out } = await agent.run('status --wait ready --json');
   expect([code, JSON.parse(out)]).toEqual([
     1,
@@ -97,7 +97,7 @@ it('the CLI names the version of an agent whose answer it cannot read', async ()
 it.each(['events', 'events --follow'])(
   '`%s` reports that the agent is older if it lacks the API route',
   async (line) => {
-    const { code, err } = await (await agentOf('45f18412')).run(line);
+    const { code, err } = await (await agentOf('0.1.1')).run(line);
     expect([code, err]).toEqual([1, expect.stringContaining('it is older than this command')]);
   },
 );

@@ -1,5 +1,5 @@
-// Records what a release stores: `node tests/compat/record.ts COMMIT`, as root, once for each release. It builds that commit, runs three of its
-// agents on loopback and two in network namespaces, and writes tests/compat/releases/COMMIT.json. A recording is never changed afterwards.
+// Records what a release stores: `node tests/compat/record.ts COMMIT VERSION`, as root, once for each release. It builds that commit, runs three of its
+// agents on loopback and two in network namespaces, and writes tests/compat/releases/VERSION.json. A recording is never changed afterwards.
 
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -25,7 +25,7 @@ import { recordNotes } from './recordNotes.ts';
 import { sampleMessages } from './sampleMessages.ts';
 import { packTree } from './storedTree.ts';
 
-const [release = ''] = process.argv.slice(2);
+const [release = '', version = ''] = process.argv.slice(2);
 /** 623671a has neither authorities nor pool properties. */
 const isFirstRelease = release === '623671a';
 
@@ -276,8 +276,8 @@ async function record(): Promise<object> {
 }
 
 const cleanup = createCleanup();
-const target = join(recordingsDir, `${release}.json`);
-if (release === '') throw new Error('Name the commit of the release.');
+const target = join(recordingsDir, `${version}.json`);
+if (version === '') throw new Error('Name the commit and the version of the release.');
 if (existsSync(target)) throw new Error(`${target} exists, and a recording is never replaced.`);
 try {
   writeFileSync(target, `${JSON.stringify(await record(), undefined, 2)}\n`);

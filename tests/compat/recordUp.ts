@@ -1,4 +1,4 @@
-// Records the files that `hedgerow up` of a release writes: `node tests/compat/recordUp.ts COMMIT`, as root. It never replaces a recording.
+// Records the files that `hedgerow up` of a release writes: `node tests/compat/recordUp.ts COMMIT VERSION`, as root. It never replaces a recording.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,8 +8,9 @@ import { createHome } from '../support/testNode.ts';
 import { packTree } from './storedTree.ts';
 import { onUpHost, upFlags, upRecordingsDir } from './upHost.ts';
 
-const [release] = process.argv.slice(2);
-if (release === undefined) throw new Error('Name the commit of the release.');
+const [release, version] = process.argv.slice(2);
+if (release === undefined || version === undefined)
+  throw new Error('Name the commit and the version of the release.');
 const { hedgerow } = await releaseBuild(release);
 const cleanup = createCleanup();
 try {
@@ -20,7 +21,7 @@ try {
     cd /; cp -a --parents /etc/hedgerow/up.sums $(cut -d ' ' -f 2 /etc/hedgerow/up.sums) ${copy}`,
   );
   const text = `${JSON.stringify(packTree(copy), undefined, 2)}\n`;
-  writeFileSync(join(upRecordingsDir, `${release}.json`), text, { flag: 'wx' });
+  writeFileSync(join(upRecordingsDir, `${version}.json`), text, { flag: 'wx' });
 } finally {
   await cleanup.run();
 }

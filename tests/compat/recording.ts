@@ -45,6 +45,7 @@ export interface RecordedNotes {
 
 /** One release. Its keys and tokens protect nothing: the cluster existed only while it was recorded. */
 export interface Recording {
+  /** Its commit. */
   readonly release: string;
   readonly recordedAtMs: number;
   readonly bootId: string;
@@ -70,12 +71,12 @@ export interface Recording {
 /** Where recordings are. */
 export const recordingsDir: string = fileURLToPath(new URL('releases', import.meta.url));
 
-/** The recording of a release. */
-export function recordingOf(release: string): Recording {
-  return JSON.parse(readFileSync(join(recordingsDir, `${release}.json`), 'utf8'));
+/** The recording of a release. A version such as `0.2.0-fixes` names that release with later fixes. */
+export function recordingOf(version: string): Recording {
+  return JSON.parse(readFileSync(join(recordingsDir, `${version}.json`), 'utf8'));
 }
 
-/** All releases that have one. */
+/** The versions of all releases that have one. */
 export function recordedReleases(): readonly string[] {
   return readdirSync(recordingsDir).map((name) => basename(name, '.json'));
 }

@@ -65,7 +65,7 @@ describe.each(recordedReleases())('the run directory of %s', (release) => {
   });
 });
 
-it.each(recordedReleases().filter((each) => each !== '623671a'))(
+it.each(recordedReleases().filter((each) => each !== '0.1.0'))(
   'CHECK finds every container in the run directory of %s',
   async (release) => {
     const { containers, call } = restored(release);
@@ -75,13 +75,13 @@ it.each(recordedReleases().filter((each) => each !== '623671a'))(
 );
 
 it('ADD is refused in a run directory of 0.1.0', async () => {
-  const { call } = restored('623671a');
+  const { call } = restored('0.1.0');
   const added = await call('ADD', { id: 'new', pools: ['default'], result: { ips: [] } });
   expect(added.answer).toMatchObject({ code: 102 });
 });
 
 it('DEL is refused in a newer layout, which may keep claims elsewhere', async () => {
-  const { runDir, containers, call, taken } = restored('45f18412');
+  const { runDir, containers, call, taken } = restored('0.1.1');
   const path = join(runDir, 'agent.json');
   const newer = { ...JSON.parse(readFileSync(path, 'utf8')), layout: layoutVersion + 1 };
   writeFileSync(path, JSON.stringify(newer));

@@ -111,7 +111,7 @@ it.each(openable)('the configuration file of $release keeps its meaning', ({ con
 });
 
 it('the configuration file of 0.1.0 yields the same settings, under their current names', () => {
-  const { text, read } = recordingOf('623671a').config;
+  const { text, read } = recordingOf('0.1.0').config;
   const { tuning, ...same } = read as { tuning: Record<string, number> };
   const { restMs: forgetRestMs, ...others } = tuning;
   const config = { ...same, tuning: { ...others, forgetRestMs } };

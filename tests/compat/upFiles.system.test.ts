@@ -56,7 +56,7 @@ describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))(
 );
 
 describe.skipIf(isSkipped)("the firewall rules of an earlier release's forwarding.sh", () => {
-  const name = 'cab37533.json';
+  const name = '0.2.0-fixes.json';
   const startAgent = `hedgerow init --pool default=10.45.0.0/16 --pool six=fd00:45::/64 >&2
     systemctl start hedgerow; hedgerow status --wait ready >&2`;
 

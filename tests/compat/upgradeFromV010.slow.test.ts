@@ -13,7 +13,7 @@ const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
 it('an upgrade from 0.1.0 keeps members and live addresses', { timeout: 900_000 }, async () => {
-  const recording = recordingOf('623671a');
+  const recording = recordingOf('0.1.0');
   const home = createHome(cleanup);
   const workload = new Workload();
   const nodes: TestNode[] = [];
