@@ -13,7 +13,7 @@ export interface DiskRoutes {
 export const diskHandlers: Handlers<DiskRoutes> = {
   'POST /v1/disk/confirm': {
     id: 'confirmDisk',
-    summary: 'Confirm the state directory, and start again with this override',
+    summary: 'Confirm the state directory, and restart the agent with this override',
     input: z.strictObject({ override: z.enum(['adopt', 'alone']) }),
     run: (agent, { override }) =>
       agent.confirmDisk?.(override) ??
