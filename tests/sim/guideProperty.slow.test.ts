@@ -15,8 +15,8 @@ const firstBlockForAll = mutant(
   'firstBlockForAll',
   'the simulated plugin maps the upper eight blocks of the pool to the lower eight',
   'testing/machine/containers.ts',
-  'return this.got(id, addresses, name, requested);',
-  'return this.got(id, addresses.map((address) => address % 2048), name, requested);',
+  'return this.onAllocated(id, addresses, name, requested);',
+  'return this.onAllocated(id, addresses.map((address) => address % 2048), name, requested);',
 );
 
 /** Runs the guide's program on the mutant, with `search` replaced. */

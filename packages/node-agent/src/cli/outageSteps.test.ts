@@ -72,7 +72,7 @@ test.each<[Remedy['action'][]]>([
   [['check-others', 'reconnect']],
   [['check-others', 'reconnect', 'force-forget']],
 ])(
-  "if one of two hosts is off, status advises to start or remove it, when the agent's recovery plan is %j",
+  "if one of two hosts is off, status advises to start or forget it, when the agent's recovery plan is %j",
   async (plan) => {
     expect((await printed({ plan })).split('\n')).toEqual([
       'cause',
