@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to 0.5.0 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to 0.6.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -93,6 +93,8 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'runbooks/storage-failure.md#the-disk-is-full': ['`disk-full`', 'hedgerow.db-wal'],
   'runbooks/storage-failure.md#the-node-is-slow': ['`slow`', 'vmstat'],
   'reference/kubernetes.md': ['Events', 'The controller'],
+  'reference/host-networking.md#routing-for-other-machines': ['`doctor`', 'iptables -A FORWARD'],
+  'reference/membership.md#a-token-on-a-member': ['destroyed', 'hedgerow token create'],
 };
 
 it.each(Object.entries(released))(
