@@ -1,5 +1,6 @@
 // Records what a release stores: `node tests/compat/record.ts COMMIT`, as root, once for each release. It builds that commit, runs three of its
 // agents on loopback and two in network namespaces, and writes tests/compat/releases/COMMIT.json. A recording is never changed afterwards.
+// The recorders load the release's internal modules by path and name, so they fit only the release that is being made.
 
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -26,14 +27,12 @@ import { sampleMessages } from './sampleMessages.ts';
 import { packTree } from './storedTree.ts';
 
 const [release = ''] = process.argv.slice(2);
-/** 623671a has neither authorities nor pool properties. */
-const isFirstRelease = release === '623671a';
 
 const pools = ['default=10.45.0.0/24,block=29', 'six=fd00:45::/116,block=124,subnet=block'];
 const paths = ['status', 'map', 'addresses', 'members', 'pools', 'tokens', 'authorities'];
 const agentFlags = ['--leak-collection', 'off', '--low-free', '2', '--high-free', '16'];
 /** So that the databases hold a checkpoint and pinned offline blocks. */
-const newerReleaseFlags = [
+const checkpointAndPinFlags = [
   '--checkpoint-entries=20',
   '--checkpoint-interval=1s',
   '--offline-blocks=1',
@@ -149,7 +148,7 @@ async function startContainers(
   const containers: RecordedContainer[] = [];
   for (let count = 0; count < 11; count++) {
     const id = `${place.name}-${count}`;
-    const single = (isFirstRelease ? undefined : addedPoolByContainer[count]) ?? 'default';
+    const single = addedPoolByContainer[count] ?? 'default';
     const poolNames = count < 2 ? ['default', 'six'] : [single];
     const ipam = { type: 'hedgerow-ipam', pools: poolNames, runDir: place.runDir, waitMs: 30_000 };
     const config = { cniVersion: '1.0.0', name: 'pods', ipam };
@@ -197,10 +196,9 @@ async function allocateDurable(first: TestNode, second: TestNode): Promise<Recor
 }
 
 async function fetchApiResponses(agent: AgentProcess): Promise<Record<string, unknown>> {
-  const queriedPaths = isFirstRelease ? paths.slice(0, 3) : paths;
-  const answers = queriedPaths.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
+  const answers = paths.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
   const find = '/v1/durable/find';
-  const shared = isFirstRelease ? {} : { [find]: await agent.ask(find, { pools: ['shared'] }) };
+  const shared = { [find]: await agent.ask(find, { pools: ['shared'] }) };
   return { ...Object.fromEntries(await Promise.all(answers)), ...shared };
 }
 
@@ -212,7 +210,7 @@ async function startCluster(build: ReleaseBuild, home: string) {
     node.install(build);
     if (index === 0) token = await node.init(...pools, '--cluster=recorded');
     else await until(`${name} has joined`, () => node.json('join', token));
-    const agent = node.start(...agentFlags, ...(isFirstRelease ? [] : newerReleaseFlags));
+    const agent = node.start(...agentFlags, ...checkpointAndPinFlags);
     await agent.untilReady();
     nodes.push({ node, agent });
   }
@@ -227,20 +225,16 @@ async function record(): Promise<object> {
   const home = createHome(cleanup);
   const cluster = await startCluster(build, home);
   const first = cluster[0]?.node as TestNode;
-  const newerReleaseData = isFirstRelease
-    ? {}
-    : {
-        sealedAuthority: await runOperatorCommands(first, home, build),
-        direct: await recordMessages(build),
-        nameLogMessages: await recordNameLogMessages(build),
-        encrypted: await recordEncrypted(build, cleanup),
-        notes: await recordNotes(build, createHome(cleanup)),
-      };
-  const durable = isFirstRelease
-    ? undefined
-    : await allocateDurable(first, cluster[1]?.node as TestNode);
+  const extras = {
+    sealedAuthority: await runOperatorCommands(first, home, build),
+    direct: await recordMessages(build),
+    nameLogMessages: await recordNameLogMessages(build),
+    encrypted: await recordEncrypted(build, cleanup),
+    notes: await recordNotes(build, createHome(cleanup)),
+  };
+  const durable = await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
-  for (const { agent } of isFirstRelease ? [] : cluster)
+  for (const { agent } of cluster)
     await until('there are a checkpoint and pinned blocks', async () => {
       const { checkpoint, offline } = await agent.ask<Status>('/v1/status');
       return !!checkpoint?.id && !!offline?.pinned?.length;
@@ -269,7 +263,7 @@ async function record(): Promise<object> {
     bootId,
     token,
     config,
-    ...newerReleaseData,
+    ...extras,
     durable,
     nodes,
   };

@@ -36,15 +36,15 @@ const samples = {
 /** Writes the samples, the files among them into the empty directory `folder`. */
 export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promise<RecordedNotes> {
   const load = (path: string) => import(join(tree, 'packages/node-agent/dist', path));
-  const { openNotes } = await load('library/replicas/notes.js');
+  const { openReplicaNotes } = await load('library/replicas/notes.js');
   const { writeArchives } = await load('agent/setup/archivedNames.js');
-  const { writeClosedBridges } = await load('host/network/firewall/closedBridges.js');
+  const { writeBridgeRestrictions } = await load('host/network/firewall/closedBridges.js');
   const { storeClones } = await load('store/clones.js');
   const { writeRoster } = await load('integrations/nodeLifecycle/rosterStore.js');
 
-  openNotes(folder).value.update(samples.replicas);
+  openReplicaNotes(folder).value.update(samples.replicas);
   writeArchives(folder, samples.archives);
-  writeClosedBridges(folder, samples.closedBridges);
+  writeBridgeRestrictions(folder, samples.closedBridges);
 
   const rows = {};
   storeClones({ putNotes: (notes: object) => Object.assign(rows, notes) }, samples.clones);
@@ -54,8 +54,7 @@ export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promi
     ok: true,
     value: Object.assign(secret, body),
   });
-  // Older releases call the client's method `ask`.
-  await writeRoster({ namespace: 'hedgerow', request, ask: request }, { secret }, samples.roster);
+  await writeRoster({ namespace: 'hedgerow', request }, { secret }, samples.roster);
 
   return { samples, files: packTree(folder), rows, rosterSecret: secret };
 }
