@@ -1,6 +1,6 @@
 // Records what a release stores: `node tests/compat/record.ts COMMIT`, as root, once for each release. It builds that commit, runs three of its
-// agents on loopback and two in network namespaces, and writes tests/compat/releases/COMMIT.json. A recording is never changed afterwards.
-// The recorders load the release's internal modules by path and name, so they fit only the release that is being made.
+// agents and two peers of `openRanges` on loopback and two agents in network namespaces, and writes tests/compat/releases/COMMIT.json.
+// A recording is never changed afterwards. The recorders load the release's internal modules by path and name, so they fit only the release that is being made.
 
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -23,7 +23,9 @@ import {
   recordingsDir,
 } from './recording.ts';
 import { recordNotes } from './recordNotes.ts';
-import { sampleMessages } from './sampleMessages.ts';
+import { recordRanges } from './recordRanges.ts';
+import { recordReplies } from './recordReplies.ts';
+import { cordoned, sampleMessages } from './sampleMessages.ts';
 import { packTree } from './storedTree.ts';
 
 const [release = ''] = process.argv.slice(2);
@@ -66,6 +68,7 @@ const settings: Readonly<Record<string, unknown>> = {
   dns: 'on',
   'leak-collection': 'off',
   'probe-addresses': 'on',
+  'container-node': 'on',
   http: '127.0.0.1:4801',
   ui: '127.0.0.1:4802',
   'low-free': 5,
@@ -117,7 +120,8 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
     if (!read.ok) throw new Error(`Correct sampleMessages.ts: ${read.error.message}`);
     encoded.push(Buffer.from(bytes).toString('base64'));
   }
-  return { version: Number(protocols.directProtocol('').split('/').at(-1)), messages: encoded };
+  const version = Number(protocols.directProtocol('').split('/').at(-1));
+  return { version, messages: encoded, cordoned };
 }
 
 /** The longest message of each type that the release's replicas send in a few simulated runs, with and without a conditional release. */
@@ -231,6 +235,8 @@ async function record(): Promise<object> {
     nameLogMessages: await recordNameLogMessages(build),
     encrypted: await recordEncrypted(build, cleanup),
     notes: await recordNotes(build, createHome(cleanup)),
+    replies: await recordReplies(build),
+    rangePeers: await recordRanges(build, cleanup),
   };
   const durable = await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));

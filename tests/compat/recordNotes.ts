@@ -28,9 +28,44 @@ const samples = {
   clones: { disowned: [], isUnconfirmed: true },
   roster: {
     network: `sha256:${'ab'.repeat(32)}`,
-    bindings: [{ member, name: 'alder', uid: 'uid', machineId: 'machine', generation: 2 }],
+    bindings: [
+      {
+        member,
+        name: 'alder',
+        uid: 'uid',
+        machineId: 'machine',
+        address: '192.0.2.7',
+        generation: 2,
+      },
+    ],
+    unstarted: { [member]: ['other-uid'] },
     remainder: 'birch',
   },
+  timers: { gone: { [member.slice(-10)]: 90 }, forgotten: { [member.slice(-10)]: 30 } },
+  installedRoutes: 'vxlan',
+  latestToken: {
+    dial: [`/ip4/192.0.2.8/tcp/4710/p2p/${member}`],
+    named: [member],
+    madeAtMs: 1000,
+    expiresAtMs: 2000,
+  },
+  serviceCopies: [
+    {
+      name: 'db',
+      project: 'shop',
+      copies: [
+        {
+          member,
+          container: 'shop-db-1',
+          runtime: 'podman',
+          id: 'ab'.repeat(32),
+          state: 'stopped',
+          bootingSince: 1000,
+        },
+      ],
+      chosen: member,
+    },
+  ],
 };
 
 /** Writes the samples, the files among them into the empty directory `folder`. */
@@ -40,21 +75,37 @@ export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promi
   const { writeArchives } = await load('agent/setup/archivedNames.js');
   const { writeBridgeRestrictions } = await load('host/network/firewall/closedBridges.js');
   const { storeClones } = await load('store/clones.js');
-  const { writeRoster } = await load('integrations/nodeLifecycle/rosterStore.js');
+  const { writeCopies } = await load('host/dns/copiesFile.js');
+  const { installedRoutesVariable, saveRecordedRoutes } = await load(
+    'cli/config/installedRoutes.js',
+  );
+  const { storeContacts } = await load('agent/runtime/latestToken.js');
+  const { openTimers, writeRoster } = await load('integrations/nodeLifecycle/rosterStore.js');
 
   openReplicaNotes(folder).value.update(samples.replicas);
   writeArchives(folder, samples.archives);
   writeBridgeRestrictions(folder, samples.closedBridges);
+  writeCopies(folder, samples.serviceCopies);
+  saveRecordedRoutes(folder, { [installedRoutesVariable]: samples.installedRoutes });
 
   const rows = {};
-  storeClones({ putNotes: (notes: object) => Object.assign(rows, notes) }, samples.clones);
+  const store = {
+    note: () => ({ ok: true, value: undefined }),
+    putNotes: (notes: object) => Object.assign(rows, notes),
+  };
+  storeClones(store, samples.clones);
+  storeContacts(store, samples.latestToken);
 
-  const secret = { metadata: { name: 'roster' } };
-  const request = (_method: string, _path: string, body: object) => ({
+  const secret = { metadata: { name: 'roster', uid: 'secret-uid' } };
+  const request = (_method: string, _path: string, body?: object) => ({
     ok: true,
     value: Object.assign(secret, body),
   });
-  await writeRoster({ namespace: 'hedgerow', request }, { secret }, samples.roster);
+  const client = { namespace: 'hedgerow', request };
+  await writeRoster(client, { secret }, samples.roster);
+  const timers = openTimers(client, secret.metadata.name);
+  await timers.read();
+  await timers.write(samples.timers);
 
   return { samples, files: packTree(folder), rows, rosterSecret: secret };
 }

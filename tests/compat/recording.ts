@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { uptime } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { RangeAllocation } from '@hedgerow/node-agent';
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 import { type StoredTree, unpackTree } from './storedTree.ts';
@@ -43,6 +44,23 @@ export interface RecordedNotes {
   readonly rosterSecret: object;
 }
 
+/** A member's replies outside the direct protocol, in base64, each with what it says. */
+export interface RecordedReplies {
+  readonly member: string;
+  readonly names: { readonly sample: object; readonly reply: string };
+  readonly health: { readonly sample: object; readonly reply: string };
+}
+
+/** A peer of `openRanges`, in a cluster of its own. */
+export interface RecordedPeer {
+  readonly name: string;
+  readonly listen: string;
+  /** The prefixes of its ranges, oldest first. */
+  readonly own: readonly string[];
+  readonly allocations: readonly RangeAllocation[];
+  readonly state: StoredTree;
+}
+
 /** One release. Its keys and tokens protect nothing: the cluster existed only while it was recorded. */
 export interface Recording {
   readonly release: string;
@@ -58,13 +76,22 @@ export interface Recording {
   /** The durable addresses that the second node exported. Missing before 0.3.0. */
   readonly durable?: readonly object[] | undefined;
   /** Encoded messages of each type, in base64. Missing in 623671a, whose protocol no later release speaks. */
-  readonly direct?: { readonly version: number; readonly messages: readonly string[] };
+  readonly direct?: {
+    readonly version: number;
+    readonly messages: readonly string[];
+    /** The members that its drain orders cordon. Missing before 0.6.0. */
+    readonly cordoned?: readonly string[];
+  };
   /** One encoded message of each type of the name log, in base64. Missing before 0e8b7175. */
   readonly nameLogMessages?: readonly string[];
   /** Missing before 0.5.0. */
   readonly encrypted?: EncryptedNode;
   /** Missing before 0.5.0. */
   readonly notes?: RecordedNotes;
+  /** Missing before 0.6.0. */
+  readonly replies?: RecordedReplies;
+  /** Missing before 0.6.0. */
+  readonly rangePeers?: readonly RecordedPeer[];
 }
 
 /** Where recordings are. */
@@ -123,6 +150,16 @@ export async function holdRecordedAddresses(cleanup: Cleanup): Promise<void> {
     });
   await until(`port ${lockPort} is free`, listen, 220_000);
   cleanup.add('recorded addresses', () => new Promise((resolve) => lock.close(resolve)));
+}
+
+/** The parts of an agent that `queryHealth` uses, where `member` owns every address and sends this reply (base64). */
+export function partsWithHealthReply(member: string, reply: string): object {
+  const view = { pools: ['default'], lookup: () => ({ owner: member }) };
+  return {
+    env: { replica: { members: new Set([member]), view } },
+    shell: { state: { member: 'self' } },
+    transport: { queryHealth: async () => new Uint8Array(Buffer.from(reply, 'base64')) },
+  };
 }
 
 /** The addresses of a container, without prefix lengths. */

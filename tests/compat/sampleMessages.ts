@@ -11,6 +11,9 @@ const stuck = { member, epoch: 2, store: 'store', signature };
 const census = { owners: [member], stuck: [stuck] };
 const disowned = [{ member, start: bootNonce, signature: 'ef'.repeat(64) }];
 
+/** The members that the drain orders below cordon, by naming them twice. */
+export const cordoned: readonly string[] = [member];
+
 /** Plain data: the release that is recorded checks them. */
 export const sampleMessages: readonly object[] = [
   {
@@ -79,6 +82,11 @@ export const sampleMessages: readonly object[] = [
   {
     type: 'drains',
     order: { sequence: 1, draining: [member], deleted: [], by: member, signature },
+    leftMs: 1,
+  },
+  {
+    type: 'drains',
+    order: { sequence: 2, draining: [member, member], deleted: [], by: member, signature },
     leftMs: 1,
   },
   { type: 'cooldowns', blocks: [{ ...piece, leftMs: 1 }] },

@@ -10,18 +10,25 @@ import {
   createAgent,
   joinCluster,
   type MemberReport,
+  openRanges,
   type Status,
 } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { cordonedMembers } from '../../packages/core/src/entries/drainOrder.ts';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { VerifiedVoteCache } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
+import { loadContacts } from '../../packages/node-agent/src/agent/runtime/latestToken.ts';
 import {
   openReplicatedSet,
   storedGenesis,
 } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { readArchives } from '../../packages/node-agent/src/agent/setup/archivedNames.ts';
+import { queryHealth } from '../../packages/node-agent/src/agent/status/nodeHealth.ts';
+import { NameExchange } from '../../packages/node-agent/src/agent/tasks/dnsExchange.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
+import { recordedRoutes } from '../../packages/node-agent/src/cli/config/installedRoutes.ts';
 import { silentLog } from '../../packages/node-agent/src/contract/log.ts';
+import { readCopies } from '../../packages/node-agent/src/host/dns/copiesFile.ts';
 import { readBridgeRestrictions } from '../../packages/node-agent/src/host/network/index.ts';
 import {
   loadAuthorityKey,
@@ -29,7 +36,10 @@ import {
   tunnelKeyOf,
   verify,
 } from '../../packages/node-agent/src/identity/keys/index.ts';
-import { readRoster } from '../../packages/node-agent/src/integrations/nodeLifecycle/rosterStore.ts';
+import {
+  openTimers,
+  readRoster,
+} from '../../packages/node-agent/src/integrations/nodeLifecycle/rosterStore.ts';
 import { openReplicaNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
 import { loadClones } from '../../packages/node-agent/src/store/clones.ts';
 import { databasePath, openState } from '../../packages/node-agent/src/store/index.ts';
@@ -41,6 +51,7 @@ import { until } from '../support/until.ts';
 import {
   addressesOf,
   holdRecordedAddresses,
+  partsWithHealthReply,
   type RecordedNode,
   type Recording,
   recordedReleases,
@@ -130,6 +141,37 @@ it.each(openable)('the peer messages of $release round-trip byte for byte', ({ d
   }
 });
 
+for (const { release, direct, replies } of recordings) {
+  if (direct?.cordoned !== undefined)
+    it(`the drain orders of ${release} cordon the same members`, () => {
+      const spoken = directProtocolVersions.find(({ version }) => version === direct.version);
+      const cordoned = direct.messages.flatMap((text) => {
+        const read = spoken?.decode(new Uint8Array(Buffer.from(text, 'base64')));
+        return read?.ok && read.value.type === 'drains' ? cordonedMembers(read.value.order) : [];
+      });
+      expect(cordoned).toEqual(direct.cordoned);
+    });
+
+  if (replies !== undefined)
+    it(`this build reads every field of the replies of ${release} about names and health`, async () => {
+      const { member, names, health } = replies;
+      const exchange = new NameExchange({
+        self: 'self',
+        claims: () => [],
+        copies: () => [],
+        onChange: () => undefined,
+        ownerOf: () => member,
+        query: async () => Buffer.from(names.reply, 'base64'),
+      });
+      exchange.setMembers([member], () => new Map());
+      await exchange.refresh(member);
+      exchange.stop();
+      expect(exchange.byMember().get(member)).toMatchObject(names.sample);
+      const parts = partsWithHealthReply(member, health.reply);
+      expect(await queryHealth(parts as never, member)).toMatchObject(health.sample);
+    });
+}
+
 it.each(recordings.filter(({ nameLogMessages }) => nameLogMessages))(
   'this build reads every field of the name log messages of $release',
   ({ nameLogMessages = [] }) => {
@@ -162,7 +204,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
     },
   );
 
-  const { encrypted, notes } = recording;
+  const { encrypted, notes, rangePeers } = recording;
   if (encrypted !== undefined)
     it('keeps the rows, the feature level and the tunnel keys of a node that encrypts', () => {
       const [untouched, stateDir] = [createHome(cleanup), createHome(cleanup)];
@@ -195,13 +237,50 @@ describe.each(openable)('the stored state of release $release', (recording) => {
         request: async <T>() => ok(notes.rosterSecret as T),
         watch: vi.fn(),
       };
+      const store = { note: (name: string) => ok(notes.rows[name]) };
+      const { roster, isOfThisCluster } = must(await readRoster(client, 'roster'));
+      expect(isOfThisCluster).toBe(true);
       expect({
         replicas: must(openReplicaNotes(folder)).value,
         archives: must(readArchives(folder)),
         closedBridges: readBridgeRestrictions(folder),
-        clones: must(loadClones({ note: (name) => ok(notes.rows[name]) })),
-        roster: must(await readRoster(client, 'roster')).roster,
+        clones: must(loadClones(store)),
+        roster,
+        timers: must(await openTimers(client, 'roster').read()),
+        installedRoutes: recordedRoutes(folder, {}),
+        latestToken: loadContacts(store as never),
+        serviceCopies: readCopies(folder),
       }).toMatchObject(notes.samples);
+    });
+
+  if (rangePeers !== undefined)
+    it('keeps the ranges, allocations and cursors of its peers', { timeout: 400_000 }, async ({
+      onTestFinished,
+    }) => {
+      const own = createCleanup();
+      onTestFinished(() => own.run());
+      await holdRecordedAddresses(own);
+      const allRanges = rangePeers.flatMap((each) => each.own).sort();
+      // They start together, because each confirms the other's moved state directory.
+      const checks = rangePeers.map(async ({ name, listen, state, ...recorded }) => {
+        const stateDir = createHome(cleanup);
+        unpackTree(state, stateDir);
+        // `adopt` accepts the id of whichever machine runs the test.
+        const peer = must(await openRanges({ stateDir, name, listen: [listen], adopt: true }));
+        own.add(name, () => peer.close());
+        expect(must(peer.own()).map(({ cidr }) => cidr)).toEqual(recorded.own);
+        expect(
+          must(peer.list())
+            .map(({ cidr }) => cidr)
+            .sort(),
+        ).toEqual(allRanges);
+        expect(must(peer.allocations())).toEqual(expect.arrayContaining([...recorded.allocations]));
+        // Without its cursor, the peer would reuse the released address, which precedes the last one.
+        const last = recorded.allocations.findLast(({ pool }) => pool === 'pods')?.address ?? '';
+        const [next] = must(await peer.allocate('new', { pools: ['pods'] }));
+        expect(next?.address).toBe(last.replace(/\d+$/, (host) => String(Number(host) + 1)));
+      });
+      await Promise.all(checks);
     });
 
   const { offline } = recording.nodes[1].answers['/v1/status'] as Status;
