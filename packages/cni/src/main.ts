@@ -1,6 +1,6 @@
 /** One call of the plugin: reads the request, runs its verb, prints one answer, gives the exit status. */
 import { ok } from '@hedgerow/core';
-import { errorAnswer, versionAnswer } from './contract/answer.ts';
+import { buildErrorAnswer, buildVersionAnswer } from './contract/answer.ts';
 import { chainedResult } from './contract/chain.ts';
 import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';
 import { type JsonObject, readText } from './contract/fields.ts';
@@ -63,7 +63,7 @@ export function main(port: Port): number {
 }
 
 function fail(port: Port, version: CniVersion, error: CniError): number {
-  port.answer(`${JSON.stringify(errorAnswer(version, error))}\n`);
+  port.answer(`${JSON.stringify(buildErrorAnswer(version, error))}\n`);
   port.log(`hedgerow-ipam: ${error.msg}: ${error.details}`);
   return 1;
 }
@@ -82,9 +82,9 @@ function runVerb(port: Port, call: CallState): CniResult<JsonObject | undefined>
   const config = readConfig(port, command === 'VERSION');
   if (!config.ok) return config;
   if (command === 'VERSION') return answerVersion(config.value);
-  const checked = readVersion(config.value, command);
-  if (!checked.ok) return checked;
-  const version = checked.value;
+  const versionResult = readVersion(config.value, command);
+  if (!versionResult.ok) return versionResult;
+  const version = versionResult.value;
   call.version = version;
   const verb = verbs.get(command);
   if (verb === undefined) {
@@ -111,7 +111,7 @@ function runVerb(port: Port, call: CallState): CniResult<JsonObject | undefined>
 /** Answers VERSION. The CNI specification treats a configuration without a version as CNI 0.1.0. */
 function answerVersion({ cniVersion }: JsonObject): CniResult<JsonObject> {
   const requested = readText(cniVersion, 'cniVersion');
-  return requested.ok ? ok(versionAnswer(requested.value ?? '0.1.0')) : requested;
+  return requested.ok ? ok(buildVersionAnswer(requested.value ?? '0.1.0')) : requested;
 }
 
 /** The request's CNI version. DEL prints no result and accepts any, so that cleanup after a refused ADD succeeds. */

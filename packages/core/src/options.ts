@@ -19,7 +19,7 @@ export type OptionKind =
   | 'a function'
   | 'any value';
 
-const isOfKind: Readonly<Record<OptionKind, (value: unknown) => boolean>> = {
+const typeCheckByKind: Readonly<Record<OptionKind, (value: unknown) => boolean>> = {
   'a text': isText,
   'a number': (value) => typeof value === 'number' && !Number.isNaN(value),
   'true or false': (value) => typeof value === 'boolean',
@@ -53,7 +53,7 @@ export function checkOptions<T extends object>(
   for (const [name, kindSpec] of Object.entries<string>(expected)) {
     const value: unknown = options[name as keyof T];
     const kind = kindSpec.replace('?', '') as OptionKind;
-    if (isOfKind[kind](value) || (value === undefined && kind !== kindSpec)) continue;
+    if (typeCheckByKind[kind](value) || (value === undefined && kind !== kindSpec)) continue;
     return refuse('bad-option', wrongTypeMessage(name, kind, value));
   }
   return ok(options);

@@ -3,14 +3,14 @@
 const minLengthToMutate = 16;
 
 /** Returns the list with `item` appended. Do not use the old list afterwards: a long one is changed in place. */
-export function appended<T>(list: readonly T[], item: T): readonly T[] {
+export function appendItem<T>(list: readonly T[], item: T): readonly T[] {
   if (list.length < minLengthToMutate) return list.concat([item]);
   (list as T[]).push(item);
   return list;
 }
 
-/** Like `appended`, but inserts `item` at index `at`. */
-export function inserted<T>(list: readonly T[], at: number, item: T): readonly T[] {
+/** Like `appendItem`, but inserts `item` at index `at`. */
+export function insertItem<T>(list: readonly T[], at: number, item: T): readonly T[] {
   if (list.length < minLengthToMutate) return list.toSpliced(at, 0, item);
   (list as T[]).splice(at, 0, item);
   return list;

@@ -49,7 +49,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'handleRequest.ts',
-        'record: order === 0 ? record : { ...record, promised: ballot },',
+        "record: ballotComparison === 0 ? record : { ...record, promised: ballot },",
         'record,',
       ],
     ],
@@ -60,8 +60,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'justification.ts',
-        'const from = verifyBasis(rules, { owner, set }, ballot, digest, basis);',
-        "const from = verifyBasis(rules, { owner, set }, ballot, digest, basis) ?? { counter: 0, proposer: '', bootNonce: '' };",
+        "const basisBallot = verifyBasis(rules, { owner, set }, ballot, digest, basis);",
+        "const basisBallot = verifyBasis(rules, { owner, set }, ballot, digest, basis) ?? { counter: 0, proposer: '', bootNonce: '' };",
       ],
     ],
     model: {

@@ -1,7 +1,7 @@
 // A forgotten node whose containers answer the heir's probes, as the main mix stages it.
 import {
   forgetRunningNode,
-  probedBlocksStayHeld,
+  probedBlocksChecker,
   shortHoldDownMs,
 } from '../../../packages/node-agent/src/testing/probes.ts';
 import { setupFailed } from './grantHelpers.ts';
@@ -19,7 +19,7 @@ export function probeAnswered({ simulate, action }: Simulator): string | undefin
       faultEvents: [forgetRunningNode],
       untilMs: 6 * minute,
       checkers: () => [
-        probedBlocksStayHeld(),
+        probedBlocksChecker(),
         {
           invariant: 'answers',
           says: 'counts the answers to probes',

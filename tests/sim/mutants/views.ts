@@ -15,7 +15,7 @@ export const views: readonly Mutant[] = [
     'anyVersion',
     'a record is valid regardless of its version',
     lineageFile,
-    '  if (record.version !== highest + 1) return false;',
+    "  if (record.version !== highestVersion + 1) return false;",
     '',
   ),
   mutant(
@@ -41,16 +41,16 @@ export const views: readonly Mutant[] = [
       'signedTooSoon',
       'a member signs that it has given way while its containers live',
       'cluster/blocks/resolutions.ts',
-      'if (held.length > 0) return yieldPieces(turn, held);',
-      'if (held.length > 0) yieldPieces(turn, held);',
+      "if (lostHeldPieces.length > 0) return yieldPieces(turn, lostHeldPieces);",
+      "if (lostHeldPieces.length > 0) yieldPieces(turn, lostHeldPieces);",
     ),
   ),
   mutant(
     'openGate',
     'signatures of entries are not checked',
     'replica/plainReplica.ts',
-    'const result = shape.ok ? checkClusterAndSignature(entry, { network, verify }) : shape;',
-    'const result = shape.ok ? checkClusterAndSignature(entry, { network, verify: () => true }) : shape;',
+    "const result = shapeCheck.ok ? checkClusterAndSignature(entry, { network, verify }) : shapeCheck;",
+    "const result = shapeCheck.ok ? checkClusterAndSignature(entry, { network, verify: () => true }) : shapeCheck;",
   ),
   mutant(
     'anyName',
@@ -63,7 +63,7 @@ export const views: readonly Mutant[] = [
     'logWithHoles',
     "a log position is accepted although the publisher's earlier ones are missing",
     'replica/log.ts',
-    "    if (place.clock > run.length) return 'gap';",
+    "    if (place.clock > publisherLog.length) return 'gap';",
     '',
   ),
   mutant(

@@ -38,7 +38,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/heir.ts',
-        search: 'if (overrides.length < missing.length) return startRound(census, []);',
+        search: "if (overrides.length < unrestoredRegisters.length) return startRound(census, []);",
         replace: '',
       },
     ],
@@ -108,7 +108,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/contradiction.ts',
-        search: 'if (lost === undefined) continue;',
+        search: "if (unreportedPiece === undefined) continue;",
         replace: 'continue;',
       },
     ],

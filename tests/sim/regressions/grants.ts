@@ -291,7 +291,7 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'ownership/view.ts',
-        search: "if (conflicts && !successor.isOverruled) return 'disputed';",
+        search: "if (hasConflict && !successor.isOverruled) return 'disputed';",
         replace: '',
       },
     ],

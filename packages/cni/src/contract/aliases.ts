@@ -5,8 +5,8 @@ import { isObject, type JsonObject } from './fields.ts';
 /** Returns the aliases on this network. It skips malformed ones, because a name must not keep a container from starting. */
 export function readAliases({ name, runtimeConfig }: JsonObject): Pick<AttachContext, 'aliases'> {
   const byNetwork = isObject(runtimeConfig) ? runtimeConfig['aliases'] : undefined;
-  const listed = isObject(byNetwork) ? byNetwork[String(name)] : undefined;
-  if (!Array.isArray(listed)) return {};
-  const aliases = listed.filter((each) => typeof each === 'string' && /^[\w.-]{1,253}$/.test(each));
+  const rawAliases = isObject(byNetwork) ? byNetwork[String(name)] : undefined;
+  if (!Array.isArray(rawAliases)) return {};
+  const aliases = rawAliases.filter((each) => typeof each === 'string' && /^[\w.-]{1,253}$/.test(each));
   return aliases.length === 0 ? {} : { aliases };
 }

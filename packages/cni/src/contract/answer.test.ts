@@ -1,7 +1,7 @@
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import { describe, expect, test } from 'vitest';
-import { type AllocatedAddress, buildAddResult, listAddresses, versionAnswer } from './answer.ts';
+import { type AllocatedAddress, buildAddResult, listAddresses, buildVersionAnswer } from './answer.ts';
 import type { IpamConfig } from './ipam.ts';
 import { supportedVersions } from './versions.ts';
 
@@ -71,7 +71,7 @@ describe('the result of ADD', () => {
 });
 
 test('the result of VERSION echoes the requested version, even an unsupported one', () => {
-  expect(versionAnswer('0.1.0')).toEqual({ cniVersion: '0.1.0', supportedVersions });
+  expect(buildVersionAnswer('0.1.0')).toEqual({ cniVersion: '0.1.0', supportedVersions });
 });
 
 test('listAddresses joins addresses with commas, and returns "nothing" for none', () => {

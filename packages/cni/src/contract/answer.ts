@@ -58,7 +58,7 @@ function formatRoute(version: CniVersion, { fields }: Route): JsonObject {
 }
 
 /** The result of VERSION: echoes the version that was asked. */
-export function versionAnswer(requestedVersion: string): JsonObject {
+export function buildVersionAnswer(requestedVersion: string): JsonObject {
   return { cniVersion: requestedVersion, supportedVersions };
 }
 
@@ -71,7 +71,7 @@ const codesWithAgentDetails: readonly number[] = [
   errorCode.limited,
 ];
 
-export function errorAnswer(version: CniVersion, { code, msg, details }: CniError): JsonObject {
+export function buildErrorAnswer(version: CniVersion, { code, msg, details }: CniError): JsonObject {
   const shortDetails = codesWithAgentDetails.includes(code)
     ? shorten(details, maxDetailsLength)
     : details;

@@ -57,7 +57,7 @@ function parsePod(text: string): string | undefined {
  * Returns the display name of a Nomad allocation, `namespace/job/group@region`. That is not a sticky name, because all
  * instances of a task group share it.
  */
-function nomadDisplayName(text: string): ContainerNames {
+function readNomadNames(text: string): ContainerNames {
   if (!text.includes('NOMAD_NAMESPACE=')) return {};
   // Some of these values may be missing, because Nomad omits a job or group whose name has a semicolon.
   const [region, ...names] = ['REGION', 'NAMESPACE', 'JOB_ID', 'GROUP_NAME'].map(
@@ -75,19 +75,19 @@ type ContainerNames = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
  */
 export function readContainerNames(port: Port, config: JsonObject): CniResult<ContainerNames> {
   const ipam = readObject(config.ipam, 'ipam');
-  const configured = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
-  if (!configured.ok) return configured;
+  const configuredName = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
+  if (!configuredName.ok) return configuredName;
   const pod = readPodName(port.env('CNI_ARGS') ?? '');
   // The sticky name includes the interface, because a container may have several interfaces on one network.
-  const name = configured.value ?? (pod && stickyNameOf(pod));
+  const name = configuredName.value ?? (pod && stickyNameOf(pod));
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
-  const vm = pod !== undefined && isVmLauncher(pod) ? { isVm: true } : {};
-  if (configured.value === undefined) {
-    if (pod === undefined) return ok(nomadDisplayName(port.env('CNI_ARGS') ?? ''));
-    return ok(name === undefined ? { pod } : { pod, stickyName, ...vm });
+  const isVmField = pod !== undefined && isVmLauncher(pod) ? { isVm: true } : {};
+  if (configuredName.value === undefined) {
+    if (pod === undefined) return ok(readNomadNames(port.env('CNI_ARGS') ?? ''));
+    return ok(name === undefined ? { pod } : { pod, stickyName, ...isVmField });
   }
-  if (/^[\w.:/-]{1,253}$/.test(configured.value)) {
-    return ok({ pod: pod ?? configured.value, stickyName, ...vm });
+  if (/^[\w.:/-]{1,253}$/.test(configuredName.value)) {
+    return ok({ pod: pod ?? configuredName.value, stickyName, ...isVmField });
   }
   const details = 'write up to 253 letters, digits, "_", ".", ":", "/" and "-"';
   return cniError('config', 'ipam.stickyName is not valid', details);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { errorAnswer } from './answer.ts';
+import { buildErrorAnswer } from './answer.ts';
 import { cniError, errorCode } from './errors.ts';
 
 test('cniError builds an error with the numeric code, the message and the details', () => {
@@ -20,7 +20,7 @@ test("the plugin's own error codes are unique, and above the range that the CNI 
 
 test('an error result has only the requested CNI version and the fields of the error', () => {
   const { error } = cniError('held', 'c1:eth0 already has 10.0.0.4', 'DEL first');
-  expect(errorAnswer('0.4.0', error)).toEqual({
+  expect(buildErrorAnswer('0.4.0', error)).toEqual({
     cniVersion: '0.4.0',
     code: 105,
     msg: 'c1:eth0 already has 10.0.0.4',

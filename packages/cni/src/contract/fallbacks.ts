@@ -93,11 +93,11 @@ export function checkFallbacks(
   ipam: IpamConfig,
 ): CniResult<undefined> {
   if (ipam.fallbackPools === undefined) return ok(undefined);
-  const known = allPoolNames(config, ipam.pools);
-  const unused = [...ipam.fallbackPools.keys()].find((name) => !known.includes(name));
-  if (unused !== undefined) {
-    const details = `name a pool of this network (${known.join(', ')}), and list all its fallbacks in order`;
-    return cniError('config', `ipam.fallbackPools.${unused} would never be used`, details);
+  const knownPoolNames = allPoolNames(config, ipam.pools);
+  const unknownPoolName = [...ipam.fallbackPools.keys()].find((name) => !knownPoolNames.includes(name));
+  if (unknownPoolName !== undefined) {
+    const details = `name a pool of this network (${knownPoolNames.join(', ')}), and list all its fallbacks in order`;
+    return cniError('config', `ipam.fallbackPools.${unknownPoolName} would never be used`, details);
   }
   for (const chain of chains) {
     for (const pool of chain.slice(1)) {
@@ -171,9 +171,9 @@ function routersOf(
 ): readonly (Address | undefined)[] {
   const links = ipam.subnets?.filter(({ prefix }) => overlaps(prefix, pool.prefix)) ?? [];
   if (links.length > 0) return links.map(({ gateway }) => gateway);
-  const configured = gatewayForPool(pool, chain, ipam);
-  if (typeof configured === 'object' && configured.family === pool.prefix.family)
-    return [configured];
-  if (configured === 'none' || pool.gateway === 'none') return [undefined];
+  const configuredGateway = gatewayForPool(pool, chain, ipam);
+  if (typeof configuredGateway === 'object' && configuredGateway.family === pool.prefix.family)
+    return [configuredGateway];
+  if (configuredGateway === 'none' || pool.gateway === 'none') return [undefined];
   return [gatewayOf(pool, { ...pool.prefix, length: pool.blockLength })];
 }

@@ -62,14 +62,14 @@ export interface IpamConfig {
  * a subnet that host-local still uses.
  */
 export function readCheckedIpam(port: Port, config: JsonObject): CniResult<IpamConfig> {
-  const routed = normalizeRouting(config, port.env('CNI_IFNAME') ?? '');
-  if (!routed.ok) return routed;
-  const keys = checkIpamKeys(routed.value);
-  if (!keys.ok) return keys;
-  const ipam = readIpam(port, routed.value);
+  const normalizedConfig = normalizeRouting(config, port.env('CNI_IFNAME') ?? '');
+  if (!normalizedConfig.ok) return normalizedConfig;
+  const keysCheck = checkIpamKeys(normalizedConfig.value);
+  if (!keysCheck.ok) return keysCheck;
+  const ipam = readIpam(port, normalizedConfig.value);
   if (!ipam.ok || ipam.value.rangeSets === undefined) return ipam;
-  const leases = checkOldLeases(port.files, config, ipam.value.rangeSets);
-  return leases.ok ? ipam : leases;
+  const oldLeasesCheck = checkOldLeases(port.files, config, ipam.value.rangeSets);
+  return oldLeasesCheck.ok ? ipam : oldLeasesCheck;
 }
 
 /** All keys of `ipam` that ADD needs. */
@@ -120,8 +120,8 @@ function readAddressSettings(
     return badField('ipam.previousAddress', 'true or false');
   const subnets = readSubnetLinks(ipam.subnets, 'ipam.subnets', 'subnet');
   if (!subnets.ok) return subnets;
-  const statics = readSubnetLinks(ipam.staticAddresses, 'ipam.staticAddresses', 'address');
-  if (!statics.ok) return statics;
+  const staticLinks = readSubnetLinks(ipam.staticAddresses, 'ipam.staticAddresses', 'address');
+  if (!staticLinks.ok) return staticLinks;
   const fallbacks = readObject(ipam.fallbackPools, 'ipam.fallbackPools');
   if (!fallbacks.ok) return fallbacks;
   const fallbackPools = new Map<string, readonly string[]>();
@@ -133,7 +133,7 @@ function readAddressSettings(
   return ok({
     previousAddress: previousAddress || undefined,
     subnets: subnets.value,
-    staticAddresses: statics.value,
+    staticAddresses: staticLinks.value,
     fallbackPools: fallbackPools.size > 0 ? fallbackPools : undefined,
   });
 }
@@ -211,8 +211,8 @@ function readRequestedIps(port: Port, config: JsonObject): CniResult<readonly st
 
 /** Returns the addresses that `IP=` requests in `CNI_ARGS`, or undefined if `CNI_ARGS` is malformed. */
 function parseRequestedIps(text: string): readonly string[] | undefined {
-  const found = readCniArgs(text)?.flatMap(({ key, value }) =>
+  const requestedIps = readCniArgs(text)?.flatMap(({ key, value }) =>
     key === 'IP' ? value.split(',') : [],
   );
-  return found?.filter((address) => address !== '');
+  return requestedIps?.filter((address) => address !== '');
 }

@@ -38,8 +38,8 @@ interface NamespaceRule {
 
 /** True if the configuration lets different containers of the network use different pools. */
 export function hasPerPodPools({ ipam }: JsonObject): boolean {
-  const keys = readObject(ipam, 'ipam');
-  return keys.ok && (keys.value.poolsByNamespace ?? keys.value.allowedPools) !== undefined;
+  const ipamObject = readObject(ipam, 'ipam');
+  return ipamObject.ok && (ipamObject.value.poolsByNamespace ?? ipamObject.value.allowedPools) !== undefined;
 }
 
 /** Each pool list of `ipam.poolsByNamespace`, followed by `defaultPools`, the value of `ipam.pools`. */
@@ -59,8 +59,8 @@ export function allPoolNames(
 ): readonly string[] {
   const choices = allPoolChoices(config, defaultPools);
   const allowed = readStringList(isObject(config.ipam) ? config.ipam.allowedPools : undefined, '');
-  const named = choices.ok ? choices.value.flatMap(({ pools }) => pools) : defaultPools;
-  return [...new Set([...named, ...((allowed.ok && allowed.value) || [])])];
+  const chosenPoolNames = choices.ok ? choices.value.flatMap(({ pools }) => pools) : defaultPools;
+  return [...new Set([...chosenPoolNames, ...((allowed.ok && allowed.value) || [])])];
 }
 
 /** Selects this container's pools. Refuses an annotation that names a pool outside `ipam.allowedPools`. */
@@ -105,12 +105,12 @@ function chooseAnnotatedPools(
   const ipam = readObject(config.ipam, 'ipam');
   const allowed = ipam.ok ? readStringList(ipam.value.allowedPools, 'ipam.allowedPools') : ipam;
   if (!allowed.ok) return allowed;
-  const forbidden = pools.filter((name) => !allowed.value?.includes(name));
-  if (forbidden.length === 0)
+  const forbiddenPools = pools.filter((name) => !allowed.value?.includes(name));
+  if (forbiddenPools.length === 0)
     return ok({ pools, setting: `its annotation ${poolsAnnotationKey}`, ...podField });
   return cniError(
     'config',
-    `${podLabel} is not allowed to use pool ${forbidden.join(', ')}`,
+    `${podLabel} is not allowed to use pool ${forbiddenPools.join(', ')}`,
     `its annotation ${poolsAnnotationKey} requests it, but ipam.allowedPools of this network has ${allowed.value?.join(', ') || 'none'}: correct one of them`,
   );
 }

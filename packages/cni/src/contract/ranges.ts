@@ -38,13 +38,13 @@ export function readRangeSets(ipam: JsonObject): CniResult<RangeSets | undefined
   if (!hasRanges(ipam)) return ok(undefined);
   const keysCheck = checkKeysBesideRanges(ipam);
   if (!keysCheck.ok) return keysCheck;
-  const listed = readRangesField(ipam.ranges ?? []);
-  if (!listed.ok) return listed;
+  const listedRangeSets = readRangesField(ipam.ranges ?? []);
+  if (!listedRangeSets.ok) return listedRangeSets;
   if (ipam.subnet === undefined)
-    return listed.value.length > 0 ? listed : badField('ipam.ranges', rangeSetsRule);
+    return listedRangeSets.value.length > 0 ? listedRangeSets : badField('ipam.ranges', rangeSetsRule);
   const gateway = ipam.gateway === 'none' ? undefined : ipam.gateway;
   const first = readRange({ ...ipam, gateway }, 'ipam');
-  return first.ok ? ok([[first.value], ...listed.value]) : first;
+  return first.ok ? ok([[first.value], ...listedRangeSets.value]) : first;
 }
 
 function checkKeysBesideRanges(ipam: JsonObject): CniResult<undefined> {
@@ -56,9 +56,9 @@ function checkKeysBesideRanges(ipam: JsonObject): CniResult<undefined> {
       `ipam.${rangeKey} conflicts with ipam.${conflictingKey}`,
       'keep one of them',
     );
-  const misplaced = rangeKeys.find((key) => ipam[key] && ipam[key] !== 'none');
-  if (rangeKey === 'ranges' && misplaced !== undefined)
-    return cniError('config', `ipam.${misplaced} is outside ipam.ranges`, 'move it into its range');
+  const misplacedKey = rangeKeys.find((key) => ipam[key] && ipam[key] !== 'none');
+  if (rangeKey === 'ranges' && misplacedKey !== undefined)
+    return cniError('config', `ipam.${misplacedKey} is outside ipam.ranges`, 'move it into its range');
   if (!ipam.resolvConf) return ok(undefined);
   const advice = 'write its settings into `ipam.dns`, as in {"nameservers": ["192.0.2.53"]}';
   return cniError('config', 'hedgerow-ipam does not support ipam.resolvConf', advice);
@@ -86,9 +86,9 @@ function readRangeSet(
 ): CniResult<readonly Range[]> {
   const set: Range[] = [];
   for (const [at, fields] of rawRanges.entries()) {
-    const unknown = Object.keys(fields).find((key) => !rangeKeys.includes(key) && !isComment(key));
-    if (unknown !== undefined) {
-      const msg = `${field}[${at}].${unknown} is not a key of a range`;
+    const unknownKey = Object.keys(fields).find((key) => !rangeKeys.includes(key) && !isComment(key));
+    if (unknownKey !== undefined) {
+      const msg = `${field}[${at}].${unknownKey} is not a key of a range`;
       return cniError('config', msg, `write only ${rangeKeys.join(', ')}`);
     }
     const range = readRange(fields, `${field}[${at}]`);

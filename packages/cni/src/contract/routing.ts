@@ -46,7 +46,7 @@ export function normalizeRouting(config: JsonObject, ifname: string): CniResult<
   if (!isObject(config.ipam) || hasOnlyCommonKeys(config, config.ipam)) return ok(config);
   const ipam: Record<string, unknown> = { ...config.ipam };
   const gateways = extractFields(ipam, 'ipam.', isGatewayKey);
-  const lists: FieldValue[] = [['ipam.routes', ipam.routes ?? []]];
+  const routeLists: FieldValue[] = [['ipam.routes', ipam.routes ?? []]];
   // An unknown main plugin may have its own `gateway` or `routes` key. Use such a key only if its value has the format
   // that this plugin expects.
   const isStandardPlugin = standardPlugins.includes(String(config.type));
@@ -60,12 +60,12 @@ export function normalizeRouting(config: JsonObject, ifname: string): CniResult<
     ) {
       const list: readonly unknown[] = [value].flat();
       if (isStandardPlugin || list.every((each) => isObject(each) && 'dst' in each))
-        lists.push([key, list]);
+        routeLists.push([key, list]);
     }
   }
   const gateway = valueOfSynonyms(gateways);
   if (!gateway.ok) return gateway;
-  const routes = mergeRoutes(lists, ifname);
+  const routes = mergeRoutes(routeLists, ifname);
   if (!routes.ok) return routes;
   return ok({ ...config, ipam: { ...ipam, gateway: gateway.value, routes: routes.value } });
 }
@@ -119,19 +119,19 @@ function mergeRoutes(
   const routes: JsonObject[] = [];
   for (const [name, list] of lists) {
     if (!Array.isArray(list)) return badField(name, 'a list');
-    const earlier = [...routes];
+    const earlierRoutes = [...routes];
     for (const [index, fields] of list.entries()) {
       const field = `${name}[${index}]`;
       const read = readRoute(fields, field, ifname);
       if (!read.ok) return read;
       const route = read.value;
-      const at = earlier.findIndex((each) =>
+      const at = earlierRoutes.findIndex((each) =>
         ['dst', 'table', 'priority'].every((key) => each[key] === route[key]),
       );
-      const { gw = route.gw } = earlier[at] ?? {};
+      const { gw = route.gw } = earlierRoutes[at] ?? {};
       if (gw !== (route.gw ?? gw))
         return cniError('config', `${field} conflicts with ipam.routes[${at}]`, 'keep one of them');
-      routes[at < 0 ? routes.length : at] = { ...route, ...earlier[at] };
+      routes[at < 0 ? routes.length : at] = { ...route, ...earlierRoutes[at] };
     }
   }
   return ok(routes);

@@ -34,12 +34,12 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
   }
   for (const key of Object.keys(options)) {
     if (pluginsByOption[key]?.includes(type)) continue;
-    const supported = Object.keys(pluginsByOption).filter((each) =>
+    const supportedOptions = Object.keys(pluginsByOption).filter((each) =>
       pluginsByOption[each]?.includes(type),
     );
     return refuse(
       'options',
-      `A network of type ${type} does not support -o ${key}. It supports ${supported.join(', ')}.`,
+      `A network of type ${type} does not support -o ${key}. It supports ${supportedOptions.join(', ')}.`,
     );
   }
   const routes = routesOf(network);
@@ -128,11 +128,11 @@ function expandPortMapping(mapping: JsonObject): readonly JsonObject[] {
 }
 
 function routesOf({ routes, isInternal }: Network): Result<readonly JsonObject[]> {
-  const unsupported = routes.find(
+  const unsupportedRoute = routes.find(
     ({ metric, route_type: type }) => metric || (type ?? 'unicast') !== 'unicast',
   );
-  if (unsupported !== undefined) {
-    const text = `--route ${stringField(unsupported, 'destination')} must be a destination and a gateway`;
+  if (unsupportedRoute !== undefined) {
+    const text = `--route ${stringField(unsupportedRoute, 'destination')} must be a destination and a gateway`;
     return refuse(
       'route',
       `${text}: CNI ${cniVersion} does not support route metrics or other route types.`,

@@ -25,14 +25,14 @@ export function setUp(port: DriverPort, connection: Connection, netns: string): 
   let prevResult: JsonObject = {};
   for (const [at, config] of chain.value.entries()) {
     const input = at === 0 ? config : { ...config, prevResult };
-    const added = callPlugin(port, 'ADD', input, target);
-    if (!added.ok) {
+    const addResult = callPlugin(port, 'ADD', input, target);
+    if (!addResult.ok) {
       const isPreexisting =
-        at === 0 && (mayBeConnected || added.error.code === alreadyAllocatedCode);
+        at === 0 && (mayBeConnected || addResult.error.code === alreadyAllocatedCode);
       if (!isPreexisting) runDelOnChain(port, chain.value.slice(0, at + 1), target);
-      return added;
+      return addResult;
     }
-    prevResult = added.value;
+    prevResult = addResult.value;
   }
   const cidrs = objectListField(prevResult, 'ips').map((each) => stringField(each, 'address'));
   const masqueradeResult = isMasqueraded(connection.network)
@@ -75,8 +75,8 @@ export function tearDown(
   const unmasqueradeResult = isMasqueraded(network)
     ? removeMasquerade(port, masqueradeOwnerOf(connection))
     : ok(undefined);
-  const removed = runDelOnChain(port, chain.value, { ...connection, netns });
-  return removed.ok ? unmasqueradeResult : removed;
+  const delResult = runDelOnChain(port, chain.value, { ...connection, netns });
+  return delResult.ok ? unmasqueradeResult : delResult;
 }
 
 /** Runs DEL for each plugin, in reverse order. */

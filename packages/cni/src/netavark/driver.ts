@@ -67,14 +67,14 @@ function createNetwork(port: DriverPort, input: unknown): Result<JsonObject> {
     const why = 'Containers get their addresses from the pools of the cluster';
     return refuse('subnet', `${why}: omit --subnet, and select pools with -o pools=default.`);
   }
-  const ipam = isObject(raw['ipam_options']) ? stringField(raw['ipam_options'], 'driver') : '';
-  if (ipam !== '' && ipam !== 'none') {
-    return refuse('ipam', `Hedgerow allocates the addresses: omit --ipam-driver ${ipam}.`);
+  const ipamDriver = isObject(raw['ipam_options']) ? stringField(raw['ipam_options'], 'driver') : '';
+  if (ipamDriver !== '' && ipamDriver !== 'none') {
+    return refuse('ipam', `Hedgerow allocates the addresses: omit --ipam-driver ${ipamDriver}.`);
   }
   const main = mainPlugin(network.value);
   if (!main.ok) return main;
-  const pools = checkPools(port, network.value.name, main.value['ipam']);
-  if (!pools.ok) return pools;
+  const poolsCheck = checkPools(port, network.value.name, main.value['ipam']);
+  if (!poolsCheck.ok) return poolsCheck;
   const { subnets: _, ...otherFields } = raw;
   // These settings turn off Podman's own address allocation and its DNS server.
   return ok({ ...otherFields, dns_enabled: false, ipam_options: { driver: 'none' } });

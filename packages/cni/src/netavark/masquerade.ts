@@ -28,7 +28,7 @@ export function addMasquerade(
   cidrs: readonly string[],
   owner: string,
 ): Result<undefined> {
-  const lines = [`add table ${nftTable}`, chain, `flush chain ${nftTable} postrouting`];
+  const lines = [`add table ${nftTable}`, addChainCommand, `flush chain ${nftTable} postrouting`];
   for (const [family, { ip, type, multicast }] of Object.entries(nftFamilies)) {
     lines.push(
       `add set ${nftTable} masked${family} { type ${type}; }`,
@@ -54,15 +54,15 @@ export function addMasquerade(
   return applyNftScript(port, lines);
 }
 
-const chain = `add chain ${nftTable} postrouting { type nat hook postrouting priority srcnat; }`;
+const addChainCommand = `add chain ${nftTable} postrouting { type nat hook postrouting priority srcnat; }`;
 
 /** Stops masquerading the addresses that `addMasquerade` added for the same `owner`, if there are any. */
 export function removeMasquerade(port: DriverPort, owner: string): Result<undefined> {
-  const listed = nft(port, ['-j', 'list', 'table', ...nftTable.split(' ')], '');
+  const listResult = nft(port, ['-j', 'list', 'table', ...nftTable.split(' ')], '');
   // If the firewall was flushed, the table is gone and there is nothing to remove.
-  if (listed === undefined || listed.status !== 0) return ok(undefined);
-  const all: unknown = JSON.parse(listed.output);
-  const sets = objectListField(isObject(all) ? all : {}, 'nftables').flatMap(({ set }) =>
+  if (listResult === undefined || listResult.status !== 0) return ok(undefined);
+  const tableJson: unknown = JSON.parse(listResult.output);
+  const sets = objectListField(isObject(tableJson) ? tableJson : {}, 'nftables').flatMap(({ set }) =>
     isObject(set) ? [set] : [],
   );
   const lines = sets.flatMap((set) =>

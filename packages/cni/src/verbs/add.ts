@@ -34,7 +34,7 @@ import { choosePools, hasPerPodPools, isPoolList, type PoolChoice } from '../con
 import { exclusionsForSubnets, type SubnetLink } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { toCniResult } from '../runDirectory.ts';
-import { outsideBridgeBlock } from './bridgeBlock.ts';
+import { prefixesOutsideBridgeBlock } from './bridgeBlock.ts';
 import { locateVm } from './locateVm.ts';
 import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
@@ -93,21 +93,21 @@ export const add: Verb = (request) => {
   const { port, version, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
   if (!attachment.ok) return attachment;
-  const configured = readCheckedIpam(port, config);
-  if (!configured.ok) return configured;
+  const configuredIpam = readCheckedIpam(port, config);
+  if (!configuredIpam.ok) return configuredIpam;
   const names = readContainerNames(port, config);
   if (!names.ok) return names;
   const runDir = openReadyRunDir(
     request,
     agentErrorCodes,
-    configured.value.waitMs,
-    configured.value.isDefaultWait,
+    configuredIpam.value.waitMs,
+    configuredIpam.value.isDefaultWait,
   );
   if (!runDir.ok) return runDir;
   const { place, agent, waitedMs, onlyBlocks } = runDir.value;
   const pathCheck = toCniResult(checkPlain(port, wayToAttachment(place, attachment.value)));
   if (!pathCheck.ok) return pathCheck;
-  const ipam = withRangePools(request, runDir.value, configured.value);
+  const ipam = withRangePools(request, runDir.value, configuredIpam.value);
   if (!ipam.ok) return preferAlreadyAllocatedError(port, place, attachment.value, ipam);
   const choice = choosePools(port, config, ipam.value.pools);
   const requests = choice.ok
@@ -134,12 +134,12 @@ export const add: Verb = (request) => {
     ...readAliases(config),
   };
   const vmLocation = locateVm(port, context, agent, [...latestPools.values()], skipped);
-  const held = attach({ ...context, guest: vmLocation }, chains.map(requestWithFallbacks));
+  const attachResult = attach({ ...context, guest: vmLocation }, chains.map(requestWithFallbacks));
   waitState.budget?.requester.end();
-  recordAddDuration(request, place, held.ok);
-  if (!held.ok) return buildAddError(waitState, held.error, chains);
-  request.onUndelivered(() => takeBack(port.files, place, attachment.value, held.value));
-  const allocated = pairAddressesWithPools(held.value, latestPools, requests.value, ipam.value);
+  recordAddDuration(request, place, attachResult.ok);
+  if (!attachResult.ok) return buildAddError(waitState, attachResult.error, chains);
+  request.onUndelivered(() => takeBack(port.files, place, attachment.value, attachResult.value));
+  const allocated = pairAddressesWithPools(attachResult.value, latestPools, requests.value, ipam.value);
   announceStickyName(port, context, agent, allocated);
   return ok(buildAddResult(version, allocated, ipam.value));
 };
@@ -201,9 +201,9 @@ function buildPoolRequests(
     names.length > choice.pools.length ? `${choice.setting} or ipam.fallbackPools` : choice.setting;
   const pools = readPools(port, place, { ...choice, pools: names, setting }, agent);
   if (!pools.ok) return pools;
-  const inZone = chooseInZone(buildPoolChains(choice.pools, pools.value), ipam.requested);
-  if (!inZone.ok) return cniError('config', inZone.error.message, zoneAdvice);
-  const { chains, requested, skipped } = inZone.value;
+  const zoneChoice = chooseInZone(buildPoolChains(choice.pools, pools.value), ipam.requested);
+  if (!zoneChoice.ok) return cniError('config', zoneChoice.error.message, zoneAdvice);
+  const { chains, requested, skipped } = zoneChoice.value;
   const zonePools = chains.flat();
   if (!isPoolList(zonePools.map(({ name }) => name)))
     return badField('ipam.fallbackPools', 'without a pool that is in use already');
@@ -215,11 +215,11 @@ function buildPoolRequests(
     return badField('ipam.staticAddresses', 'outside the pools');
   if (!hasPerPodPools(config) && ipam.subnets?.every(isInPool) === false)
     return badField('ipam.subnets', 'inside the pools');
-  const router = checkRouter(port, place, zonePools, ipam);
-  if (!router.ok) return router;
+  const routerCheck = checkRouter(port, place, zonePools, ipam);
+  if (!routerCheck.ok) return routerCheck;
   const requests = requestsForPools(zonePools, { ...ipam, requested }, [
     ...bridgeAddresses(config, zonePools, ipam),
-    ...outsideBridgeBlock({ port, config }, zonePools),
+    ...prefixesOutsideBridgeBlock({ port, config }, zonePools),
   ]);
   if (!requests.ok) return requests;
   const requestsFor = (pool: OpenPool): PoolWish[] =>
@@ -248,10 +248,10 @@ function requestsForPools(
   }
   return ok(
     pools.map((pool) => {
-      const place = requested.value.find((one) => one.pool.name === pool.name);
-      return place === undefined
+      const requestedInPool = requested.value.find((one) => one.pool.name === pool.name);
+      return requestedInPool === undefined
         ? { pool, excluded }
-        : { pool, excluded, requested: place.address };
+        : { pool, excluded, requested: requestedInPool.address };
     }),
   );
 }

@@ -10,7 +10,7 @@ import type { Request } from './request.ts';
 const maxTableBytes = 1_048_576;
 
 /** The parts of the pools outside the block whose gateway the network's bridge has. Empty before its first container. */
-export function outsideBridgeBlock(
+export function prefixesOutsideBridgeBlock(
   { port, config }: Pick<Request, 'port' | 'config'>,
   pools: readonly OpenPool[],
 ): readonly Prefix[] {

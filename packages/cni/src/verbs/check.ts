@@ -28,8 +28,8 @@ export const check: Verb = (request) => {
   const { port, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
   if (!attachment.ok) return attachment;
-  const expected = readPrevResultIps(config);
-  if (!expected.ok) return expected;
+  const expectedAddresses = readPrevResultIps(config);
+  if (!expectedAddresses.ok) return expectedAddresses;
   const ipam = readIpam(port, config);
   if (!ipam.ok) return ipam;
   const runDir = openRunDir(request);
@@ -37,8 +37,8 @@ export const check: Verb = (request) => {
   if (runDir.value === 'absent')
     return mismatchError('it has no address: the run directory does not exist');
   const { place, agent } = runDir.value;
-  const selected = withRangePools(request, runDir.value, ipam.value);
-  const configuredPools = selected.ok ? selected.value.pools : [];
+  const ipamWithRangePools = withRangePools(request, runDir.value, ipam.value);
+  const configuredPools = ipamWithRangePools.ok ? ipamWithRangePools.value.pools : [];
   const claims = claimsOf(port.files, place, attachment.value);
   if (typeof claims === 'string') return ioError('read the attachment', claims);
   const held = heldBy({ files: port.files, place, attachment: attachment.value }, claims);
@@ -54,16 +54,16 @@ export const check: Verb = (request) => {
     return isUnreadable ? currentPools : mismatchError('it has no address');
   }
   const names = [...openPoolNames(port.files, place), ...held.map(({ pool }) => pool)];
-  const all = { pools: [...new Set(names)], setting: 'ipam.pools' };
-  const pools = readPools(port, place, all, agent);
+  const allPoolsChoice = { pools: [...new Set(names)], setting: 'ipam.pools' };
+  const pools = readPools(port, place, allPoolsChoice, agent);
   if (!pools.ok) return pools;
   // Check the pools that the attachment was allocated from, even if an ADD would choose others now.
   const relevantPools = pools.value.filter(({ name, prefix }) => {
     const isNamed = hasPerPodPools(config) || configuredPools.includes(name);
-    const isExpected = expected.value.some((address) => contains(prefix, address));
+    const isExpected = expectedAddresses.value.some((address) => contains(prefix, address));
     return held.some(({ pool }) => pool === name) || (isNamed && isExpected);
   });
-  return compareWithPrevResult(relevantPools, held, expected.value);
+  return compareWithPrevResult(relevantPools, held, expectedAddresses.value);
 };
 
 function compareWithPrevResult(
@@ -71,19 +71,19 @@ function compareWithPrevResult(
   held: readonly HeldAddress[],
   expected: readonly Address[],
 ): CniResult<undefined> {
-  const has = (list: readonly Address[], address: Address): boolean =>
+  const includesAddress = (list: readonly Address[], address: Address): boolean =>
     list.some((one) => one.family === address.family && one.value === address.value);
   for (const { name, prefix } of pools) {
     const heldInPool = held.filter(({ pool }) => pool === name);
     if (heldInPool.length === 0) return mismatchError(`it has no address in pool ${name}`);
-    const unlisted = heldInPool.find(({ address }) => !has(expected, address));
-    if (unlisted !== undefined)
+    const unlistedAddress = heldInPool.find(({ address }) => !includesAddress(expected, address));
+    if (unlistedAddress !== undefined)
       return mismatchError(
-        `it has ${formatAddress(unlisted.address)}, which prevResult does not list`,
+        `it has ${formatAddress(unlistedAddress.address)}, which prevResult does not list`,
       );
     const expectedInPool = expected.filter((address) => contains(prefix, address));
     const unclaimedAddress = expectedInPool.find(
-      (address) => !heldInPool.some((one) => has([one.address], address)),
+      (address) => !heldInPool.some((one) => includesAddress([one.address], address)),
     );
     if (unclaimedAddress !== undefined)
       return mismatchError(

@@ -33,8 +33,8 @@ export const gc: Verb = (request) => {
   const { port, config } = request;
   const network = readNetwork(config);
   if (!network.ok) return network;
-  const valid = readValidAttachments(config);
-  if (!valid.ok) return valid;
+  const validAttachments = readValidAttachments(config);
+  if (!validAttachments.ok) return validAttachments;
   const runDir = openRunDir(request, 'without');
   if (!runDir.ok) return runDir;
   if (runDir.value === 'absent') return ok(undefined);
@@ -46,7 +46,7 @@ export const gc: Verb = (request) => {
   const paths = [place.boot, attachmentsPath(place)];
   const pathCheck = toCniResult(checkPlain(port, [...paths, networkPath(place, network.value)]));
   if (!pathCheck.ok) return pathCheck;
-  const isValid = (attachment: Attachment): boolean => valid.value.has(attachmentName(attachment));
+  const isValid = (attachment: Attachment): boolean => validAttachments.value.has(attachmentName(attachment));
   const { files } = port;
   const isAlive = (netns: string): boolean => isNamespace(port, netns);
   const collected = collectGarbage(files, place, network.value, isValid, port.wallMs(), isAlive);
@@ -77,11 +77,11 @@ function isNamespace({ files }: Port, path: string): boolean {
  * an empty list.
  */
 function readValidAttachments(config: JsonObject): CniResult<ReadonlySet<string>> {
-  const present = attachmentListKeys.filter((key) => config[key] !== undefined);
-  if (present.length === 0)
+  const presentKeys = attachmentListKeys.filter((key) => config[key] !== undefined);
+  if (presentKeys.length === 0)
     return badField(attachmentListKeys[0], 'present for GC: nothing is released without it');
   const names = new Set<string>();
-  for (const key of present) {
+  for (const key of presentKeys) {
     const list = config[key] ?? [];
     if (!Array.isArray(list)) return badField(key, 'a list');
     for (const [at, one] of list.entries()) {

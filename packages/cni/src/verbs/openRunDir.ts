@@ -41,8 +41,8 @@ export function openRunDir(
   const needsAgentFile =
     agentFile === 'needed' || (!agent.ok && hasNewerLayout(port.files, root.value));
   if (!agent.ok && needsAgentFile) return toCniResult(agent);
-  const found = agent.ok ? agent.value : undefined;
-  return ok({ place: place.value, agent: found });
+  const agentFileIfAny = agent.ok ? agent.value : undefined;
+  return ok({ place: place.value, agent: agentFileIfAny });
 }
 
 /** The run directory of a node that may allocate. `onlyBlocks` is set if it may use only its pinned blocks. */
@@ -82,19 +82,19 @@ export function openReadyRunDir(
       return cniError(neverStarted, 'the agent has not been started', details);
     }
     const { agent, place } = runDir.value;
-    const usable = usableBlocksOf(port, agent);
-    const isReady = usable.ok && agent?.wasReady;
+    const usableBlocks = usableBlocksOf(port, agent);
+    const isReady = usableBlocks.ok && agent?.wasReady;
     const isStarting = !isReady && port.nowMs() < deadlineMs && wasJustStarted(port, place.root);
     if (!isStarting) {
       // With `mayExtendWait`, do not count the wait for the agent, so that the ADD still has time to wait for a block.
-      if (usable.ok)
+      if (usableBlocks.ok)
         return ok({
           ...runDir.value,
           waitedMs: mayExtendWait ? 0 : waitedMs,
-          onlyBlocks: usable.value,
+          onlyBlocks: usableBlocks.value,
         });
       if (waitedMs >= waitMs || !isRunning(port, agent))
-        return toCniResult(usable, { 'not-started': neverStarted, silent: agentSilent });
+        return toCniResult(usableBlocks, { 'not-started': neverStarted, silent: agentSilent });
     }
     port.sleepMs(pollIntervalMs);
   }

@@ -65,8 +65,8 @@ function missingPoolError(
     const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
     return cniError(startupCode, 'the agent has not been ready since it started', why);
   }
-  const announced = Object.keys(agent.pools).filter((name) => !agent.pools[name]?.isDurableOnly);
-  const names = [...new Set([...openPoolNames(port.files, place), ...announced])];
+  const agentPoolNames = Object.keys(agent.pools).filter((name) => !agent.pools[name]?.isDurableOnly);
+  const names = [...new Set([...openPoolNames(port.files, place), ...agentPoolNames])];
   const pools = readPools(port, place, { pools: names, setting: field }, agent, startupCode);
   if (!pools.ok) return pools;
   const overlapping = pools.value.find(({ prefix }) => overlaps(prefix, subnet));

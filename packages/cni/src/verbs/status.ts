@@ -38,8 +38,8 @@ const agentErrorCodes = { neverStarted: 'notAvailable', agentSilent: 'limited' }
 
 export const status: Verb = (request) => {
   const { port, config } = request;
-  const configured = readCheckedIpam(port, config);
-  if (!configured.ok) return configured;
+  const configuredIpam = readCheckedIpam(port, config);
+  if (!configuredIpam.ok) return configuredIpam;
   const notReadyWhenFull = readNotReadyWhenFull(port, config);
   if (!notReadyWhenFull.ok) return notReadyWhenFull;
   const runDir = toStatusResult(openReadyRunDir(request, agentErrorCodes));
@@ -55,7 +55,7 @@ export const status: Verb = (request) => {
       `${missing} is gone`,
       'check that the agent is running with `hedgerow status`',
     );
-  const ipam = withRangePools(request, runDir.value, configured.value, 'notAvailable');
+  const ipam = withRangePools(request, runDir.value, configuredIpam.value, 'notAvailable');
   if (!ipam.ok) return ipam;
   const choices = allPoolChoices(config, ipam.value.pools);
   if (!choices.ok) return choices;
@@ -64,11 +64,11 @@ export const status: Verb = (request) => {
   if (error !== undefined)
     return cniError('notAvailable', 'this host cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
-  const checked = choices.value.map((choice) =>
+  const choiceResults = choices.value.map((choice) =>
     checkPoolChoice(port, runDir.value, choice, options),
   );
   // One usable choice of pools is enough: a shortage in one namespace must not evict all other pods.
-  return checked.find((each) => each.ok) ?? checked[0] ?? ok(undefined);
+  return choiceResults.find((each) => each.ok) ?? choiceResults[0] ?? ok(undefined);
 };
 
 /** Reports an unsafe run directory as "not available", instead of with the code that other verbs use. */
@@ -128,17 +128,17 @@ function checkPool(
   options: CheckOptions,
 ): CniResult<undefined> {
   // By default, STATUS succeeds for a pool that allocates nothing. That may be temporary, and must not evict pods.
-  const unfenced = withoutFence(pool);
-  if (allocatesNothing(unfenced)) {
+  const poolWithoutFence = withoutFence(pool);
+  if (allocatesNothing(poolWithoutFence)) {
     if (!options.notReadyWhenFull) return ok(undefined);
     const state = pool.isDisabled ? 'is disabled' : 'allocates no address automatically';
     return cniError('notAvailable', `pool ${pool.name} ${state}`, 'see `hedgerow pool ls`');
   }
-  if (isAllExcluded(unfenced, options.excluded) && !isAllExcluded(unfenced, []))
+  if (isAllExcluded(poolWithoutFence, options.excluded) && !isAllExcluded(poolWithoutFence, []))
     return badField('ipam.exclude', `less than all of pool ${pool.name}`);
   const blocks = blockUsage(files, place, pool.name);
   if (typeof blocks === 'string') return ioError(`read pool ${pool.name}`, blocks);
-  const open = blocks.filter(({ area, isMarked }) => area === 'blocks' && isMarked);
+  const openBlocks = blocks.filter(({ area, isMarked }) => area === 'blocks' && isMarked);
   const why = agent?.pools[pool.name]?.reason ?? agent?.reasons.join('; ');
   const blockWithoutMarker = blocks.find(({ isMarked }) => !isMarked);
   const lostMarkerText = blockWithoutMarker && unmarkedText(blockWithoutMarker.block);
@@ -147,10 +147,10 @@ function checkPool(
     (why || 'the agent is requesting one from other hosts; see `hedgerow status`');
   const isOnDemand =
     agent?.pools[pool.name]?.isOnDemand === true && blockWithoutMarker === undefined;
-  if (open.length === 0 && !isOnDemand)
+  if (openBlocks.length === 0 && !isOnDemand)
     return cniError('notAvailable', `this host has no block of pool ${pool.name}`, details);
   if (!options.notReadyWhenFull) return ok(undefined);
-  const areFull = open.every(({ block, used }) =>
+  const areFull = openBlocks.every(({ block, used }) =>
     isFull({ files, place, pool, ...options }, block, used),
   );
   if (!areFull) return ok(undefined);

@@ -79,9 +79,9 @@ function shouldExtendWait(
   waitMs: number,
 ): boolean {
   const tickets = port.files.readdir(wakeupTicketsPath(place));
-  const blocks = port.files.lstat(areaPath(place, pool.name, 'blocks'));
-  if (typeof tickets === 'string' || typeof blocks === 'string') return false;
-  const isSpaceExpected = requested ? isMoving : port.wallMs() - blocks.mtimeMs < waitMs;
+  const blocksDirStat = port.files.lstat(areaPath(place, pool.name, 'blocks'));
+  if (typeof tickets === 'string' || typeof blocksDirStat === 'string') return false;
+  const isSpaceExpected = requested ? isMoving : port.wallMs() - blocksDirStat.mtimeMs < waitMs;
   if (tickets.length < minWaitingAddsInBurst && !isSpaceExpected) return false;
   const read = readAgent(port, place);
   const agent = read.ok ? read.value : undefined;

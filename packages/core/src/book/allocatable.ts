@@ -17,8 +17,8 @@ export function countAllocatable(
 ): bigint {
   const exclusions = [...(pool.excluded ?? []), ...excluded].filter((each) => overlaps(each, area));
   const allowed = withoutSpans([spanOf(area)], exclusions.map(spanOf));
-  const unlisted = withoutSpans(allowed, [...(pool.ranges ?? []), ...(pool.statics ?? [])]);
-  const spans = [...withoutSpans(allowed, unlisted), ...(pool.ranges ? [] : unlisted)];
+  const spansOutsideRanges = withoutSpans(allowed, [...(pool.ranges ?? []), ...(pool.statics ?? [])]);
+  const spans = [...withoutSpans(allowed, spansOutsideRanges), ...(pool.ranges ? [] : spansOutsideRanges)];
   return spans.reduce((sum, span) => sum - countReserved(pool, span), countSpans(spans));
 }
 
@@ -28,8 +28,8 @@ export function countAllocatable(
  */
 function countReserved(pool: BookPool, { family, first, last }: Span): bigint {
   if (pool.subnet === 'pool') {
-    const roles = [...reservedRoles(pool, pool.prefix).keys()];
-    return BigInt(roles.filter((value) => first <= value && value <= last).length);
+    const reservedAddresses = [...reservedRoles(pool, pool.prefix).keys()];
+    return BigInt(reservedAddresses.filter((value) => first <= value && value <= last).length);
   }
   const size = 1n << BigInt(bitsOf(family) - pool.blockLength);
   let count = 0n;

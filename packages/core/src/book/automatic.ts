@@ -21,13 +21,13 @@ export function autoAllocatableSpans(
 ): readonly Span[] {
   const { family } = area;
   const hasReservedAddresses = pool.subnet === 'pool' || area.length === pool.blockLength;
-  const roles = hasReservedAddresses ? [...reservedRoles(pool, area).keys()] : [];
+  const reservedAddresses = hasReservedAddresses ? [...reservedRoles(pool, area).keys()] : [];
   return withoutSpans(
     [spanOf(area)],
     [
       ...withheldSpans(pool),
       ...[...(pool.excluded ?? []), ...excluded].map(spanOf),
-      ...roles.map((value) => ({ family, first: value, last: value })),
+      ...reservedAddresses.map((value) => ({ family, first: value, last: value })),
     ],
   );
 }
@@ -42,9 +42,9 @@ export function withheldSpans({
   statics = [],
   isDisabled,
 }: BookPool): readonly Span[] {
-  const whole = [spanOf(prefix)];
-  if (isDisabled === true) return whole;
-  return ranges === undefined ? statics : [...withoutSpans(whole, ranges), ...statics];
+  const wholePoolSpans = [spanOf(prefix)];
+  if (isDisabled === true) return wholePoolSpans;
+  return ranges === undefined ? statics : [...withoutSpans(wholePoolSpans, ranges), ...statics];
 }
 
 const usableBlocksCache = new WeakMap<BookPool, readonly Prefix[]>();
@@ -81,8 +81,8 @@ export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[]
       `${formatAddress({ family, value })} is listed, but is not allocated, because it is the default gateway; to allocate it, set gateway=ADDRESS or gateway=none`,
     );
   }
-  const isRanged = pool.range !== undefined || pool.static !== undefined;
-  if (isRanged && autoAllocatableSpans(parsed, parsed.prefix).length === 0)
+  const hasRangeOrStatic = pool.range !== undefined || pool.static !== undefined;
+  if (hasRangeOrStatic && autoAllocatableSpans(parsed, parsed.prefix).length === 0)
     warnings.push(
       'no address is left for automatic allocation, so every container must request one',
     );

@@ -31,8 +31,8 @@ export function reservedReason(
 ): ReservedReason | undefined {
   const role = reservedRoles(pool, block).get(address.value);
   if (role) return role;
-  const first = pool.excluded?.find((prefix) => contains(prefix, address));
-  if (first !== undefined) return pool.fenced?.includes(first) ? 'fenced' : 'pool-excluded';
+  const matchingExclusion = pool.excluded?.find((prefix) => contains(prefix, address));
+  if (matchingExclusion !== undefined) return pool.fenced?.includes(matchingExclusion) ? 'fenced' : 'pool-excluded';
   if (pool.ranges !== undefined && !isInRangeOrStaticArea(pool, address)) return 'outside-range';
   return excluded.some((prefix) => contains(prefix, address)) ? 'excluded' : undefined;
 }
@@ -111,6 +111,6 @@ export function searchOrder(blocks: readonly Prefix[], cursor?: Address): readon
   const start = sorted.findIndex(
     (block) => contains(block, cursor) || compareAddress(block, cursor) > 0,
   );
-  const before = sorted.splice(0, start);
-  return [...sorted, ...before];
+  const blocksBeforeStart = sorted.splice(0, start);
+  return [...sorted, ...blocksBeforeStart];
 }

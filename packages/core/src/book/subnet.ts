@@ -157,8 +157,8 @@ export function ipEntry(pool: BookPool, address: Address, gateway?: Address | 'n
   const text = `${formatAddress(address)}/${subnetOf(pool, block).length}`;
   const configured =
     gateway === 'none' ? gateway : (sameFamilyGateway(gateway, address) ?? pool.gateway);
-  const chosen = configured === 'none' ? undefined : (configured ?? gatewayOf(pool, block));
-  return chosen ? { address: text, gateway: formatAddress(chosen) } : { address: text };
+  const chosenGateway = configured === 'none' ? undefined : (configured ?? gatewayOf(pool, block));
+  return chosenGateway ? { address: text, gateway: formatAddress(chosenGateway) } : { address: text };
 }
 
 function sameFamilyGateway(gateway: Address | undefined, address: Address): Address | undefined {

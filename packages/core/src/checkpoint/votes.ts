@@ -81,12 +81,12 @@ function signStatement(
   statement: VoteStatement,
 ): SignedRegister {
   const { generation, round, id } = choice;
-  const signed = signingBytes(network, choice, statement);
+  const bytesToSign = signingBytes(network, choice, statement);
   return signEnvelope(
     signer,
     { network, owner: voteEnvelopeOwner },
     [generation, round, id, statement],
-    signed,
+    bytesToSign,
   );
 }
 
@@ -209,9 +209,9 @@ export class Proposals {
     if (envelope?.fields[0] !== this.#generation) return;
     const { member, signature } = envelope;
     const [generation, round, id, statement] = envelope.fields;
-    const choice = { generation, round, id };
-    if (!this.#verify(member, signingBytes(body.network, choice, statement), signature)) return;
-    const proposal = this.#ensureProposal(choice);
+    const proposalRef = { generation, round, id };
+    if (!this.#verify(member, signingBytes(body.network, proposalRef, statement), signature)) return;
+    const proposal = this.#ensureProposal(proposalRef);
     if (statement !== null && statement !== 'support')
       return addCutPart(proposal, member, statement);
     this.#rounds.set(member, Math.max(round, this.roundOf(member)));

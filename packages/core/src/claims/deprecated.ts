@@ -90,28 +90,28 @@ export interface ClaimAttachContext
   readonly waitForSpace: (pool: string, shortage: Shortage) => boolean;
 }
 
-type Attached = Result<readonly entry.HeldAddress[], AttachRefusal>;
+type AttachResult = Result<readonly entry.HeldAddress[], AttachRefusal>;
 
 /** The most digits of an ADD's id that fit into a claim id. */
 const maxAddDigits = 60;
 
 /** Allocates one address for each request, in their order: all or none. */
-export function attach(context: allocation.AttachContext, wishes: readonly PoolWish[]): Attached;
+export function attach(context: allocation.AttachContext, wishes: readonly PoolWish[]): AttachResult;
 /** @deprecated Pass an `AttachContext`. This form takes no address in cooldown, and reports `held` as `other-held`. */
-export function attach(context: ClaimAttachContext, wishes: readonly PoolWish[]): Attached;
+export function attach(context: ClaimAttachContext, wishes: readonly PoolWish[]): AttachResult;
 /** Implements both overloads. Only the current form of the context has `newAdd`. */
 export function attach(
   context: allocation.AttachContext | ClaimAttachContext,
   requests: readonly PoolWish[],
-): Attached {
+): AttachResult {
   if ('newAdd' in context) return attachWithPreferences(context, requests);
-  const current: allocation.AttachContext = {
+  const adaptedContext: allocation.AttachContext = {
     takesResting: false,
     ...context,
     newAdd: () => context.newClaim().slice(-maxAddDigits),
     waitForSpace: ({ pool }, shortage) => context.waitForSpace(pool.name, shortage),
   };
-  const attached = attachWithPreferences(current, requests);
+  const attached = attachWithPreferences(adaptedContext, requests);
   if (attached.ok || attached.error.code !== 'held') return attached;
   return refuse('other-held', attached.error.message);
 }
@@ -120,21 +120,21 @@ export function attach(
 function attachWithPreferences(
   context: allocation.AttachContext,
   requests: readonly PoolWish[],
-): Attached {
+): AttachResult {
   const request = requests.find(hasPreference);
   if (request?.preferred === undefined) return allocation.attach(context, requests);
   const { preferred, ...baseRequest } = request;
-  const replacedBy = (other: PoolWish): readonly PoolWish[] =>
+  const withRequestReplaced = (other: PoolWish): readonly PoolWish[] =>
     requests.map((each) => (each === request ? other : each));
   const waitForSpace = (waiting: PoolWish, shortage: Shortage): boolean =>
     waiting.requested !== preferred && context.waitForSpace(waiting, shortage);
   const attached = attachWithPreferences(
     { ...context, waitForSpace },
-    replacedBy({ ...baseRequest, requested: preferred }),
+    withRequestReplaced({ ...baseRequest, requested: preferred }),
   );
   if (attached.ok) return attached;
   const isUnavailable = attached.error.pool === request.pool.name || attached.error.code === 'held';
-  return isUnavailable ? attachWithPreferences(context, replacedBy(baseRequest)) : attached;
+  return isUnavailable ? attachWithPreferences(context, withRequestReplaced(baseRequest)) : attached;
 }
 
 function hasPreference({ pool, excluded, requested, preferred }: PoolWish): boolean {

@@ -7,15 +7,15 @@ import type { Catalogue, NoArguments, Wording } from './types.ts';
 
 type Detail = { readonly detail: string };
 type WithRecoveryPlan = { readonly hasPlan: boolean };
-type DiskSpace = { readonly what: string; readonly path: string; readonly left: string };
+type DiskSpaceArgs = { readonly what: string; readonly path: string; readonly left: string };
 /** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
 type AgentDownArgs = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
 type VersionMismatchArgs = { readonly version: string; readonly ownVersion: string };
 /** `reloads` is true if the command reloads firewalld. */
 type Remedy = { readonly command: string; readonly reloads?: boolean };
 type FirewallDropArgs = Remedy & { readonly chain: string; readonly pool: string };
-type Bridge = { readonly bridge: string; readonly command: string };
-type File = { readonly path: string };
+type BridgeArgs = { readonly bridge: string; readonly command: string };
+type FilePathArgs = { readonly path: string };
 type SearchedDirectories = { readonly directories: readonly string[] };
 
 /** The arguments of each cause of each finding. `name` is the name of a member. */
@@ -35,7 +35,7 @@ export interface FindingArguments extends ContainerFindingArguments {
       readonly pools: Readonly<Record<string, number>>;
     };
   };
-  version: { agent: VersionMismatchArgs; plugin: VersionMismatchArgs & File };
+  version: { agent: VersionMismatchArgs; plugin: VersionMismatchArgs & FilePathArgs };
   'pool-disabled': { disabled: { readonly pool: string } };
   'no-offline-blocks': {
     unset: NoArguments;
@@ -43,7 +43,7 @@ export interface FindingArguments extends ContainerFindingArguments {
     awaited: { readonly awaited: readonly string[] };
   };
   'up-unfinished': { interrupted: NoArguments };
-  directory: { unusable: Detail; full: DiskSpace; 'nearly-full': DiskSpace };
+  directory: { unusable: Detail; full: DiskSpaceArgs; 'nearly-full': DiskSpaceArgs };
   port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
   peer: {
     isolated: NoArguments;
@@ -106,24 +106,24 @@ export interface FindingArguments extends ContainerFindingArguments {
     };
   };
   bridge: {
-    'no-proxy': Bridge;
-    'slow-proxy': Bridge;
+    'no-proxy': BridgeArgs;
+    'slow-proxy': BridgeArgs;
     ipv6: { readonly bridge: string; readonly pool: string };
   };
-  plugin: { missing: SearchedDirectories; broken: File & Detail };
+  plugin: { missing: SearchedDirectories; broken: FilePathArgs & Detail };
   network: {
     none: SearchedDirectories;
-    unreadable: File & Detail;
-    'plugins-missing': File & {
+    unreadable: FilePathArgs & Detail;
+    'plugins-missing': FilePathArgs & {
       readonly plugins: readonly string[];
       readonly advice?: string | undefined;
     };
-    'other-run-directory': File & { readonly runDir: string; readonly agentRunDir: string };
-    'unknown-pools': File & {
+    'other-run-directory': FilePathArgs & { readonly runDir: string; readonly agentRunDir: string };
+    'unknown-pools': FilePathArgs & {
       readonly pools: readonly string[];
       readonly known: readonly string[];
     };
-    refused: File & Detail;
+    refused: FilePathArgs & Detail;
   };
 }
 
@@ -148,7 +148,7 @@ function clockSkewMessage(offsets: readonly string[]): string {
   return `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`;
 }
 
-function lowDiskSpaceWording({ what, path, left }: DiskSpace): Wording {
+function lowDiskSpaceWording({ what, path, left }: DiskSpaceArgs): Wording {
   return {
     message: `the ${what} ${path} has room for ${left} more`,
     remedy: 'free space on its file system',

@@ -49,7 +49,7 @@ type SpaceRequestArgs = ShortageArgs & {
  * What the pool's owners reported about their free addresses. `isRestricted`: the container's network excludes
  * addresses, which were not counted.
  */
-type SurveyedShortage = ShortageArgs & { readonly isRestricted: boolean };
+type SurveyedShortageArgs = ShortageArgs & { readonly isRestricted: boolean };
 
 type RouteArguments = {
   prefix: Detail & { readonly prefix: string };
@@ -100,19 +100,19 @@ export interface WaitingArguments {
     'no-quorum': ShortageArgs;
     storage: ShortageArgs;
     migration: ShortageArgs;
-    full: SurveyedShortage;
-    stranded: SurveyedShortage & Members & { readonly stranded: number; readonly held: number };
+    full: SurveyedShortageArgs;
+    stranded: SurveyedShortageArgs & Members & { readonly stranded: number; readonly held: number };
     /** `minutes`: until the first block on this node leaves its hold-down. `heldFor`: the forgotten member. */
-    'hold-down': SurveyedShortage &
-      KeyRequirement & {
+    'hold-down': SurveyedShortageArgs &
+      WithNeedsKey & {
         readonly minutes: number;
         readonly isExtended?: boolean;
         readonly heldFor?: string;
       };
     /** The forgotten member `pinnedBy` pins this many blocks of the pool. */
-    pinned: ShortageArgs & KeyRequirement & { readonly pinnedBy: string; readonly blocks: number };
-    cooldown: SurveyedShortage & Members & { readonly cooling: number; readonly seconds: number };
-    'owners-unreachable': SurveyedShortage & Members & WithRemovalAdvice;
+    pinned: ShortageArgs & WithNeedsKey & { readonly pinnedBy: string; readonly blocks: number };
+    cooldown: SurveyedShortageArgs & Members & { readonly cooling: number; readonly seconds: number };
+    'owners-unreachable': SurveyedShortageArgs & Members & WithRemovalAdvice;
   };
   'hold-down': {
     contact: { readonly pool: string };
@@ -183,7 +183,7 @@ const lastMemberAdvice =
 type WithRemovalAdvice = { readonly removal?: string };
 
 /** The agent adds `needsKey` if its node is not an operator. */
-type KeyRequirement = { readonly needsKey?: boolean };
+type WithNeedsKey = { readonly needsKey?: boolean };
 
 const forgetIfOffAdvice =
   'If a host is permanently off, run `hedgerow forget` as `hedgerow doctor` advises';

@@ -33,7 +33,7 @@ type NameConflict = {
   readonly example?: string;
 };
 /** `chosen` is the one of `hosts` whose copy this host uses. `container` is that copy, and `runtime` is its command. */
-type ServiceCopies = {
+type DuplicateServiceArgs = {
   readonly name: string;
   readonly hosts: readonly string[];
   readonly chosen: string;
@@ -103,7 +103,7 @@ export interface WarningArguments {
       readonly link?: string;
     };
   };
-  'dns-copies': { volume: ServiceCopies; stopped: ServiceCopies; unreachable: ServiceCopies };
+  'dns-copies': { volume: DuplicateServiceArgs; stopped: DuplicateServiceArgs; unreachable: DuplicateServiceArgs };
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: NoArguments; two: NoArguments };
 }
@@ -240,13 +240,13 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/host-networking.md#other-machines-on-the-lan',
     messages: {
       machines: ({ pool, machines }) => {
-        const list = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
-        const changes = machines
+        const machineTexts = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
+        const excludeSettings = machines
           .slice(0, maxSuggestedExclusions)
           .map(({ address }) => `exclude+=${address}`);
         return {
-          message: `pool ${pool} has addresses that other machines use: ${joinNames(list)}. This host does not allocate them`,
-          remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all hosts, run: hedgerow pool set ${pool} ${changes.join(' ')}`,
+          message: `pool ${pool} has addresses that other machines use: ${joinNames(machineTexts)}. This host does not allocate them`,
+          remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all hosts, run: hedgerow pool set ${pool} ${excludeSettings.join(' ')}`,
         };
       },
       proxy: ({ pool, device, mac }) => ({

@@ -34,8 +34,8 @@ function canonicalBytes({ type, body }: UnsignedClusterEntry): Uint8Array {
   if ('authorities' in body) return encode([type, network, sequence, body.authorities]);
   if ('properties' in body) return encode([type, network, sequence, body.pool, body.properties]);
   if ('pool' in body) {
-    const growth = body.grows === undefined ? [] : [body.grows];
-    return encode([type, network, sequence, body.pool, ...growth]);
+    const formerPrefixField = body.grows === undefined ? [] : [body.grows];
+    return encode([type, network, sequence, body.pool, ...formerPrefixField]);
   }
   if ('stands' in body) return encode([type, network, sequence, body.stands, body.yields]);
   if (!('role' in body)) return encode([type, network, sequence, body.member]);

@@ -8,7 +8,7 @@ import type { ChangeResult } from './changes.ts';
 import { addHolding } from './durableTransfer.ts';
 import { openIfEarmarked } from './earmarks.ts';
 import { overlapping } from './holdings.ts';
-import type { DurableFields, Earmarked, Estate, OutboxEntry } from './types.ts';
+import type { DurableFields, EarmarkFields, Estate, OutboxEntry } from './types.ts';
 
 /**
  * Adds the record's prefix to the estate, in hold-down if `isHeldDown` is set. Refuses if it overlaps a holding or the
@@ -18,7 +18,7 @@ export function acceptRecord(
   estate: Estate,
   { body }: SignedRecord,
   isHeldDown: boolean | undefined,
-  grantFields: Earmarked & DurableFields = {},
+  grantFields: EarmarkFields & DurableFields = {},
 ): ChangeResult {
   if (body.owner !== estate.member) {
     return refuse('not-owner', `the grant is for ${body.owner}, not for this member`);

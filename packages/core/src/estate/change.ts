@@ -81,7 +81,7 @@ export function applyChange(estate: Estate, change: Change): ChangeResult {
   }
 }
 
-const allowedWhenSealed: readonly Change['kind'][] = [
+const kindsAllowedWhenSealed: readonly Change['kind'][] = [
   'acknowledged',
   'takeBack',
   'prune',
@@ -89,7 +89,7 @@ const allowedWhenSealed: readonly Change['kind'][] = [
 ];
 
 function isAllowedWhenSealed({ kind }: Change): boolean {
-  return allowedWhenSealed.includes(kind);
+  return kindsAllowedWhenSealed.includes(kind);
 }
 
 function changeBlockUse(
@@ -136,11 +136,11 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): ChangeR
   const prefix = prefixOf(record.body.prefix);
   const parts = overlapping(estate.holdings, pool, prefix);
   const isDurable = change.durableKeys !== undefined;
-  const isOpen = isDurable || change.promisedTo?.member === to;
-  const use = change.rest ? 'resting' : isOpen ? 'committed' : 'reserve';
+  const grantsOpenBlock = isDurable || change.promisedTo?.member === to;
+  const requiredUse = change.rest ? 'resting' : grantsOpenBlock ? 'committed' : 'reserve';
   const isGrantable = parts.every(
     (part) =>
-      part.use === use &&
+      part.use === requiredUse &&
       part.durableKeys === change.durableKeys &&
       (!isDurable || part.prefix === record.body.prefix) &&
       isSameTarget(part.promisedTo, change.promisedTo) &&

@@ -29,8 +29,8 @@ const maxUncoalescedPieces = 2;
  * (`maxPredecessors`), so a prefix with more records is coalesced in several rounds.
  */
 export function coalesceBodies(estate: Estate, network: NetworkId): readonly RecordBody[] {
-  const usable = estate.holdings.filter(({ use }) => use !== 'resting');
-  return [...groupBy(usable, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
+  const usableHoldings = estate.holdings.filter(({ use }) => use !== 'resting');
+  return [...groupBy(usableHoldings, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
     [...groupByMergedPrefix(holdings)]
       .flatMap(([prefix, parts]) => findCoalescablePrefixes(prefix, parts))
       .map(([prefix, parts]): RecordBody => {

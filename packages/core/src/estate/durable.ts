@@ -94,7 +94,7 @@ export function estateWeight({ holdings, durableSerial }: Estate): number {
  * An estate of this size (see `estateWeight`) stores no more durable names, so that `maxDurableAddresses` addresses still fit.
  * Guardians apply this limit too, so changing it or the weights needs a feature level.
  */
-export const maxWeightWithNames = 2048;
+export const maxEstateWeightForNames = 2048;
 
 /**
  * Adds or removes one durable binding, or stores the readable name beside its key. Codes: `nothing` if there is nothing
@@ -129,7 +129,7 @@ function changedHolding(
   const names = oldEntries.map((_, index) => storedNames[index] ?? '');
   if (kind === 'unbindDurable')
     return ok(withBindingEntries(holding, oldEntries.toSpliced(at, 1), names.toSpliced(at, 1)));
-  const name = durableName && estateWeight(estate) < maxWeightWithNames ? durableName : '';
+  const name = durableName && estateWeight(estate) < maxEstateWeightForNames ? durableName : '';
   if (kind === 'nameDurable') {
     if (name === '' || names[at] === name) return refuse('nothing', 'there is no name to store');
     return ok(withBindingEntries(holding, oldEntries, names.with(at, name)));

@@ -45,10 +45,10 @@ function withUniqueKeys({ holdings }: Estate, holding: Holding): Holding {
   const ownBindings = holdings.filter(({ pool }) => pool === holding.pool).flatMap(bindingsOf);
   const usedKeys = new Set(ownBindings.map(({ key }) => key));
   const entries = bindingsOf(holding).map(({ key, offset }) => {
-    let unique = key;
-    for (let copy = 2; usedKeys.has(unique); copy++) unique = `${nameHashOf(key)}-${copy}`;
-    usedKeys.add(unique);
-    return `${unique}:${offset}`;
+    let uniqueKey = key;
+    for (let copy = 2; usedKeys.has(uniqueKey); copy++) uniqueKey = `${nameHashOf(key)}-${copy}`;
+    usedKeys.add(uniqueKey);
+    return `${uniqueKey}:${offset}`;
   });
   return { ...holding, durableKeys: entries.join(' ') };
 }

@@ -7,10 +7,10 @@
 import { ok, refuse } from '../result.ts';
 import type { ChangeResult, EarmarkChange } from './changes.ts';
 import { normalise } from './holdings.ts';
-import type { Earmarked, Estate, HandoverTarget, Holding } from './types.ts';
+import type { EarmarkFields, Estate, HandoverTarget, Holding } from './types.ts';
 
 /** Returns the `promisedTo` field, if present, to copy into a holding, a grant or an outbox entry. */
-export function earmarkOf({ promisedTo }: Earmarked): Earmarked {
+export function earmarkOf({ promisedTo }: EarmarkFields): EarmarkFields {
   return promisedTo === undefined ? {} : { promisedTo };
 }
 

@@ -49,10 +49,10 @@ export function countersAfterAccept(
   grant: Stamped,
 ): Accepted {
   const floor = floorFor(estate, donor);
-  const last = Math.max(lastGeneration(estate, donor), grant.generation ?? 0);
+  const latestGeneration = Math.max(lastGeneration(estate, donor), grant.generation ?? 0);
   const counters = { in: { ...estate.in, [donor]: counter } };
-  if (floor === 0 && last === 0) return counters;
-  return { ...counters, generations: { ...estate.generations, [donor]: { floor, last } } };
+  if (floor === 0 && latestGeneration === 0) return counters;
+  return { ...counters, generations: { ...estate.generations, [donor]: { floor, last: latestGeneration } } };
 }
 
 /** Drops the counter of grants from a member, and raises the floor above the generations of all those grants. */

@@ -129,7 +129,7 @@ export function ofUse(holdings: readonly Holding[], pool: string, use: Use): rea
 }
 
 /** Counts the whole blocks in a pool's reserve. */
-export function exactReserveBlocks(
+export function countReserveBlocksExactly(
   holdings: readonly Holding[],
   pool: string,
   blockLength: number,

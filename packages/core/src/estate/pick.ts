@@ -20,7 +20,7 @@ import { maxPredecessors } from '../entries/entryShape.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { getOrCompute } from '../memoized.ts';
 import type { Pool } from '../pool/types.ts';
-import { exactReserveBlocks, ofUse, overlapping } from './holdings.ts';
+import { countReserveBlocksExactly, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
 
 /** Cache of `mergedReservePrefixes`, by holdings and pool. Holdings are immutable, and queried at every step. */
@@ -70,10 +70,10 @@ export function pickGrant(
   length: number,
   keep: number = 0,
 ): Cidr | undefined {
-  const blocks = exactReserveBlocks(estate.holdings, pool.name, pool.blockLength);
-  const spare = blocks - BigInt(keep);
-  if (spare < 1n) return undefined;
-  const maxBlocks = spare < blocks / 2n ? spare : blocks / 2n;
+  const reserveBlockCount = countReserveBlocksExactly(estate.holdings, pool.name, pool.blockLength);
+  const spareBlockCount = reserveBlockCount - BigInt(keep);
+  if (spareBlockCount < 1n) return undefined;
+  const maxBlocks = spareBlockCount < reserveBlockCount / 2n ? spareBlockCount : reserveBlockCount / 2n;
   const minLength = pool.blockLength - floorLog2(maxBlocks);
   const wantedLength = Math.max(Math.min(length, pool.blockLength), minLength);
   const source = bestFitPrefix(mergedReservePrefixes(estate, pool.name), wantedLength);

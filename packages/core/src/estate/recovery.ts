@@ -60,8 +60,8 @@ function reserveHoldingFor(
 
 function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): RecordBody {
   const { pool, prefix, version, record } = holding;
-  const head = { network, pool, prefix, version: version + 1, owner };
-  return { ...head, predecessors: [record], kind: 'reclaim' };
+  const recordFields = { network, pool, prefix, version: version + 1, owner };
+  return { ...recordFields, predecessors: [record], kind: 'reclaim' };
 }
 
 /**
@@ -128,21 +128,21 @@ export function applyReclaim(
     return refuse('shut', `${to} was force-forgotten and cannot be an heir`);
   }
   const last = estate.out[to] ?? 0;
-  const reclaimed = holdingsToReclaim(estate, kind);
+  const reclaimedHoldings = holdingsToReclaim(estate, kind);
   if (counter !== last + 1) {
     return refuse('counter', `reclaim ${counter} for ${to} does not follow ${last}`);
   }
   if (change.kind === 'reclaim' && change.isPartial) return applyPartialReclaim(estate, change);
-  if (kind === 'reclaim' && reclaimed.length === 0) {
+  if (kind === 'reclaim' && reclaimedHoldings.length === 0) {
     return refuse('nothing', `${estate.member} has no reserve to reclaim`);
   }
   if (
-    reclaimed.length !== records.length ||
-    !reclaimed.every((each, i) => isReclaimOf(each, to, records[i]))
+    reclaimedHoldings.length !== records.length ||
+    !reclaimedHoldings.every((each, i) => isReclaimOf(each, to, records[i]))
   ) {
     return refuse('record', 'the records are not those of the holdings that are reclaimed');
   }
-  const entries = reclaimed.map((holding, index): OutboxEntry => {
+  const entries = reclaimedHoldings.map((holding, index): OutboxEntry => {
     const { use } = holding;
     const record = records[index] as SignedRecord;
     const entry = {
@@ -157,13 +157,13 @@ export function applyReclaim(
       ? { ...entry, rest: true }
       : entry;
   });
-  const after: Estate = {
+  const estateAfterReclaim: Estate = {
     ...estate,
-    holdings: estate.holdings.filter((each) => !reclaimed.includes(each)),
+    holdings: estate.holdings.filter((each) => !reclaimedHoldings.includes(each)),
     out: entries.length === 0 ? estate.out : { ...estate.out, [to]: last + entries.length },
     outbox: [...estate.outbox, ...entries],
   };
-  return ok(kind === 'seal' ? { ...after, sealed: true } : after);
+  return ok(kind === 'seal' ? { ...estateAfterReclaim, sealed: true } : estateAfterReclaim);
 }
 
 function isReclaimOf(holding: Holding, heir: MemberId, record: SignedRecord | undefined): boolean {

@@ -13,7 +13,7 @@ import { type Statement, shortMemberId } from './statement.ts';
 export type Statements = ReadonlyMap<MemberId, Statement>;
 
 /** The facts about members that a fence depends on. */
-export interface MemberStandings {
+export interface MemberPredicates {
   readonly isOperator: (member: MemberId) => boolean;
   /** True for a member that was forgotten, has left or was revoked. */
   readonly hasDeparted: (member: MemberId) => boolean;
@@ -65,7 +65,7 @@ export function coversAll(outer: readonly Prefix[], inner: readonly Prefix[]): b
 export function computeFence(
   self: MemberId,
   { statements, isInUse }: { readonly statements: Statements; readonly isInUse: boolean },
-  { isOperator, hasDeparted }: MemberStandings,
+  { isOperator, hasDeparted }: MemberPredicates,
 ): Fence {
   const all = [...statements];
   // Trust the fence statements of operators and of this node. Because its own statement counts, whatever this node has
@@ -80,34 +80,34 @@ export function computeFence(
     (each) => each.isEnded && hasHolderStatements(statements, each),
   );
   const mayAnyMemberFence = generation === 1 && !isInUse && !isEnded;
-  const current = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
+  const currentStatements = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
   const orderedRanges = isEnded
     ? []
     : mergePrefixes(currentTrustedStatements.flatMap((each) => each.ordered));
-  const proposedRanges = mayAnyMemberFence ? current.flatMap(([, each]) => each.range) : [];
+  const proposedRanges = mayAnyMemberFence ? currentStatements.flatMap(([, each]) => each.range) : [];
   const range = mergePrefixes([...orderedRanges, ...proposedRanges]);
   const state = isEnded ? 'ended' : range.length > 0 ? 'open' : 'none';
-  const othersExclusiveRanges = current.flatMap(([member, each]) =>
+  const othersExclusiveRanges = currentStatements.flatMap(([member, each]) =>
     member === self || hasDeparted(member) ? [] : each.own,
   );
-  const own = subtractPrefixes(
-    current.find(([member]) => member === self)?.[1].own ?? [],
+  const ownExclusiveRanges = subtractPrefixes(
+    currentStatements.find(([member]) => member === self)?.[1].own ?? [],
     othersExclusiveRanges,
   );
-  const dropped = [...new Set(trustedStatements.flatMap((each) => each.dropped))].sort();
+  const droppedMemberIds = [...new Set(trustedStatements.flatMap((each) => each.dropped))].sort();
   const isDropped = (member: MemberId): boolean =>
-    hasDeparted(member) && dropped.includes(shortMemberId(member));
-  const holders = all.filter(([member, each]) => each.held.length > 0 && !isDropped(member));
-  const held = new Map(state === 'none' ? [] : holders.map(([member, { held }]) => [member, held]));
-  const fenced = mergePrefixes([...subtractPrefixes(range, own), ...[...held.values()].flat()]);
-  const ranges = { range, ordered: orderedRanges, own, othersOwn: othersExclusiveRanges, fenced };
+    hasDeparted(member) && droppedMemberIds.includes(shortMemberId(member));
+  const heldAddressStatements = all.filter(([member, each]) => each.held.length > 0 && !isDropped(member));
+  const heldAddressesByMember = new Map(state === 'none' ? [] : heldAddressStatements.map(([member, { held }]) => [member, held]));
+  const fencedPrefixes = mergePrefixes([...subtractPrefixes(range, ownExclusiveRanges), ...[...heldAddressesByMember.values()].flat()]);
+  const rangeFields = { range, ordered: orderedRanges, own: ownExclusiveRanges, othersOwn: othersExclusiveRanges, fenced: fencedPrefixes };
   return {
     state,
     generation,
     isOpenToAll: mayAnyMemberFence,
-    ...ranges,
-    held,
-    dropped,
+    ...rangeFields,
+    held: heldAddressesByMember,
+    dropped: droppedMemberIds,
     statements,
   };
 }

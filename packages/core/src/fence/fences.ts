@@ -4,7 +4,7 @@ import type { MemberId, Verify } from '../crypto/types.ts';
 import type { SignedRegister } from '../entries/types.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { RegisterBook } from '../register/types.ts';
-import { computeFence, type Fence, type MemberStandings } from './fence.ts';
+import { computeFence, type Fence, type MemberPredicates } from './fence.ts';
 import { readStatement, type Statement } from './statement.ts';
 
 /** The fence of each pool, by pool name. Pools without fence statements are omitted. */
@@ -23,7 +23,7 @@ interface PoolStatements {
 
 /** Collects the members' fence statements, and derives each pool's fence from them. */
 export class Fences {
-  readonly standings: MemberStandings;
+  readonly standings: MemberPredicates;
   readonly #admissions: Pick<Admissions, 'wasAdmitted'>;
   readonly #verify: Verify;
   readonly #pools = new Map<string, PoolStatements>();
@@ -88,8 +88,8 @@ export class Fences {
     const wasAdmitted = (member: MemberId): boolean => this.#admissions.wasAdmitted(member);
     const fences = new Map<string, Fence>();
     for (const [pool, { latest, membersInUse }] of [...this.#pools].sort(byKey)) {
-      const admitted = [...latest].filter(([member]) => wasAdmitted(member)).sort(byKey);
-      const statements = new Map(admitted.map(([member, { statement }]) => [member, statement]));
+      const latestOfAdmittedMembers = [...latest].filter(([member]) => wasAdmitted(member)).sort(byKey);
+      const statements = new Map(latestOfAdmittedMembers.map(([member, { statement }]) => [member, statement]));
       const isInUse = [...membersInUse].some(wasAdmitted);
       fences.set(pool, computeFence(self, { statements, isInUse }, this.standings));
     }

@@ -78,11 +78,11 @@ function coarsenOutsideBlocks(
   fenced: readonly Prefix[],
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
-  const inBlocks = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
+  const fencedInsideBlocks = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
   const coarsened = coarsenPrefixes(
     prefixOf(pool.prefix),
     fenced,
     ({ length }) => length <= maxExactPrefixes,
   );
-  return mergePrefixes([...inBlocks, ...subtractPrefixes(coarsened, blocks)]);
+  return mergePrefixes([...fencedInsideBlocks, ...subtractPrefixes(coarsened, blocks)]);
 }

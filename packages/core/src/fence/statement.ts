@@ -114,7 +114,7 @@ function unpackPrefixes(bytes: Uint8Array): readonly Prefix[] | undefined {
   return prefixes;
 }
 
-const count = z.int().min(1).max(maxVersion);
+const positiveCountShape = z.int().min(1).max(maxVersion);
 const shortMemberIdShape = z.string().max(10);
 
 function prefixList(maxLength: number, isValid: (prefix: Prefix) => boolean = () => true) {
@@ -127,8 +127,8 @@ function prefixList(maxLength: number, isValid: (prefix: Prefix) => boolean = ()
 /** Fields that a later version adds are ignored. */
 const statementShape: z.ZodType<Statement> = z.object({
   pool: z.string().regex(poolShape),
-  sequence: count,
-  generation: count,
+  sequence: positiveCountShape,
+  generation: positiveCountShape,
   range: prefixList(maxRangePrefixes),
   ordered: prefixList(maxRangePrefixes),
   isEnded: z.boolean(),
@@ -137,8 +137,8 @@ const statementShape: z.ZodType<Statement> = z.object({
   own: prefixList(maxRangePrefixes),
   held: prefixList(maxHeldAddresses, ({ family, length }) => length === bitsOf(family)),
   returns: z.int().min(0).max(maxUndosPerMember),
-  returnsSeen: z.array(z.tuple([shortMemberIdShape, count])),
-  holders: z.array(z.tuple([shortMemberIdShape, count])),
+  returnsSeen: z.array(z.tuple([shortMemberIdShape, positiveCountShape])),
+  holders: z.array(z.tuple([shortMemberIdShape, positiveCountShape])),
   dropped: z.array(shortMemberIdShape),
   recipients: z.array(shortMemberIdShape),
 });

@@ -12,7 +12,7 @@ import {
   hasAcknowledgedUndo,
   hasConfirmedFence,
   isFenceInForce,
-  type MemberStandings,
+  type MemberPredicates,
   subtractPrefixes,
 } from './fence.ts';
 import {
@@ -49,7 +49,7 @@ export type FenceStep =
     };
 
 /** The facts from which a node computes its next fence statement for one pool. */
-export interface MigrationFacts extends MemberStandings {
+export interface MigrationFacts extends MemberPredicates {
   readonly self: MemberId;
   readonly pool: string;
   /** The pool's prefix. Undefined if the pool has not been added yet. */
@@ -219,12 +219,12 @@ function undoImport(
   const widened = widenRange(context, base, range);
   if (!widened.ok) return widened;
   const { own, stage, returns } = widened.value;
-  const count = stage === 'returned' ? returns : returns + 1;
+  const undoCount = stage === 'returned' ? returns : returns + 1;
   return ok({
     ...widened.value,
     own: subtractPrefixes(own, range),
     stage: 'returned',
-    returns: count,
+    returns: undoCount,
   });
 }
 
@@ -312,10 +312,10 @@ function withFence(facts: MigrationFacts): FactsWithFence {
 function nextStatement(context: FactsWithFence): Statement {
   const { fence, self, pool, isOperator } = context;
   const last = fence.statements.get(self) ?? firstStatement(pool);
-  const current =
+  const baseStatement =
     last.generation === fence.generation ? last : startGeneration(last, fence.generation);
   const dropped = isOperator(self) ? fence.dropped : [];
-  const next = { ...current, sequence: last.sequence + 1, dropped };
+  const next = { ...baseStatement, sequence: last.sequence + 1, dropped };
   if (fence.state === 'ended') return next.isEnded ? next : endStatement(context, next);
   const returnsSeen = isOperator(self) ? updateSeenUndoCounts(fence, next.returnsSeen) : [];
   const recipients = unconfirmedRecipients(context);
@@ -379,12 +379,12 @@ function membersThatUndidImport(fence: Fence): readonly MemberId[] {
  * merely toggles its migration stage does not make this node publish new fence statements.
  */
 function updateSeenUndoCounts(fence: Fence, before: MemberCounters): MemberCounters {
-  const seen = new Map(before);
+  const seenUndoCounts = new Map(before);
   for (const member of membersThatUndidImport(fence)) {
     const returns = fence.statements.get(member)?.returns ?? 0;
-    if (returns > (seen.get(shortMemberId(member)) ?? 0)) seen.set(shortMemberId(member), returns);
+    if (returns > (seenUndoCounts.get(shortMemberId(member)) ?? 0)) seenUndoCounts.set(shortMemberId(member), returns);
   }
-  return [...seen];
+  return [...seenUndoCounts];
 }
 
 /** Starts the statement for another migration. Only the counters, `held` and `dropped` carry over. */

@@ -18,7 +18,7 @@ export {
   estateWeight,
   isReleaseConfirmed,
   maxDurableAddresses,
-  maxWeightWithNames,
+  maxEstateWeightForNames,
   nameHashOf,
   namesOf,
 } from '../estate/durable.ts';

@@ -119,8 +119,8 @@ export class Admissions {
 
   /** True if `writer` may admit a member with this role. */
   mayAdmit(writer: MemberId, role: Role = 'member'): boolean {
-    const assignable = this.#assignableRoles(writer);
-    return assignable === 'any role' || assignable === role;
+    const rolesWriterMayAssign = this.#assignableRoles(writer);
+    return rolesWriterMayAssign === 'any role' || rolesWriterMayAssign === role;
   }
 
   /**

@@ -20,20 +20,20 @@ interface AuthoritiesProposal {
 }
 
 /** A list of authorities that was in force, with the votes that elected it. */
-interface AuthoritiesTerm {
+interface ElectedAuthorities {
   readonly authorities: readonly MemberId[];
   readonly votes: readonly SignedAuthorities[];
 }
 
 /** The succession of authorities. */
 export class Authorities {
-  readonly #genesisTerm: AuthoritiesTerm;
+  readonly #genesisTerm: ElectedAuthorities;
   /** The proposed lists, by sequence and then by their joined keys. */
   readonly #proposals = new Map<number, Map<string, AuthoritiesProposal>>();
   /** The lists that won a majority, by sequence. There can be several if an authority voted for two. */
   readonly #electedLists = new Map<number, AuthoritiesProposal[]>();
   readonly #allAuthorities: Set<MemberId>;
-  #terms: readonly AuthoritiesTerm[];
+  #terms: readonly ElectedAuthorities[];
 
   constructor(first: readonly MemberId[]) {
     this.#genesisTerm = { authorities: first, votes: [] };
@@ -43,7 +43,7 @@ export class Authorities {
 
   /** The current authorities. */
   get current(): readonly MemberId[] {
-    return (this.#terms.at(-1) as AuthoritiesTerm).authorities;
+    return (this.#terms.at(-1) as ElectedAuthorities).authorities;
   }
 
   /**
@@ -91,11 +91,11 @@ export class Authorities {
   #ensureProposal({ body: { sequence, authorities } }: SignedAuthorities): AuthoritiesProposal {
     const proposals = this.#proposals.get(sequence) ?? new Map<string, AuthoritiesProposal>();
     this.#proposals.set(sequence, proposals);
-    const name = authorities.join();
-    const known = proposals.get(name);
+    const proposalKey = authorities.join();
+    const known = proposals.get(proposalKey);
     if (known !== undefined) return known;
-    const proposal = { sequence, name, authorities, votes: new Map(), hasMajority: false };
-    proposals.set(name, proposal);
+    const proposal = { sequence, name: proposalKey, authorities, votes: new Map(), hasMajority: false };
+    proposals.set(proposalKey, proposal);
     return proposal;
   }
 
@@ -104,8 +104,8 @@ export class Authorities {
    * it. Avoids recursion.
    */
   #markElected(first: AuthoritiesProposal): void {
-    const pending = [first];
-    for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const proposalsToCheck = [first];
+    for (let next = proposalsToCheck.pop(); next !== undefined; next = proposalsToCheck.pop()) {
       const { sequence, authorities, votes } = next;
       if (
         next.hasMajority ||
@@ -116,7 +116,7 @@ export class Authorities {
       next.hasMajority = true;
       this.#electedLists.set(sequence, [...(this.#electedLists.get(sequence) ?? []), next]);
       for (const authority of authorities) this.#allAuthorities.add(authority);
-      for (const after of this.#proposals.get(sequence + 1)?.values() ?? []) pending.push(after);
+      for (const after of this.#proposals.get(sequence + 1)?.values() ?? []) proposalsToCheck.push(after);
     }
   }
 
@@ -126,8 +126,8 @@ export class Authorities {
     return (this.#electedLists.get(sequence - 1) ?? []).map(({ authorities }) => authorities);
   }
 
-  #succession(): readonly AuthoritiesTerm[] {
-    const terms: AuthoritiesTerm[] = [this.#genesisTerm];
+  #succession(): readonly ElectedAuthorities[] {
+    const terms: ElectedAuthorities[] = [this.#genesisTerm];
     for (let last = this.#genesisTerm; ; ) {
       const next = this.#electedTerm(last.authorities, terms.length + 1);
       if (next === undefined) return terms;
@@ -140,11 +140,11 @@ export class Authorities {
    * The list of authorities that `voters` elected. If double votes gave two lists a majority, every node picks the one
    * that sorts first.
    */
-  #electedTerm(voters: readonly MemberId[], sequence: number): AuthoritiesTerm | undefined {
-    const elected = (this.#electedLists.get(sequence) ?? [])
+  #electedTerm(voters: readonly MemberId[], sequence: number): ElectedAuthorities | undefined {
+    const electedProposals = (this.#electedLists.get(sequence) ?? [])
       .filter(({ votes }) => isElected(voters, votes))
       .sort((one, other) => (one.name < other.name ? -1 : 1));
-    const [first] = elected;
+    const [first] = electedProposals;
     if (first === undefined) return undefined;
     const { authorities, votes } = first;
     return { authorities, votes: voters.flatMap((voter) => votes.get(voter) ?? []) };

@@ -111,7 +111,7 @@ export function checkGenesis(plain: unknown): Result<Genesis> {
 }
 
 function checkFounders(genesis: Genesis): Result<true> {
-  const owned: { pool: string; prefix: Cidr }[] = [];
+  const foundersPrefixes: { pool: string; prefix: Cidr }[] = [];
   for (const founder of genesis.founders) {
     for (const part of founder.prefixes) {
       const pool = genesis.pools.find((each) => each.name === part.pool);
@@ -124,14 +124,14 @@ function checkFounders(genesis: Genesis): Result<true> {
           `${part.prefix} of founder ${founder.member} is not made of whole blocks of pool ${pool.name} (${pool.prefix}, blocks of /${pool.blockLength})`,
         );
       }
-      const other = owned.find((each) => overlaps(prefixOf(each.prefix), prefix.value));
+      const other = foundersPrefixes.find((each) => overlaps(prefixOf(each.prefix), prefix.value));
       if (other !== undefined) {
         return refuse(
           'genesis',
           `${part.prefix} and ${other.prefix} overlap: each address must have one owner`,
         );
       }
-      owned.push(part);
+      foundersPrefixes.push(part);
     }
   }
   return ok(true);

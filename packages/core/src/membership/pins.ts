@@ -143,11 +143,11 @@ export class Pins {
   /** The statements whose pins have not ended. */
   inForce(): readonly PinStatement[] {
     const { admissions, registers } = this.#membership;
-    const confirmed = new Set(this.confirmations().map(({ member }) => member));
+    const membersWithEndedPins = new Set(this.confirmations().map(({ member }) => member));
     return [...this.#statements.values()].filter(
       ({ member, blocks }) =>
         blocks.length > 0 &&
-        !confirmed.has(member) &&
+        !membersWithEndedPins.has(member) &&
         (admissions.wasAdmitted(member) || registers.isGone(member)),
     );
   }
@@ -223,8 +223,8 @@ export class Pins {
   ): { readonly member: MemberId; readonly fields: Fields } | undefined {
     const envelope = readEnvelope(certificate, shape);
     if (envelope === undefined) return undefined;
-    const signed = signingBytes(network, owner, envelope.fields);
-    return this.#membership.verify(envelope.member, signed, envelope.signature)
+    const signedBytes = signingBytes(network, owner, envelope.fields);
+    return this.#membership.verify(envelope.member, signedBytes, envelope.signature)
       ? envelope
       : undefined;
   }

@@ -97,8 +97,8 @@ export class Pools {
    */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#refresh();
-    const declared = pools.#withChanges(pools.#initialPools.get(pool.name) ?? pool);
-    return withFormerReservedAddresses(withProperties(declared, properties));
+    const configuredPool = pools.#withChanges(pools.#initialPools.get(pool.name) ?? pool);
+    return withFormerReservedAddresses(withProperties(configuredPool, properties));
   }
 
   /**
@@ -107,12 +107,12 @@ export class Pools {
    */
   static versions(pools: Pools, pool: Pool): readonly Pool[] {
     pools.#refresh();
-    const created = pools.#initialPools.get(pool.name) ?? pool;
+    const initialPool = pools.#initialPools.get(pool.name) ?? pool;
     const changes = pools.#allChanges
       .filter(({ body }) => body.pool === pool.name)
       .flatMap(({ body }) => propertyNames.map((name) => pickProperty(body.properties, name)))
-      .filter((change) => isValidProperty(created, change));
-    return [created, ...changes.map((change) => withProperties(created, change))];
+      .filter((change) => isValidProperty(initialPool, change));
+    return [initialPool, ...changes.map((change) => withProperties(initialPool, change))];
   }
 
   /**
@@ -143,8 +143,8 @@ export class Pools {
     const sequences = propertyNames.map(
       (name) => this.#effectiveChange(pool, name)?.body.sequence ?? 0,
     );
-    const request = this.#latestRequest(pool.name)?.body.sequence ?? 0;
-    return 1 + Math.max(request, ...sequences);
+    const requestSequence = this.#latestRequest(pool.name)?.body.sequence ?? 0;
+    return 1 + Math.max(requestSequence, ...sequences);
   }
 
   /**
@@ -166,10 +166,10 @@ export class Pools {
   #refresh(): void {
     const { current: authorities, ever } = this.#authorities;
     const { added } = this.#view;
-    const inputCount = added.length + ever.size;
-    if (this.#cachedAuthorities === authorities && this.#cachedInputCount === inputCount) return;
+    const cacheInputCount = added.length + ever.size;
+    if (this.#cachedAuthorities === authorities && this.#cachedInputCount === cacheInputCount) return;
     this.#cachedAuthorities = authorities;
-    this.#cachedInputCount = inputCount;
+    this.#cachedInputCount = cacheInputCount;
     if (added.length > 0) this.#applyAdditions(added);
     const next = new Map(
       [...this.#initialPools].map(([name, pool]) => [
@@ -280,12 +280,12 @@ export function applyPoolAddition(
     return refuseBadPool(pool.name, `it does not have the prefix ${grows}`);
   const problem = growthProblem(current, prefixOf(pool.prefix));
   if (problem !== undefined) return refuseBadPool(pool.name, problem);
-  const grown = {
+  const grownPool = {
     ...current,
     prefix: pool.prefix,
     grownFrom: [...(current.grownFrom ?? []), grows],
   };
-  return checkPools(pools.map((each) => (each === current ? grown : each)));
+  return checkPools(pools.map((each) => (each === current ? grownPool : each)));
 }
 
 function growthProblem({ prefix, subnet }: Pool, wider: Prefix): string | undefined {

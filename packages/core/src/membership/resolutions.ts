@@ -53,9 +53,9 @@ export class Rulings {
 
   /** Adds one signer's copy of a resolution. Its signature must have been verified. */
   add({ body, writer }: SignedRuling): void {
-    const name = JSON.stringify([body.sequence, body.stands, body.yields]);
-    const resolution = this.#resolutions.get(name) ?? { name, body, signers: new Set() };
-    this.#resolutions.set(name, resolution);
+    const resolutionKey = JSON.stringify([body.sequence, body.stands, body.yields]);
+    const resolution = this.#resolutions.get(resolutionKey) ?? { name: resolutionKey, body, signers: new Set() };
+    this.#resolutions.set(resolutionKey, resolution);
     resolution.signers.add(writer);
     // Any member can publish many resolutions, so one that no authority signed must not cause a recomputation.
     if (this.#isAuthoritySigned(resolution)) this.#cachedAuthorities = undefined;
@@ -84,13 +84,13 @@ export class Rulings {
     const { current } = this.#authorities;
     if (this.#resolutions.size === 0 || this.#cachedAuthorities === current) return;
     this.#cachedAuthorities = current;
-    const signed = this.#signedResolutions().map(({ body, signers }) => {
+    const signedResolutionStates = this.#signedResolutions().map(({ body, signers }) => {
       return { body, missing: body.yields.filter((member) => !signers.has(member)) };
     });
-    const upheld = signed.flatMap(({ body, missing }) => (missing.length === 0 ? body.stands : []));
+    const upheld = signedResolutionStates.flatMap(({ body, missing }) => (missing.length === 0 ? body.stands : []));
     if (!isSameList(upheld, this.#upheldRecords)) this.#upheldRecords = upheld;
     const upheldIds = new Set(upheld);
-    this.#waiting = signed.filter(
+    this.#waiting = signedResolutionStates.filter(
       ({ body, missing }) => missing.length > 0 && !body.stands.every((id) => upheldIds.has(id)),
     );
   }

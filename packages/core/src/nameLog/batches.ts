@@ -29,7 +29,7 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
   const draft = new Draft(replica.storage.table, index);
   const { pools, allReadValues } = replica.view;
   const workspace = { draft, pools, allReadValues, limit: replica.sizes.names };
-  const sessions: Row[] = [];
+  const sessionRows: Row[] = [];
   const reservedKeys = new Set<string>();
   let size = 0;
   for (const [member, queued] of batches) {
@@ -57,9 +57,9 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
     const outcomes = batch.commands.map((command) =>
       omitSentValues(command, execute(workspace, command)),
     );
-    sessions.push({ kind: 'session', member, batch: batch.id, index, outcomes });
+    sessionRows.push({ kind: 'session', member, batch: batch.id, index, outcomes });
   }
-  return [...draft.rows(), ...sessions];
+  return [...draft.rows(), ...sessionRows];
 }
 
 function requestBatchRenewal(replica: Replica, queued: QueuedBatch, index: number): void {

@@ -133,13 +133,13 @@ export function onEntries(replica: Replica, from: MemberId, message: Message<'en
 export function onChunk(replica: Replica, from: MemberId, message: Message<'chunk'>): void {
   const { storage } = replica;
   const { of } = message;
-  const isWinner = winningRivals(replica).includes(from);
-  const isLonger = isAheadOfReplica(replica, of);
-  if (!isLonger && !(isWinner && contradicts(storage.table, of))) return;
+  const isFromWinningRival = winningRivals(replica).includes(from);
+  const isSnapshotAhead = isAheadOfReplica(replica, of);
+  if (!isSnapshotAhead && !(isFromWinningRival && contradicts(storage.table, of))) return;
   const download = storeChunk(replica, from, message);
   if (download === undefined) return;
-  const isFork = !isLonger || contradicts(download.table, storage.head.at);
-  if (isFork && !isWinner) {
+  const isFork = !isSnapshotAhead || contradicts(download.table, storage.head.at);
+  if (isFork && !isFromWinningRival) {
     const peer = replica.peers.get(from);
     if (peer) peer.isRival = true;
     return discardDownload(replica);

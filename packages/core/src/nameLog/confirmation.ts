@@ -10,7 +10,7 @@ import { isSamePosition } from './rows.ts';
 import { isLost, isMajority, isVoter } from './voters.ts';
 
 /** Answers the probe of an unconfirmed peer, and records the first such answer of each member. */
-export function recordWitness(replica: Replica, from: MemberId, message: Message): void {
+export function answerOrRecordWitness(replica: Replica, from: MemberId, message: Message): void {
   if (message.type === 'probe' && message.isUnconfirmed)
     sendWhenStored(replica, from, { type: 'witness', accepted: replica.storage.head.accepted });
   if (!isStoreUnconfirmed(replica) || replica.witnesses.has(from)) return;
@@ -24,8 +24,8 @@ export function confirmStoreIfReady(replica: Replica): void {
   if (!isStoreUnconfirmed(replica) || missingWitnesses(replica).length > 0) return;
   const { storage, self } = replica;
   for (const { at, accepted } of replica.witnesses.values()) {
-    const isLater = accepted && accepted.term > (storage.head.accepted?.term ?? 0);
-    if (isLater && isSamePosition(at, storage.head.at)) storage.update({ accepted });
+    const hasLaterTerm = accepted && accepted.term > (storage.head.accepted?.term ?? 0);
+    if (hasLaterTerm && isSamePosition(at, storage.head.at)) storage.update({ accepted });
   }
   if (storage.head.promisedTo === undefined) storage.update({ promisedTo: self.start });
   sendWhenStored(replica, self.member, { type: 'witness' });

@@ -92,8 +92,8 @@ export function onPrepare(replica: Replica, from: MemberId, message: Message<'pr
   const { at, accepted, promisedTo } = replica.storage.head;
   const { start, census } = message;
   const isBehind = message.at.index < at.index;
-  const isPromised = promisedTo !== undefined && promisedTo !== start;
-  if (isBehind || isPromised || (census && !agreesOnMembers(replica, census)))
+  const isPromisedToOtherStart = promisedTo !== undefined && promisedTo !== start;
+  if (isBehind || isPromisedToOtherStart || (census && !agreesOnMembers(replica, census)))
     return sendWhenStored(replica, from, { type: 'state' });
   if (promisedTo === undefined) {
     replica.storage.update({ promisedTo: start });

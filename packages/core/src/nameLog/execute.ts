@@ -105,18 +105,18 @@ function bind(
   let refusal: BindingResult | undefined;
   for (const pool of request.pools.flatMap((each) => workspace.pools.get(each) ?? [])) {
     if (address !== undefined && !contains(pool.prefix, must(parseAddress(address)))) continue;
-    const free = findFreeAddress(workspace, pool, request, excluded);
-    if (free.ok) {
+    const freeAddress = findFreeAddress(workspace, pool, request, excluded);
+    if (freeAddress.ok) {
       const binding = bindingOf({
         pool: pool.name,
-        address: free.value,
+        address: freeAddress.value,
         name,
         ...valueAndRevision(workspace, request),
       });
       workspace.draft.put({ kind: 'bound', ...binding });
       return ok(binding);
     }
-    refusal ??= free;
+    refusal ??= freeAddress;
   }
   return (
     refusal ??

@@ -19,14 +19,14 @@ import { isMajority, isVoter } from './voters.ts';
 export function statusOf(replica: Replica): NameLogStatus {
   const { table, head } = replica.storage;
   const state = stateOf(replica);
-  const needed = neededMembers(replica, state);
+  const awaitedMembers = neededMembers(replica, state);
   const isSelfVoter = isVoter(table.voters, replica.self.member, replica.self.store);
   return {
     state,
     leader: leaderOf(replica),
     voters: table.voters.map(({ member }) => member),
-    needed,
-    missing: state === 'serving' ? [] : needed.filter((member) => !reachablePeer(replica, member)),
+    needed: awaitedMembers,
+    missing: state === 'serving' ? [] : awaitedMembers.filter((member) => !reachablePeer(replica, member)),
     index: head.at.index,
     hasJoined: isSelfVoter || hasAllVoters(replica),
     mayLeave: replica.view.isLeaving && !isSelfVoter && isVoterListStored(replica),

@@ -3,7 +3,7 @@ import type { MemberId } from '../crypto/types.ts';
 import { learnEntry } from './apply.ts';
 import { forwardCallsIfDue, onForward, onRenew } from './calls.ts';
 import { catchUpIfDue, onChunk, onEntries, onFetch } from './catchUp.ts';
-import { confirmStoreIfReady, recordWitness } from './confirmation.ts';
+import { confirmStoreIfReady, answerOrRecordWitness } from './confirmation.ts';
 import { clearForkIfVerified } from './discarded.ts';
 import { campaignIfDue, onPrepare, onPromise, requestPromises } from './election.ts';
 import {
@@ -39,7 +39,7 @@ export function handleMessage(replica: Replica, from: MemberId, message: Message
   if (replica.peers.get(from)?.isRival && !isForkRepair(replica, message))
     return rejectRival(replica, from, message);
   if (message.type === 'fork') return;
-  recordWitness(replica, from, message);
+  answerOrRecordWitness(replica, from, message);
   if (message.term < storage.head.term) return sendWhenStored(replica, from, { type: 'state' });
   adoptTerm(replica, message);
   const { accepted } = storage.head;

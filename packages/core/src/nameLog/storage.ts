@@ -106,15 +106,15 @@ export class Storage {
 
   /** Returns the next atomic write, which is empty if nothing has changed. */
   takeWrite(): ReadonlyMap<string, string | undefined> {
-    const write = this.#unwritten;
+    const unwrittenChanges = this.#unwritten;
     this.#unwritten = new Map();
-    if (this.head !== this.#writtenHead) write.set(headKey, JSON.stringify(this.head));
+    if (this.head !== this.#writtenHead) unwrittenChanges.set(headKey, JSON.stringify(this.head));
     this.#writtenHead = this.head;
     const [obsolete] = this.#obsolete;
-    if (obsolete === undefined) return write;
+    if (obsolete === undefined) return unwrittenChanges;
     for (const row of obsolete.rows.splice(-deletionsPerWrite))
-      write.set(`${obsolete.generation} ${keyOf(row)}`, undefined);
+      unwrittenChanges.set(`${obsolete.generation} ${keyOf(row)}`, undefined);
     if (obsolete.rows.length === 0) this.#obsolete.shift();
-    return write;
+    return unwrittenChanges;
   }
 }

@@ -78,8 +78,8 @@ function rewriteRows(
   const isUnchanged = vacated.length === 0 && isSameValue(current[0]?.value, value);
   // A conditional update always uses its revision up, so that only one of several callers succeeds.
   if (isUnchanged && command.ifRevision === undefined) return current;
-  const content = { name, value, revision: ++draft.revision, renameId };
-  const rows = current.map((row) => ({ ...row, ...content, address: addressFor(row) }));
+  const updatedFields = { name, value, revision: ++draft.revision, renameId };
+  const rows = current.map((row) => ({ ...row, ...updatedFields, address: addressFor(row) }));
   for (const row of vacated) unbind(workspace, row);
   for (const row of rows) draft.put(row);
   return rows;

@@ -43,11 +43,11 @@ export function isLost({ self, peers, view }: Replica, { member, store }: Voter)
  */
 export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] | undefined {
   const { voters } = replica.storage.table;
-  const without = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
-  const lost = voters.filter((voter) => isLost(replica, voter));
-  const leaving = voters.filter(({ member }) => reachablePeer(replica, member)?.isLeaving);
+  const votersWithout = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
+  const lostVoters = voters.filter((voter) => isLost(replica, voter));
+  const leavingVoters = voters.filter(({ member }) => reachablePeer(replica, member)?.isLeaving);
   const timeoutMs = voters.length === maxVoters ? absenceTimeoutMs : peerTimeoutMs;
-  const absent = voters
+  const absentVoters = voters
     .filter(
       (voter) =>
         replica.nowMs - Math.max(lastContactMs(replica, voter), leader.sinceMs) > timeoutMs,
@@ -55,20 +55,20 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
     .sort((a, b) => lastContactMs(replica, a) - lastContactMs(replica, b));
   const [standby] = spareVoters(replica);
   leader.standbyReadySinceMs = standby && (leader.standbyReadySinceMs ?? replica.nowMs);
-  const options: (readonly Voter[])[] = [];
+  const candidateVoterLists: (readonly Voter[])[] = [];
   if (standby) {
-    options.push(...[...lost, ...absent, ...leaving].map((voter) => [...without(voter), standby]));
-    if (mayAddVoter(replica, leader)) options.push([...voters, standby]);
+    candidateVoterLists.push(...[...lostVoters, ...absentVoters, ...leavingVoters].map((voter) => [...votersWithout(voter), standby]));
+    if (mayAddVoter(replica, leader)) candidateVoterLists.push([...voters, standby]);
   }
-  options.push(...lost.map(without));
+  candidateVoterLists.push(...lostVoters.map(votersWithout));
   // Four voters tolerate no more failures than three, so an absent fourth only raises the majority.
-  if (voters.length % 2 === 0) options.push(...absent.map(without));
-  options.push(...leaving.map(without));
+  if (voters.length % 2 === 0) candidateVoterLists.push(...absentVoters.map(votersWithout));
+  candidateVoterLists.push(...leavingVoters.map(votersWithout));
   // With one of three or two of five voters absent, a leave would end the majority, so the absent ones go first.
-  if (leaving.length > 0) options.push(...absent.map(without));
+  if (leavingVoters.length > 0) candidateVoterLists.push(...absentVoters.map(votersWithout));
   // A leader of release 0.3.0 replaces a voter by first adding a sixth.
-  if (voters.length > maxVoters) options.push(...voters.toReversed().map(without));
-  return options.find((option) => isMajority(option, (voter) => isReachable(replica, voter)));
+  if (voters.length > maxVoters) candidateVoterLists.push(...voters.toReversed().map(votersWithout));
+  return candidateVoterLists.find((option) => isMajority(option, (voter) => isReachable(replica, voter)));
 }
 
 /**

@@ -71,10 +71,10 @@ export class ClaimList<R extends ClaimingRecord> {
         enclosing.pop();
       }
       const outer = enclosing.at(-1)?.records[0];
-      const counterpart = outer ?? (entry.records[0] as R);
+      const overlappingRecord = outer ?? (entry.records[0] as R);
       for (const record of entry.records) {
-        if (record !== counterpart)
-          yield { region: entry.region, records: sortedPair(counterpart, record) };
+        if (record !== overlappingRecord)
+          yield { region: entry.region, records: sortedPair(overlappingRecord, record) };
       }
       enclosing.push(entry);
     }

@@ -31,18 +31,18 @@ export class Equivocations {
     claims: readonly Claim[],
     suspects: ReadonlySet<RecordState>,
   ): readonly Dispute[] {
-    const found: Dispute[] = [];
+    const foundDisputes: Dispute[] = [];
     for (const { parent, region } of claims) {
       if (parent.claims === undefined && !suspects.has(parent)) continue;
       const list = successorClaims(parent);
       for (const overlap of list.overlapsWith(region, record)) {
         this.forkedRecords.add(parent);
-        found.push(disputeOf({ ...overlap, parent }));
+        foundDisputes.push(disputeOf({ ...overlap, parent }));
       }
       list.add(region, record);
     }
-    if (found.length > 0) this.cachedDisputes = undefined;
-    return found;
+    if (foundDisputes.length > 0) this.cachedDisputes = undefined;
+    return foundDisputes;
   }
 
   /** All disputes, sorted by pool, prefix and ids. The result depends only on the set of active records. */
@@ -109,19 +109,19 @@ export function contendersOf(
   donors: ReadonlySet<MemberId>,
   distrusted: ReadonlySet<MemberId>,
 ): readonly Contender[] {
-  const distrustCounts = new Map<RecordState, number>();
+  const distrustedHopsByRecord = new Map<RecordState, number>();
   const found: Contender[] = [];
   for (const record of records) {
     if (record.isOverruled) continue;
     const parents = claimsOf(record).map(({ parent }) => parent);
-    if (!parents.some((each) => distrustCounts.has(each) || donors.has(each.owner.member)))
+    if (!parents.some((each) => distrustedHopsByRecord.has(each) || donors.has(each.owner.member)))
       continue;
-    const parentCounts = parents.map((each) => {
-      return (distrustCounts.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
+    const distrustedHopsViaParents = parents.map((each) => {
+      return (distrustedHopsByRecord.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
     });
-    const byDistrusted = Math.max(...parentCounts);
-    distrustCounts.set(record, byDistrusted);
-    if (hasRemainingSpace(record)) found.push(contenderOf(record, byDistrusted));
+    const distrustedHopCount = Math.max(...distrustedHopsViaParents);
+    distrustedHopsByRecord.set(record, distrustedHopCount);
+    if (hasRemainingSpace(record)) found.push(contenderOf(record, distrustedHopCount));
   }
   return found;
 }

@@ -39,19 +39,19 @@ function collectClaims(
 function isValidSuccessor(record: RecordState): boolean {
   const { predecessors, owner, partition, kind } = record;
   const donor = donorOf(record);
-  let highest = 0;
+  let highestVersion = 0;
   for (const each of predecessors) {
     if (each.owner !== donor || each.partition !== partition) return false;
-    highest = Math.max(highest, each.version);
+    highestVersion = Math.max(highestVersion, each.version);
   }
-  if (record.version !== highest + 1) return false;
+  if (record.version !== highestVersion + 1) return false;
   if ((kind === 'coalesce' || kind === 'pool') && owner !== donor) return false;
   const claims = claimsOf(record);
-  return claims.length > 0 && claims.every(parentOwnedRegion);
+  return claims.length > 0 && claims.every(didParentOwnRegion);
 }
 
 /** True unless the predecessor `parent` comes from a checkpoint, at which it no longer owned all of `region`. */
-function parentOwnedRegion({ parent, region }: Claim): boolean {
+function didParentOwnRegion({ parent, region }: Claim): boolean {
   return parent.owns?.some((each) => covers(each, region)) ?? true;
 }
 

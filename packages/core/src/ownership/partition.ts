@@ -6,7 +6,7 @@ import { bitsOf, covers, enclosingPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, RecordKind } from '../entries/types.ts';
-import { appended } from '../shortLists.ts';
+import { appendItem } from '../shortLists.ts';
 import type { ClaimList } from './claimList.ts';
 
 /** A node of a pool's ownership tree. A leaf has no children; `record` is the record that owns it, if any does. */
@@ -88,8 +88,8 @@ export class OwnershipTree {
       }
       const { family, value } = piece.prefix;
       const length = piece.prefix.length + 1;
-      const upper = value + (1n << BigInt(bits - length));
-      stack.push({ node: upperChild as PieceNode, prefix: { family, value: upper, length } });
+      const upperHalfStart = value + (1n << BigInt(bits - length));
+      stack.push({ node: upperChild as PieceNode, prefix: { family, value: upperHalfStart, length } });
       stack.push({ node: lowerChild, prefix: { family, value, length } });
     }
   }
@@ -182,8 +182,8 @@ export function outranks(a: RecordState, b: RecordState): boolean {
 
 /** Links a record and one of its predecessors in both directions. */
 export function linkPredecessor(state: RecordState, predecessor: RecordState): void {
-  state.predecessors = appended(state.predecessors, predecessor);
-  predecessor.successors = appended(predecessor.successors, state);
+  state.predecessors = appendItem(state.predecessors, predecessor);
+  predecessor.successors = appendItem(predecessor.successors, state);
 }
 
 /** Links a newly arrived predecessor to the records that waited for it. */

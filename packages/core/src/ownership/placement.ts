@@ -68,9 +68,9 @@ export class RecordInsertion {
     }
     const { family, value } = prefix;
     const length = prefix.length + 1;
-    const upper = value + (1n << BigInt(bitsOf(family) - length));
+    const upperHalfStart = value + (1n << BigInt(bitsOf(family) - length));
     this.applyToSubtree(lowerChild, { family, value, length });
-    this.applyToSubtree(upperChild as PieceNode, { family, value: upper, length });
+    this.applyToSubtree(upperChild as PieceNode, { family, value: upperHalfStart, length });
     mergeChildren(node);
   }
 
@@ -81,14 +81,14 @@ export class RecordInsertion {
   }
 
   private updateLeaf(leaf: PieceNode, prefix: Prefix): void {
-    const old = leaf.record;
-    leaf.disputed ||= old !== this.parent;
+    const previousRecord = leaf.record;
+    leaf.disputed ||= previousRecord !== this.parent;
     this.changed.push(prefix);
-    if (old !== undefined && !outranks(this.record, old)) return;
+    if (previousRecord !== undefined && !outranks(this.record, previousRecord)) return;
     leaf.record = this.record;
     leaf.lowestRanked = this.record;
     this.addShare(this.record, sizeOf(prefix));
-    if (old !== undefined) this.removeShare(old, sizeOf(prefix));
+    if (previousRecord !== undefined) this.removeShare(previousRecord, sizeOf(prefix));
   }
 
   private addShare(record: RecordState, size: bigint): void {
@@ -123,7 +123,7 @@ function mergeChildren(node: PieceNode): void {
   const lowerNode = node.lowerChild as PieceNode;
   const upperNode = node.upperChild as PieceNode;
   node.disputed = lowerNode.disputed && upperNode.disputed;
-  node.lowestRanked = lowerRanked(lowerNode.lowestRanked, upperNode.lowestRanked);
+  node.lowestRanked = lowerRankedRecord(lowerNode.lowestRanked, upperNode.lowestRanked);
   const areLeaves = lowerNode.lowerChild === undefined && upperNode.lowerChild === undefined;
   if (
     !areLeaves ||
@@ -137,7 +137,7 @@ function mergeChildren(node: PieceNode): void {
   if (node.record !== undefined) node.record.pieceCount -= 1;
 }
 
-function lowerRanked(
+function lowerRankedRecord(
   a: RecordState | undefined,
   b: RecordState | undefined,
 ): RecordState | undefined {

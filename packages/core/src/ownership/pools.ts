@@ -45,11 +45,11 @@ export class OwnershipTrees {
 
   /** The ownership tree for a prefix of this pool. Creates one if the pool is unknown. */
   ensure(pool: string, { family }: Prefix): OwnershipTree {
-    const known = this.#genesisPools.get(pool) ?? this.#addedPools.get(`${family} ${pool}`);
-    if (known !== undefined) return known;
-    const partition = new OwnershipTree(pool, { family, value: 0n, length: 0 });
-    this.#addedPools.set(`${family} ${pool}`, partition);
-    return partition;
+    const existingTree = this.#genesisPools.get(pool) ?? this.#addedPools.get(`${family} ${pool}`);
+    if (existingTree !== undefined) return existingTree;
+    const newTree = new OwnershipTree(pool, { family, value: 0n, length: 0 });
+    this.#addedPools.set(`${family} ${pool}`, newTree);
+    return newTree;
   }
 
   /** The pool's tree that covers this prefix, if any. */
@@ -87,13 +87,13 @@ export class OwnershipTrees {
 
 /** Creates an empty ownership tree for each pool that has a root record, ordered by pool name. */
 function treesOfRoots(roots: readonly RecordBody[]): ReadonlyMap<string, OwnershipTree> {
-  const bases = new Map<string, Prefix>();
+  const rootPrefixByPool = new Map<string, Prefix>();
   for (const { pool, prefix } of roots) {
     const rootPrefix = prefixOf(prefix);
-    bases.set(pool, commonSupernet(bases.get(pool) ?? rootPrefix, rootPrefix));
+    rootPrefixByPool.set(pool, commonSupernet(rootPrefixByPool.get(pool) ?? rootPrefix, rootPrefix));
   }
-  const names = [...bases].sort(([a], [b]) => compareText(a, b));
-  return new Map(names.map(([pool, base]) => [pool, new OwnershipTree(pool, base)]));
+  const sortedPoolPrefixes = [...rootPrefixByPool].sort(([a], [b]) => compareText(a, b));
+  return new Map(sortedPoolPrefixes.map(([pool, base]) => [pool, new OwnershipTree(pool, base)]));
 }
 
 /** The smallest prefix that covers both. */

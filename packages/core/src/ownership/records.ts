@@ -7,7 +7,7 @@ import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { recordId } from '../entries/idsAndSignatures.ts';
 import { addedRoots, additionIn } from '../entries/poolAddition.ts';
 import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
-import { appended } from '../shortLists.ts';
+import { appendItem } from '../shortLists.ts';
 import { CheckpointVersions } from './base.ts';
 import { needsCertificate, type RecordVerdict, verdictOf } from './lineage.ts';
 import { MultiMap } from './multiMap.ts';
@@ -104,12 +104,12 @@ export class RecordGraph {
     this.base = new CheckpointVersions(records);
     return records.map((record) => {
       const prefix = prefixOf(record.prefix);
-      const owns = record.owns.map(prefixOf);
-      if (!this.partitions.grow(record.pool, prefix) || !owns.every((each) => covers(prefix, each)))
+      const ownedPrefixes = record.owns.map(prefixOf);
+      if (!this.partitions.grow(record.pool, prefix) || !ownedPrefixes.every((each) => covers(prefix, each)))
         throw new Error(`${record.prefix} does not fit pool ${record.pool}`);
       const state = this.createState(record.id, record, prefix);
       state.status = 'active';
-      state.owns = owns;
+      state.owns = ownedPrefixes;
       this.states.set(state.id, state);
       return state;
     });
@@ -144,9 +144,9 @@ export class RecordGraph {
       owner === undefined || this.registerOf === undefined
         ? this.uncertified.takeAll()
         : this.uncertified.take(owner);
-    const waiting = candidates.filter(([state]) => state.status === 'pending');
-    for (const [state, record] of waiting) this.recordWriter(state, record);
-    for (const [state] of waiting) this.applyVerdicts(verdictsToQueue(state), activate);
+    const pendingCandidates = candidates.filter(([state]) => state.status === 'pending');
+    for (const [state, record] of pendingCandidates) this.recordWriter(state, record);
+    for (const [state] of pendingCandidates) this.applyVerdicts(verdictsToQueue(state), activate);
   }
 
   /** True if this record is already pending, and an earlier copy had the same signer or certifying register. */
@@ -170,8 +170,8 @@ export class RecordGraph {
     const predecessors = this.knownStates(record.body.predecessors);
     state.predecessors = predecessors;
     state.missingCount = record.body.predecessors.length - predecessors.length;
-    const active = predecessors.filter((each) => each.status === 'active').length;
-    state.inactiveCount = record.body.predecessors.length - active;
+    const activePredecessorCount = predecessors.filter((each) => each.status === 'active').length;
+    state.inactiveCount = record.body.predecessors.length - activePredecessorCount;
     // Consider only this copy's signer. If an earlier copy of the record had had the required signer, the record would
     // already be active.
     const author = this.authorOf(record);
@@ -181,26 +181,26 @@ export class RecordGraph {
 
   /** Returns copies of the pending records that would become active if `state` were added, predecessors first. */
   previewSuccessors(state: RecordState): readonly RecordState[] {
-    const waiters = new Set(this.waiting.get(state.id));
-    const activated = new Map([[state.id, state]]);
-    for (const parent of activated.keys()) {
-      for (const successor of this.states.get(parent)?.successors ?? waiters) {
-        if (successor.status !== 'pending' || activated.has(successor.id)) continue;
+    const waitingSuccessors = new Set(this.waiting.get(state.id));
+    const activatedById = new Map([[state.id, state]]);
+    for (const parent of activatedById.keys()) {
+      for (const successor of this.states.get(parent)?.successors ?? waitingSuccessors) {
+        if (successor.status !== 'pending' || activatedById.has(successor.id)) continue;
         const { id, partition, prefix, version, owner, kind, predecessors } = successor;
         const copy = new RecordState(id, partition, prefix, version, owner, kind);
-        const arriving = waiters.has(successor) ? [state] : [];
-        copy.predecessors = [...predecessors, ...arriving].map(
-          (each) => activated.get(each.id) ?? each,
+        const arrivingPredecessors = waitingSuccessors.has(successor) ? [state] : [];
+        copy.predecessors = [...predecessors, ...arrivingPredecessors].map(
+          (each) => activatedById.get(each.id) ?? each,
         );
-        copy.missingCount = successor.missingCount - arriving.length;
+        copy.missingCount = successor.missingCount - arrivingPredecessors.length;
         copy.inactiveCount = copy.predecessors.filter(
-          (each) => each.status !== 'active' && !activated.has(each.id),
+          (each) => each.status !== 'active' && !activatedById.has(each.id),
         ).length;
         copy.writers = successor.writers;
-        if (verdictOf(copy) === 'active') activated.set(id, copy);
+        if (verdictOf(copy) === 'active') activatedById.set(id, copy);
       }
     }
-    return [...activated.values()].slice(1);
+    return [...activatedById.values()].slice(1);
   }
 
   /** Stores a new record, and returns the immediate verdicts on it and on the records that waited for it. */
@@ -263,8 +263,8 @@ export class RecordGraph {
         if (verdict === 'void') work.push([successor, 'void']);
         else work.push(...verdictsToQueue(successor));
       }
-      const added = verdict === 'active' ? this.poolAdditions.get(state) : undefined;
-      if (added !== undefined) work.push(...this.createPoolRoots(added));
+      const activatedPoolAddition = verdict === 'active' ? this.poolAdditions.get(state) : undefined;
+      if (activatedPoolAddition !== undefined) work.push(...this.createPoolRoots(activatedPoolAddition));
     }
   }
 
@@ -274,7 +274,7 @@ export class RecordGraph {
       if (record.certificate !== undefined)
         this.uncertified.add(this.registerOf?.(record), [state, record]);
     } else if (!state.writers.includes(author)) {
-      state.writers = appended(state.writers, author);
+      state.writers = appendItem(state.writers, author);
     }
   }
 
@@ -322,8 +322,8 @@ export class RecordGraph {
       owner = { member: body.owner, liveRecords: new Set() };
       this.owners.set(body.owner, owner);
     }
-    const partition = this.partitions.ensure(body.pool, prefix);
-    return new RecordState(id, partition, prefix, body.version, owner, body.kind);
+    const tree = this.partitions.ensure(body.pool, prefix);
+    return new RecordState(id, tree, prefix, body.version, owner, body.kind);
   }
 
   private knownStates(ids: readonly RecordId[]): readonly RecordState[] {

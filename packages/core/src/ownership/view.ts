@@ -149,23 +149,23 @@ class View implements OwnershipView {
   ): readonly Cidr[] | undefined {
     const record = this.records.get(holding.record);
     const prefix = prefixOf(holding.prefix);
-    const lost: Cidr[] = [];
+    const lostPrefixes: Cidr[] = [];
     for (const id of upheldIds) {
       const other = this.records.get(id);
       if (other === undefined || !overlaps(other.prefix, prefix)) continue;
       if (record === undefined || record.status === 'pending') return undefined;
       if (other.partition !== record.partition) continue;
       const region = covers(other.prefix, prefix) ? prefix : other.prefix;
-      if (!descendsFrom(record, region, other)) lost.push(formatPrefix(region));
+      if (!descendsFrom(record, region, other)) lostPrefixes.push(formatPrefix(region));
     }
-    return lost;
+    return lostPrefixes;
   }
 
   assess(record: SignedRecord): 'active' | 'pending' | 'void' | 'disputed' {
     this.rebuildIfStale();
-    const preview = this.records.preview(record);
-    if (preview === 'void') return 'void';
-    const { state, verdict } = preview;
+    const trialResult = this.records.preview(record);
+    if (trialResult === 'void') return 'void';
+    const { state, verdict } = trialResult;
     if (verdict !== 'active') return verdict;
     const claims = claimsOf(state);
     if (this.upheldRecords.overrules(state, claims)) return 'void';
@@ -178,10 +178,10 @@ class View implements OwnershipView {
     for (const successor of this.records.previewSuccessors(state)) {
       const successorClaims = claimsOf(successor);
       successor.isOverruled = this.upheldRecords.overrules(successor, successorClaims);
-      const conflicts = successorClaims.some(({ parent, region }) =>
+      const hasConflict = successorClaims.some(({ parent, region }) =>
         claims.some((own) => own.parent === parent && overlaps(own.region, region)),
       );
-      if (conflicts && !successor.isOverruled) return 'disputed';
+      if (hasConflict && !successor.isOverruled) return 'disputed';
     }
     return 'active';
   }
@@ -202,8 +202,8 @@ class View implements OwnershipView {
 
   *ownedBy(owner: MemberId): Generator<Ownership, void> {
     this.rebuildIfStale();
-    const known = this.records.owner(owner);
-    if (known !== undefined) yield* piecesOf(known);
+    const ownerState = this.records.owner(owner);
+    if (ownerState !== undefined) yield* piecesOf(ownerState);
   }
 
   *pieces(pool: string): Generator<Ownership, void> {
@@ -257,12 +257,11 @@ class View implements OwnershipView {
       const { record: id, pool, version, owner } = piece;
       if (piece.disputed) return undefined;
       const { prefix, kind } = this.records.get(id) as RecordState;
-      const first = { id, pool, prefix: formatPrefix(prefix), version, owner, kind, owns: [] };
-      if (!records.has(id)) records.set(id, first);
+      const emptyBaseRecord = { id, pool, prefix: formatPrefix(prefix), version, owner, kind, owns: [] };
+      if (!records.has(id)) records.set(id, emptyBaseRecord);
       records.get(id)?.owns.push(piece.prefix);
     }
-    const overruledIds = [...this.records.active()].flatMap(({ id, isOverruled: overruledIds }) =>
-      overruledIds ? [id] : [],
+    const overruledIds = [...this.records.active()].flatMap(({ id, isOverruled }) => isOverruled ? [id] : [],
     );
     return {
       records: [...records.values()],
@@ -317,13 +316,13 @@ class View implements OwnershipView {
     state.isOverruled = this.upheldRecords.overrules(state, claims);
     if (state.isOverruled) return;
     this.shareCache.delete(state.partition.pool);
-    const suspects = new Set<RecordState>();
+    const parentsThatMayConflict = new Set<RecordState>();
     for (const { parent, region } of claims) {
-      const placement = new RecordInsertion(state, region, parent);
-      changes.addChanged(state.partition, placement.changed);
-      if (placement.mayConflict) suspects.add(parent);
+      const insertion = new RecordInsertion(state, region, parent);
+      changes.addChanged(state.partition, insertion.changed);
+      if (insertion.mayConflict) parentsThatMayConflict.add(parent);
     }
-    changes.addDisputes(this.equivocations.addRecord(state, claims, suspects));
+    changes.addDisputes(this.equivocations.addRecord(state, claims, parentsThatMayConflict));
   }
 }
 

@@ -9,12 +9,12 @@ const largeBlockBits = 6;
 /** A smaller pool is cut into about this many blocks. */
 const targetBlockCount = 64;
 /** Up to this many usable addresses, a block is one address, so that no free address is stranded on another node. */
-const maxSingleAddressBlocks = 256;
+const singleAddressPoolLimit = 256;
 /**
- * Replaces `maxSingleAddressBlocks` for a pool with a static area. Static addresses can move between nodes independently only in
+ * Replaces `singleAddressPoolLimit` for a pool with a static area. Static addresses can move between nodes independently only in
  * single-address blocks.
  */
-const maxSingleBlocksIfStaticArea = 1024;
+const singleAddressStaticLimit = 1024;
 
 /**
  * Returns the block length of a large pool: /26 or /122, or the whole pool if that is smaller. Earlier releases used
@@ -34,10 +34,10 @@ export function autoBlockLength(pool: Pool): number {
   if (pool.subnet === 'block') return largeLength;
   const { prefix, range = [prefix], exclude = [] } = pool;
   const spansOf = (items: readonly string[]): Span[] => items.map((item) => must(parseSpan(item)));
-  const withheld = spansOf([...(pool.static ?? []), ...exclude]);
-  const usable = Number(countSpans(withoutSpans(spansOf(range), withheld)));
+  const staticOrExcludedSpans = spansOf([...(pool.static ?? []), ...exclude]);
+  const usableAddressCount = Number(countSpans(withoutSpans(spansOf(range), staticOrExcludedSpans)));
   const bits = bitsOf(prefixOf(prefix).family);
-  if (usable <= (pool.static === undefined ? maxSingleAddressBlocks : maxSingleBlocksIfStaticArea))
+  if (usableAddressCount <= (pool.static === undefined ? singleAddressPoolLimit : singleAddressStaticLimit))
     return bits;
-  return Math.max(largeLength, bits - Math.round(Math.log2(usable / targetBlockCount)));
+  return Math.max(largeLength, bits - Math.round(Math.log2(usableAddressCount / targetBlockCount)));
 }

@@ -38,8 +38,8 @@ export function editExclusions(
   if (!operands.some((prefix) => before.some((each) => overlaps(each, prefix)))) {
     return refuse('bad-pool', `${operand.join(' ')} is not excluded`);
   }
-  const after = before.flatMap((each) => subtract(each, operands));
-  return ok(after.length === 0 ? null : after.map(formatPrefix));
+  const remainingExclusions = before.flatMap((each) => subtract(each, operands));
+  return ok(remainingExclusions.length === 0 ? null : remainingExclusions.map(formatPrefix));
 }
 
 /** Why a pool with this prefix cannot have these exclusions, or undefined. */

@@ -44,13 +44,13 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
   if (blockLength !== undefined && properties.durable)
     return refuseBadPool(name, containersOnlyMessage('block'));
   if (blockLength !== undefined) return checkPool(withBlockLength(blockLength));
-  const withLargeBlocks = withBlockLength(largeBlockLength({ prefix }));
+  const poolWithLargeBlocks = withBlockLength(largeBlockLength({ prefix }));
   // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
-  const { reserveBlocks: _, ...withoutReserve } = withLargeBlocks;
+  const { reserveBlocks: _, ...withoutReserve } = poolWithLargeBlocks;
   const checked = checkPool(withoutReserve);
   if (!checked.ok) return checked;
-  const autoSized = checkPool(withBlockLength(autoBlockLength(withLargeBlocks)));
-  return autoSized.ok || !checkPool(withLargeBlocks).ok ? autoSized : ok(withLargeBlocks);
+  const autoSizedPool = checkPool(withBlockLength(autoBlockLength(poolWithLargeBlocks)));
+  return autoSizedPool.ok || !checkPool(poolWithLargeBlocks).ok ? autoSizedPool : ok(poolWithLargeBlocks);
 }
 
 /**

@@ -49,8 +49,8 @@ function withRangeMerged(items: readonly string[], item: string): readonly strin
   const at = items.findIndex(overlapsAdded);
   if (at < 0) return [...items, item];
   const parts = [...items.filter(overlapsAdded), item];
-  const ends = parts.map(toSpan).flatMap(({ first, last }) => [first, last]);
-  const [first = 0n, ...later] = ends.sort((a, b) => Number(a - b));
+  const spanEndpoints = parts.map(toSpan).flatMap(({ first, last }) => [first, last]);
+  const [first = 0n, ...later] = spanEndpoints.sort((a, b) => Number(a - b));
   const joined = formatSpan({ family: added.family, first, last: later.at(-1) ?? first });
   const canonicalItem = parts.find((each) => formatSpan(toSpan(each)) === joined) ?? joined;
   return [

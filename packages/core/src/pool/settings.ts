@@ -114,11 +114,11 @@ function refuseTooMany(key: string, count: number): Result<never> {
 
 /** Refuses the settings if a list has more than `maxUnmergedItems` items. It counts the items without parsing them. */
 export function checkListLengths(rawSettings: readonly RawSetting[]): Result<void> {
-  const lists = new Map<string, number>();
+  const itemCountByKey = new Map<string, number>();
   for (const { key, value = '' } of rawSettings)
-    lists.set(key, (lists.get(key) ?? 0) + Math.max(1, splitList(value).length));
+    itemCountByKey.set(key, (itemCountByKey.get(key) ?? 0) + Math.max(1, splitList(value).length));
   const counts = new Map<string, number>();
-  for (const [rawKey, count] of lists) {
+  for (const [rawKey, count] of itemCountByKey) {
     const { key, edit } = findSetting(rawKey) ?? {};
     if (key !== undefined && edit !== undefined) counts.set(key, (counts.get(key) ?? 0) + count);
   }
@@ -172,8 +172,8 @@ function applySetting(
     result.ok ? result : refuse('bad-pool', `${key}: ${result.error.message}`);
   const parsed = !sign && /^default$/i.test(text) ? ok(null) : withKeyInError(setting.parse(text));
   if (!parsed.ok || (sign === undefined && earlier === undefined)) return parsed;
-  const isAdded = sign !== undefined || (before !== null && parsed.value !== null);
-  if (setting.edit !== undefined && isAdded) {
+  const editsExistingList = sign !== undefined || (before !== null && parsed.value !== null);
+  if (setting.edit !== undefined && editsExistingList) {
     return withKeyInError(setting.edit(before ?? undefined, sign ?? '+', parsed.value));
   }
   if (sign !== undefined) return refuse('bad-pool', `${key} is not a list; write ${key}=${text}`);

@@ -16,7 +16,7 @@ import type { SignedEntry, SignedRecord, SignedRegister } from '../entries/types
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { internString } from '../intern.ts';
 import { getOrCompute } from '../memoized.ts';
-import { appended } from '../shortLists.ts';
+import { appendItem } from '../shortLists.ts';
 import {
   type Certificate,
   certifiedDigest,
@@ -76,7 +76,7 @@ class KnownReconfigurations {
     const others = known.filter((each) => !isOldEpoch(each.epoch, latest));
     this.reconfigurations.set(
       internString(owner),
-      appended(others, { epoch, digestPrefix, place }),
+      appendItem(others, { epoch, digestPrefix, place }),
     );
   }
 
@@ -241,9 +241,9 @@ class ProofIndex implements RegisterBook {
    * if a new set or seal was learned.
    */
   private applyCertificates(first: readonly CertificateEntry[]): boolean {
-    let isNew = false;
-    const work = [...first];
-    for (let next = work.pop(); next !== undefined; next = work.pop()) {
+    let hasAddedProof = false;
+    const entriesToProcess = [...first];
+    for (let next = entriesToProcess.pop(); next !== undefined; next = entriesToProcess.pop()) {
       const { certificate } = next;
       const set = this.certifyingSet(certificate);
       if (set === undefined) {
@@ -256,15 +256,15 @@ class ProofIndex implements RegisterBook {
       if (epoch === 1) this.sets.add(owner, set);
       if (head.sealed && !this.departed.has(owner)) {
         this.markDeparted(owner);
-        isNew = true;
+        hasAddedProof = true;
       }
       if (head.next?.epoch !== epoch + 1) continue;
       this.reconfigurations.add(next, this.sets.latestEpoch(owner));
       if (!this.sets.add(owner, head.next)) continue;
-      isNew = true;
-      work.push(...this.takeDeferred(owner, epoch + 1));
+      hasAddedProof = true;
+      entriesToProcess.push(...this.takeDeferred(owner, epoch + 1));
     }
-    return isNew;
+    return hasAddedProof;
   }
 
   /**

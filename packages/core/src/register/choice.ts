@@ -43,18 +43,18 @@ export function selectPromises<R extends Reading>(
   );
   const isByzantine = (member: MemberId): boolean =>
     equivocations.some(({ accepted }) => accepted.ballot.proposer === member);
-  const trusted = promises.filter(({ guardian }) => !isByzantine(guardian.member));
-  if (trusted.length < quorumOf(set)) return [];
+  const trustedPromises = promises.filter(({ guardian }) => !isByzantine(guardian.member));
+  if (trustedPromises.length < quorumOf(set)) return [];
   const countReports = ({ accepted }: R): number =>
-    trusted.filter((each) => isSameCell(each.accepted, accepted)).length;
-  const usable = trusted
-    .filter((each) => !isOnlySelfReported(context, each, trusted))
+    trustedPromises.filter((each) => isSameCell(each.accepted, accepted)).length;
+  const usablePromises = trustedPromises
+    .filter((each) => !isOnlySelfReported(context, each, trustedPromises))
     .toSorted(
       (a, b) =>
         compareBallots(b.accepted.ballot, a.accepted.ballot) || countReports(b) - countReports(a),
     );
-  const [highest] = usable;
-  const other = usable.find(
+  const [highest] = usablePromises;
+  const other = usablePromises.find(
     ({ accepted }) =>
       highest &&
       sameBallot(accepted.ballot, highest.accepted.ballot) &&
@@ -62,8 +62,8 @@ export function selectPromises<R extends Reading>(
   );
   // Wait for more promises if another cell under the same ballot may have been decided. Its Byzantine proposer and the
   // guardians that have not answered may have voted for it.
-  const missingCount = set.members.length - trusted.length;
-  return other !== undefined && countReports(other) + missingCount >= quorumOf(set) ? [] : usable;
+  const missingCount = set.members.length - trustedPromises.length;
+  return other !== undefined && countReports(other) + missingCount >= quorumOf(set) ? [] : usablePromises;
 }
 
 function isSameCell(one: Proposal, other: Proposal): boolean {
@@ -79,8 +79,8 @@ export function isOnlySelfReported(
   { accepted: { ballot } }: Reading,
   promises: readonly Reading[],
 ): boolean {
-  const quorumsShareTwo = 2 * quorumOf(set) - set.members.length > 1;
-  if (!quorumsShareTwo || proposer === owner || ballot.proposer !== proposer) return false;
+  const quorumsShareTwoGuardians = 2 * quorumOf(set) - set.members.length > 1;
+  if (!quorumsShareTwoGuardians || proposer === owner || ballot.proposer !== proposer) return false;
   return !promises.some(
     (each) =>
       each.guardian.member !== proposer && compareBallots(latestBallotProvenBy(each), ballot) >= 0,
@@ -121,21 +121,21 @@ export function verifyBasis<V, C>(
   if (basis === undefined) return undefined;
   if (basis.kind === 'votes') {
     const previousBallot = { ...ballot, counter: ballot.counter - 1 };
-    const claim = { owner, set, ballot: previousBallot, digest };
-    return isDecided(rules.verify, claim, basis.votes) ? previousBallot : undefined;
+    const decisionToVerify = { owner, set, ballot: previousBallot, digest };
+    return isDecided(rules.verify, decisionToVerify, basis.votes) ? previousBallot : undefined;
   }
   const context = { owner, set, proposer: ballot.proposer };
-  const highest = highestPromise(rules, context, ballot, basis.readings);
-  if (highest === undefined) return undefined;
+  const highestReported = highestPromise(rules, context, ballot, basis.readings);
+  if (highestReported === undefined) return undefined;
   const { proven, shown } = basis;
-  if (hasHigherBallot(proven, highest)) {
+  if (hasHigherBallot(proven, highestReported)) {
     const isProven = isDecided(rules.verify, { owner, set, ...proven }, proven.votes);
     return isProven && proven.digest === digest ? proven.ballot : undefined;
   }
-  const last = doEarlierPromisesPrevail(set, shown, basis.readings, highest)
+  const prevailingPromise = doEarlierPromisesPrevail(set, shown, basis.readings, highestReported)
     ? highestPromise(rules, context, shown.ballot, shown.readings)
-    : highest;
-  return last?.accepted.digest === digest ? last.accepted.ballot : undefined;
+    : highestReported;
+  return prevailingPromise?.accepted.digest === digest ? prevailingPromise.accepted.ballot : undefined;
 }
 
 /** Verifies promises for `ballot`, and returns the one to continue from. Undefined if they are too few or invalid. */

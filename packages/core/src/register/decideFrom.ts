@@ -57,7 +57,7 @@ export function continueFromHighestCell<V, C>(
     sameBallot(at, highest.ballot) && digest === highest.digest;
   const matchCount = reports.filter(isHighest).length;
   const hasQuorum = matchCount >= quorumOf(state.set);
-  const conclude = (verdict: WriteVerdict): ProposerStep<V, C> => {
+  const finishWithVerdict = (verdict: WriteVerdict): ProposerStep<V, C> => {
     if (!hasQuorum || (goal.kind === 'read' && goal.proof))
       return repropose(rules, state, { ...highest, ballot }, verdict);
     return finishGoal(
@@ -69,10 +69,10 @@ export function continueFromHighestCell<V, C>(
     return repropose(rules, state, { ...highest, ballot }, 'decided');
   switch (goal.kind) {
     case 'read':
-      return conclude('decided');
+      return finishWithVerdict('decided');
     case 'move':
       if (!isNextEpoch(state, goal)) {
-        return conclude(sameSet(state.set, goal.next) ? 'decided' : 'conflict');
+        return finishWithVerdict(sameSet(state.set, goal.next) ? 'decided' : 'conflict');
       }
       if (!goal.ready)
         return sendRequests(rules, {
@@ -81,11 +81,11 @@ export function continueFromHighestCell<V, C>(
         });
       return (
         proposeStep(rules, state, ballot, highest, cellStepForReconfiguration(highest, goal)) ??
-        conclude('conflict')
+        finishWithVerdict('conflict')
       );
     case 'write': {
       const status = classifyWrite(state, goal, highest);
-      if (status !== 'base') return conclude(status);
+      if (status !== 'base') return finishWithVerdict(status);
       return (
         proposeStep(
           rules,
@@ -93,7 +93,7 @@ export function continueFromHighestCell<V, C>(
           ballot,
           highest,
           cellStepForWrite(state, goal, ballot, highest),
-        ) ?? conclude('conflict')
+        ) ?? finishWithVerdict('conflict')
       );
     }
   }

@@ -107,8 +107,8 @@ function fillAcrossZones(
   for (let maxPerZone = 1; maxPerZone <= size; maxPerZone += 1) {
     for (const each of others) {
       if (picked.length >= size) return picked;
-      const inZone = picked.filter(({ zone }) => zone === each.zone && zone !== '').length;
-      if (!picked.includes(each) && inZone < maxPerZone) picked.push(each);
+      const pickedInZoneCount = picked.filter(({ zone }) => zone === each.zone && zone !== '').length;
+      if (!picked.includes(each) && pickedInZoneCount < maxPerZone) picked.push(each);
     }
   }
   return picked;

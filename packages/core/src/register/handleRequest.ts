@@ -95,16 +95,16 @@ function handlePrepare<V, C>(
   { ballot, has, type }: RequestOf<V, C, 'prepare'>,
   hasOtherStart: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
-  const order = compareBallots(ballot, record.promised);
-  if (order < 0) return refuseRequest(record, type, 'promised', ballot);
+  const ballotComparison = compareBallots(ballot, record.promised);
+  if (ballotComparison < 0) return refuseRequest(record, type, 'promised', ballot);
   if (hasOtherStart(ballot)) return refuseRequest(record, type, 'nonce', ballot);
   const { cell, ...head } = accepted;
-  const isKnown = has === accepted.digest || accepted.grounds?.made !== undefined;
-  const report = isKnown ? head : { ...head, cell };
+  const canOmitCell = has === accepted.digest || accepted.grounds?.made !== undefined;
+  const report = canOmitCell ? head : { ...head, cell };
   const { owner, set, guardian } = record;
   const signature = rules.sign(promiseStatement(owner, set.epoch, ballot, { guardian, accepted }));
   return {
-    record: order === 0 ? record : { ...record, promised: ballot },
+    record: ballotComparison === 0 ? record : { ...record, promised: ballot },
     answer: { ...answerHeader(record), type: 'promise', ballot, accepted: report, signature },
   };
 }
@@ -198,21 +198,21 @@ function handleSeed<V, C>(
   if (record.abstains !== undefined) return refuseRequest(record, 'seed', 'abstains');
   if (record.accepted !== undefined)
     return { record, answer: { ...answerHeader(record), type: 'seeded' } };
-  const to = seed.stop.next;
+  const nextGuardianSet = seed.stop.next;
   const isForThisGuardian =
-    to !== undefined && to.epoch === record.set.epoch && isGuardian(to, guardian);
+    nextGuardianSet !== undefined && nextGuardianSet.epoch === record.set.epoch && isGuardian(nextGuardianSet, guardian);
   if (!record.ready || !isForThisGuardian || !isSeedValid(rules, owner, seed, previous)) {
     return refuseRequest(record, 'seed', 'invalid');
   }
-  const cell = seededCell(rules, seed.stop, to);
+  const cell = seededCell(rules, seed.stop, nextGuardianSet);
   if (rules.isTooLarge?.(cell.value)) return refuseRequest(record, 'seed', 'invalid');
-  const digest = rules.digest(owner, to.epoch, cell);
+  const digest = rules.digest(owner, nextGuardianSet.epoch, cell);
   const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell };
   // Start at the ballot counter that decided the reconfiguration. Otherwise the proposer's next ballot could be refused
   // for exceeding the promised counter by more than `longestLeap`.
   const promised = { ...seedBallot, counter: seed.ballot.counter };
   return {
-    record: { ...record, set: to, promised, accepted },
+    record: { ...record, set: nextGuardianSet, promised, accepted },
     answer: { ...answerHeader(record), type: 'seeded' },
   };
 }

@@ -23,12 +23,12 @@ export function verifyJustification<V, C>(
   const baseCell = made?.of ?? reproposed;
   if (baseCell === undefined) return undefined;
   const digest = rules.digest(owner, set.epoch, baseCell);
-  const from = verifyBasis(rules, { owner, set }, ballot, digest, basis);
-  if (from === undefined) return undefined;
-  if (made === undefined) return { cell: baseCell, from };
+  const basisBallot = verifyBasis(rules, { owner, set }, ballot, digest, basis);
+  if (basisBallot === undefined) return undefined;
+  if (made === undefined) return { cell: baseCell, from: basisBallot };
   if (!mayGuardianPropose(rules, made.of, made.step)) return undefined;
   const cell = successor(rules, made.of, made.step);
-  return cell && { cell, from };
+  return cell && { cell, from: basisBallot };
 }
 
 /** True if a guardian may propose this step. It must keep the mark, by which the owner recognizes its own writes. */

@@ -10,7 +10,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { internString } from '../intern.ts';
 import { getOrCompute } from '../memoized.ts';
-import { inserted } from '../shortLists.ts';
+import { insertItem } from '../shortLists.ts';
 import { compareStrings } from './ballot.ts';
 import { computeGuardianSetText, guardianKey } from './quorum.ts';
 
@@ -40,21 +40,21 @@ export class ProvenGuardianSets {
   /** Adds a proven set. Returns false if it was already known. */
   add(owner: MemberId, set: GuardianSet): boolean {
     const { epoch } = set;
-    const chain = this.chainOf(owner);
+    const setHistory = this.chainOf(owner);
     const text = this.encodeSet(set);
-    const first = lowerBound(chain.epochs, epoch);
-    const next = lowerBound(chain.epochs, epoch + 1);
-    for (let at = first; at < next; at += 1) if (chain.sets[at] === text) return false;
+    const epochStartIndex = lowerBound(setHistory.epochs, epoch);
+    const epochEndIndex = lowerBound(setHistory.epochs, epoch + 1);
+    for (let at = epochStartIndex; at < epochEndIndex; at += 1) if (setHistory.sets[at] === text) return false;
     // Compute the sort key only if the epoch already has another set, which never happens with an honest owner.
-    const sortKey = first === next ? '' : computeGuardianSetText(set);
-    const at = binarySearch(first, next, (each) => {
-      return compareStrings(computeGuardianSetText(this.setAt(chain, each)), sortKey) > 0;
+    const sortKey = epochStartIndex === epochEndIndex ? '' : computeGuardianSetText(set);
+    const at = binarySearch(epochStartIndex, epochEndIndex, (each) => {
+      return compareStrings(computeGuardianSetText(this.setAt(setHistory, each)), sortKey) > 0;
     });
-    this.adjustCounts(chain, -1);
-    chain.epochs = inserted(chain.epochs, at, epoch);
-    chain.sets = inserted(chain.sets, at, text);
-    this.adjustCounts(chain, 1);
-    if ((chain.latest?.epoch ?? 0) <= epoch) chain.latest = undefined;
+    this.adjustCounts(setHistory, -1);
+    setHistory.epochs = insertItem(setHistory.epochs, at, epoch);
+    setHistory.sets = insertItem(setHistory.sets, at, text);
+    this.adjustCounts(setHistory, 1);
+    if ((setHistory.latest?.epoch ?? 0) <= epoch) setHistory.latest = undefined;
     return true;
   }
 
@@ -129,9 +129,9 @@ export class ProvenGuardianSets {
 
   /** Encodes a set as its guardians' numbers. The same guardians give the same string in any order. */
   private encodeSet({ members }: GuardianSet): string {
-    const numbers = members.map((each) => this.numberOf(each));
+    const guardianNumbers = members.map((each) => this.numberOf(each));
     const keyOf = (number: number): string => this.keys[number] as string;
-    return numbers.sort((a, b) => compareStrings(keyOf(a), keyOf(b))).join(' ');
+    return guardianNumbers.sort((a, b) => compareStrings(keyOf(a), keyOf(b))).join(' ');
   }
 
   private numberOf(guardian: Guardian): number {

@@ -31,8 +31,8 @@ export function onPromise<V, C>(
   const { stops, owner, set } = state;
   const promise = promiseStatement(owner, set.epoch, ballot, { guardian, accepted });
   if (!rules.verify(guardian.member, promise, signature)) return noEffects(state);
-  const matching = Object.values(phase.promises).find(reportsSameProposal(accepted));
-  const cell = verifyReportedCell(rules, state, accepted, matching?.cell);
+  const matchingPromise = Object.values(phase.promises).find(reportsSameProposal(accepted));
+  const cell = verifyReportedCell(rules, state, accepted, matchingPromise?.cell);
   if (cell === undefined) return noEffects(state);
   const seed = provenStop(rules, owner, set, cell, stops ?? []);
   if (seed !== undefined) return seedNextGuardians(rules, state, seed);
@@ -69,8 +69,8 @@ export function finishPrepare<V, C>(
     all.map(({ accepted }) => accepted),
   );
   if (proof !== undefined) return onFrozen(rules, state, proof);
-  const usable = selectPromises({ owner, set, proposer: member }, all);
-  const [highest] = usable;
+  const usablePromises = selectPromises({ owner, set, proposer: member }, all);
+  const [highest] = usablePromises;
   if (highest === undefined) return noEffects(state);
   const { proven } = state.seen ?? {};
   const isProven = ({ ballot }: Proposal): boolean =>
@@ -81,7 +81,7 @@ export function finishPrepare<V, C>(
   );
   if (hasUnconfirmedReport && !hasTimedOut && all.length < set.members.length)
     return noEffects(state);
-  const reports = usable.map(({ accepted }) => accepted);
+  const reports = usablePromises.map(({ accepted }) => accepted);
   const cell = {
     ballot: highest.accepted.ballot,
     digest: highest.accepted.digest,
@@ -156,9 +156,9 @@ function verifyReportedCell<V, C>(
   const matchesDigest = (each: Cell<V>): boolean => rules.digest(owner, set.epoch, each) === digest;
   if (isSeed || ballot.proposer === owner)
     return knownCell && matchesDigest(knownCell) ? knownCell : undefined;
-  const verified =
+  const verifiedJustification =
     grounds && verifyJustification(rules, { owner, set }, ballot, grounds, knownCell);
-  if (verified === undefined || from === undefined || !sameBallot(verified.from, from))
+  if (verifiedJustification === undefined || from === undefined || !sameBallot(verifiedJustification.from, from))
     return undefined;
-  return matchesDigest(verified.cell) ? verified.cell : undefined;
+  return matchesDigest(verifiedJustification.cell) ? verifiedJustification.cell : undefined;
 }

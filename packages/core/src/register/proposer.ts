@@ -59,8 +59,8 @@ export function openProposer<V, C>(
   highest = 0,
   seen?: Seen<V>,
 ): ProposerState<V, C> {
-  const evidence = seen === undefined ? {} : { seen };
-  return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...evidence };
+  const seenField = seen === undefined ? {} : { seen };
+  return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...seenField };
 }
 
 /** Starts a read, a write or a change of guardians. Throws if another goal is in progress, which is a bug. */
@@ -70,14 +70,14 @@ export function propose<V, C>(
   goal: Goal<C>,
 ): ProposerStep<V, C> {
   if (state.goal !== undefined) throw new Error('register: a goal is in work');
-  const started = { ...state, goal, tries: 0 };
-  if (goal.kind === 'move' && isNextEpoch(started, goal)) {
+  const stateWithGoal = { ...state, goal, tries: 0 };
+  if (goal.kind === 'move' && isNextEpoch(stateWithGoal, goal)) {
     return sendRequests(rules, {
-      ...started,
+      ...stateWithGoal,
       phase: { kind: 'enlisting', next: goal.next, ready: [] },
     });
   }
-  return proposeOrPrepare(rules, started);
+  return proposeOrPrepare(rules, stateWithGoal);
 }
 
 function proposeOrPrepare<V, C>(
@@ -130,11 +130,11 @@ function onGuardianReady<V, C>(
   const { phase } = state;
   const key = guardianKey(guardian);
   if (phase.kind !== 'enlisting' || phase.ready.includes(key)) return noEffects(state);
-  const ready = [...phase.ready, key];
-  const enlisted = { ...state, phase: { ...phase, ready } };
+  const readyGuardianKeys = [...phase.ready, key];
+  const stateWithReadyGuardian = { ...state, phase: { ...phase, ready: readyGuardianKeys } };
   const { next } = phase;
-  if (ready.length < next.members.length) return noEffects(enlisted);
-  return proposeOrPrepare(rules, { ...enlisted, goal: { kind: 'move', next, ready: true } });
+  if (readyGuardianKeys.length < next.members.length) return noEffects(stateWithReadyGuardian);
+  return proposeOrPrepare(rules, { ...stateWithReadyGuardian, goal: { kind: 'move', next, ready: true } });
 }
 
 function onAccepted<V, C>(
@@ -182,8 +182,8 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
   const { phase, goal } = state;
   if (goal === undefined) return noEffects(state);
   if (state.tries >= lonePatience) {
-    const lateStep = finishPrepare(rules, state, true);
-    if (lateStep.state !== state) return lateStep;
+    const stepAfterTimeout = finishPrepare(rules, state, true);
+    if (stepAfterTimeout.state !== state) return stepAfterTimeout;
   }
   const { helped: _, ...retryState } = state;
   const { standing: __, ...resetState } = retryState;

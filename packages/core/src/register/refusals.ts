@@ -90,15 +90,15 @@ function onOutbid<V, C>(
   const { phase, set } = state;
   if (phase.kind !== 'preparing' && phase.kind !== 'accepting') return noEffects(state);
   if (phase.outbid.includes(key)) return noEffects(state);
-  const outbid = [...phase.outbid, key];
+  const outbiddingGuardianKeys = [...phase.outbid, key];
   const reportedCounters = [...(phase.named ?? []), counter].sort((one, other) => other - one);
-  const highest = Math.max(
+  const highestCounter = Math.max(
     state.highest,
     capReportedCounter(state.highest, counter),
     reportedCounters[1] ?? 0,
   );
-  const next = { ...state, highest, phase: { ...phase, outbid, named: reportedCounters } };
-  if (outbid.length <= set.members.length - quorumOf(set)) return noEffects(next);
+  const next = { ...state, highest: highestCounter, phase: { ...phase, outbid: outbiddingGuardianKeys, named: reportedCounters } };
+  if (outbiddingGuardianKeys.length <= set.members.length - quorumOf(set)) return noEffects(next);
   if (state.tries > 0) return noEffects({ ...next, phase: { kind: 'waiting' } });
   return prepare(rules, { ...next, tries: 1 });
 }

@@ -136,11 +136,11 @@ export function proposeStep<V, C>(
   if (cell === undefined) return undefined;
   const digest = rules.digest(state.owner, state.set.epoch, cell);
   const { goal } = state;
-  const sent = { digest, version: cell.version, mark: cell.mark };
-  const nextState = goal?.kind === 'write' ? { ...state, goal: { ...goal, sent } } : state;
+  const proposedCell = { digest, version: cell.version, mark: cell.mark };
+  const nextState = goal?.kind === 'write' ? { ...state, goal: { ...goal, sent: proposedCell } } : state;
   const body: Body<V, C> = { kind: 'step', parent: parent.digest, step };
-  const from = state.member === state.owner ? undefined : parent.cell;
-  return startAccept(rules, nextState, { ballot, digest, cell }, body, 'decided', from);
+  const justifyingCell = state.member === state.owner ? undefined : parent.cell;
+  return startAccept(rules, nextState, { ballot, digest, cell }, body, 'decided', justifyingCell);
 }
 
 function startAccept<V, C>(
@@ -181,13 +181,13 @@ export function onDecided<V, C>(
     const seed = { from: state.set, stop, ballot, votes: Object.values(votes) };
     return seedNextGuardians(rules, { ...state, highest }, seed);
   }
-  const value = { ...held, votes: Object.values(votes) };
+  const decidedCell = { ...held, votes: Object.values(votes) };
   const nextState = { ...state, highest, standing: promisedBallot, current: held };
   const isOwner = state.member === state.owner;
-  const basis = { kind: 'votes' as const, votes: value.votes };
-  return finishGoal(isOwner ? nextState : { ...nextState, basis, seen: { proven: value } }, {
+  const basis = { kind: 'votes' as const, votes: decidedCell.votes };
+  return finishGoal(isOwner ? nextState : { ...nextState, basis, seen: { proven: decidedCell } }, {
     kind: verdict,
-    value,
+    value: decidedCell,
   });
 }
 

@@ -29,15 +29,15 @@ interface SharedLogFields {
 }
 
 /** The value of `LazyLogPosition.updateNumber` while the entry's bytes are in the Yjs document. */
-export const notEvicted = -1;
+export const inMemoryUpdateNumber = -1;
 
 /** A log position whose entry is looked up under `positionKey(position)`, and decoded on demand. */
 export class LazyLogPosition implements Place {
   readonly id: RecordId;
   readonly clock: number;
   readonly bytes: number;
-  /** The number of the stored update that contains this entry's bytes, or `notEvicted`. */
-  updateNumber: number = notEvicted;
+  /** The number of the stored update that contains this entry's bytes, or `inMemoryUpdateNumber`. */
+  updateNumber: number = inMemoryUpdateNumber;
   readonly #source: SharedLogFields;
 
   /** `first` is the same log's first position, if any. The two share their `SharedLogFields`. */
@@ -128,11 +128,11 @@ export class EntryBytesStore implements EntryBytesSource {
   get(position: LazyLogPosition): Uint8Array {
     const key = positionKey(position);
     const value =
-      position.updateNumber === notEvicted
+      position.updateNumber === inMemoryUpdateNumber
         ? this.#root.get(key)
         : this.#valuesOf(position.updateNumber).get(key);
     if (value !== undefined) return value;
-    if (position.updateNumber !== notEvicted)
+    if (position.updateNumber !== inMemoryUpdateNumber)
       throw new UnreadableDiskError(`update ${position.updateNumber} lacks ${key}`);
     throw new Error(`the doc lacks ${key}: who else writes to it?`);
   }
@@ -187,9 +187,9 @@ export class EntryBytesStore implements EntryBytesSource {
     let to = from + length;
     if (structs[from - 1] instanceof GC) from -= 1;
     if (structs[to] instanceof GC) to += 1;
-    const all = structs.slice(from, to);
-    const positions = all.reduce((sum, struct) => sum + struct.length, 0);
-    structs.splice(from, to - from, new GC(all[0]?.id ?? createID(client, clock), positions));
+    const replacedStructs = structs.slice(from, to);
+    const positionCount = replacedStructs.reduce((sum, struct) => sum + struct.length, 0);
+    structs.splice(from, to - from, new GC(replacedStructs[0]?.id ?? createID(client, clock), positionCount));
     if (structs.length === 1) this.#doc.store.clients.delete(client);
   }
 

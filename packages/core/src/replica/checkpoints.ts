@@ -85,7 +85,7 @@ export function isSafeToAdopt(replica: Replica, base: CheckpointBase): Work<bool
  * Returns the ids of entries that are still needed, but that this checkpoint would drop because their publishers are
  * retired.
  */
-export function strandedEntryIds(
+export function lostRetiredEntryIds(
   replica: Replica,
   successor: SuccessorContent,
 ): readonly RecordId[] {
@@ -149,14 +149,14 @@ export function countIndependentMembers(
   members: Iterable<MemberId>,
 ): number {
   const { authorities, roots } = admissions;
-  const trusted = new Set([...authorities.current, ...roots.founders.map(({ member }) => member)]);
-  const groups = new Set<MemberId>();
+  const authoritiesAndFounders = new Set([...authorities.current, ...roots.founders.map(({ member }) => member)]);
+  const sponsorGroups = new Set<MemberId>();
   for (const member of members) {
     if (!admissions.isAdmitted(member)) continue;
     const sponsor = admissions.standing(member)?.by;
-    groups.add(sponsor === undefined || trusted.has(sponsor) ? member : sponsor);
+    sponsorGroups.add(sponsor === undefined || authoritiesAndFounders.has(sponsor) ? member : sponsor);
   }
-  return groups.size;
+  return sponsorGroups.size;
 }
 
 /**

@@ -72,10 +72,10 @@ export class UnsharedContent implements ReplicaContent {
         position,
         log.at(position.client, Log.firstClockOf(log, position.client)),
       );
-      const offer = log.offer(retained);
-      if (offer === 'gap' || offer === 'taken') rejected[offer] += 1;
-      onOffer(position, offer);
-      if (offer !== 'new') continue;
+      const offerOutcome = log.offer(retained);
+      if (offerOutcome === 'gap' || offerOutcome === 'taken') rejected[offerOutcome] += 1;
+      onOffer(position, offerOutcome);
+      if (offerOutcome !== 'new') continue;
       accepted.push(position);
       const effect = set.add(retained, position.entry);
       log.count(position, effect === undefined ? position.publisher : this.#authorOf(position));

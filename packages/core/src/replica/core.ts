@@ -95,14 +95,14 @@ export class ReplicaCore {
     const content = core.#content;
     if (!(content instanceof UnsharedContent))
       throw new Error('shared replicas take no checkpoints');
-    const lost = runToEnd(after.lostEntries());
-    const published = content.log.next(core.client);
-    core.#isRolledBack ||= published > 0 && after.content.log.next(core.client) > published;
+    const droppedEntries = runToEnd(after.lostEntries());
+    const publishedCount = content.log.next(core.client);
+    core.#isRolledBack ||= publishedCount > 0 && after.content.log.next(core.client) > publishedCount;
     content.set = after.content.set;
     content.log = after.content.log;
     core.#republished.clear();
     core.#republishedTwice.clear();
-    return { dropped: after.dropped, lost };
+    return { dropped: after.dropped, lost: droppedEntries };
   }
 
   /** Packs entries into this node's log from `clock` on, without reserving those positions. */

@@ -210,13 +210,13 @@ export abstract class CoreReplica implements Replica {
   }
 
   portion(vector: Vector, maxBytes: number = defaultDiffBytes): Portion | undefined {
-    const next = this.readVector(vector);
-    if (next === undefined) return undefined;
+    const nextClockByLog = this.readVector(vector);
+    if (nextClockByLog === undefined) return undefined;
     const { log } = this.core;
-    const first = this.firstWithin(log.missing(next), maxBytes);
-    if (first.length === 0) return undefined;
-    const more = first.length < log.countMissing(next);
-    return { update: this.write(more ? withoutPartialProof(first) : first), more };
+    const positionsToSend = this.firstWithin(log.missing(nextClockByLog), maxBytes);
+    if (positionsToSend.length === 0) return undefined;
+    const more = positionsToSend.length < log.countMissing(nextClockByLog);
+    return { update: this.write(more ? withoutPartialProof(positionsToSend) : positionsToSend), more };
   }
 
   lacks(vector: Vector): boolean {

@@ -118,7 +118,7 @@ export function proof(n: number, publisher: string = 'publisher'): SignedEntry {
 }
 
 /**
- * The record by which the guardians of `silentMember` reclaim `grant(n, 'silentMember')` for an heir. For some `n`, it precedes the
+ * The record by which the guardians of `silentMember` reclaim `grant(n, 'silent')` for an heir. For some `n`, it precedes the
  * proof of those guardians.
  */
 export function reclaim(n: number, heir: string = 'heir'): SignedEntry {

@@ -79,16 +79,16 @@ export function* computeCheckpointBase(
   if (view === undefined) return undefined;
   yield view.records.length;
   const generation = (previous?.generation ?? 0) + 1;
-  const ended = departureGenerations(set.ledger, owners, generation);
-  const retired = membersToRetire(set.ledger, owners, ended, admitted, generation);
-  for (const member of retired) ended.delete(member);
-  const retained = new Map<RecordId, Uint8Array>();
+  const departedAtGeneration = departureGenerations(set.ledger, owners, generation);
+  const retiredMembers = membersToRetire(set.ledger, owners, departedAtGeneration, admitted, generation);
+  for (const member of retiredMembers) departedAtGeneration.delete(member);
+  const retainedEntries = new Map<RecordId, Uint8Array>();
   for (const [id, { entry }] of positions) {
-    if (mustRetain(set, entry, retired)) retained.set(id, encodeEntry(entry));
+    if (mustRetain(set, entry, retiredMembers)) retainedEntries.set(id, encodeEntry(entry));
     yield 1;
   }
-  for (const { addition } of view.added) retained.set(entryId(addition), encodeEntry(addition));
-  const listedOwners = owners.filter((owner) => !retired.has(owner));
+  for (const { addition } of view.added) retainedEntries.set(entryId(addition), encodeEntry(addition));
+  const listedOwners = owners.filter((owner) => !retiredMembers.has(owner));
   return {
     ...view,
     network: set.ledger.network as string,
@@ -96,10 +96,10 @@ export function* computeCheckpointBase(
     parent: previous?.id ?? '',
     logs,
     guardians: new Map(listedOwners.map((owner) => [owner, latestGuardianSets(set.ledger, owner)])),
-    ended,
+    ended: departedAtGeneration,
     voters: livingMembers(set),
-    tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retired),
-    entries: new EncodedEntries(retained),
+    tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retiredMembers),
+    entries: new EncodedEntries(retainedEntries),
   };
 }
 
@@ -129,18 +129,18 @@ function* replay(
   yield checkpoint?.base.records.length ?? 0;
   const positions = new Map<RecordId, Place>();
   const owners = new Set(checkpoint?.base.guardians.keys());
-  const admitted: SignedAdmission[] = [];
+  const admissionEntries: SignedAdmission[] = [];
   const logPositions = logs.flatMap(({ client, next }) => [...content.log.of(client, next)]);
   for (const position of [...basePositions(checkpoint?.base), ...logPositions]) {
     const { id, entry } = position;
     set.add(position, entry);
     positions.set(id, position);
-    if (entry.type === 'admission') admitted.push(entry);
+    if (entry.type === 'admission') admissionEntries.push(entry);
     if (entry.type === 'register' && isUnretiredProof(set.ledger, entry))
       owners.add(entry.body.owner);
     yield 1;
   }
-  return { set, positions, owners: [...owners].sort(), admitted };
+  return { set, positions, owners: [...owners].sort(), admitted: admissionEntries };
 }
 
 function isUnretiredProof(ledger: Ledger, { body }: SignedRegister): boolean {
@@ -167,21 +167,21 @@ function membersToRetire(
   admitted: readonly SignedAdmission[],
   generation: number,
 ): ReadonlySet<MemberId> {
-  const retiring = new Set<MemberId>();
+  const retiringMembers = new Set<MemberId>();
   for (const [member, since] of ended)
-    if (generation - since >= retentionGenerations) retiring.add(member);
-  const holders = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
-  for (const owner of holders) retiring.delete(owner);
+    if (generation - since >= retentionGenerations) retiringMembers.add(member);
+  const spaceOwners = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
+  for (const owner of spaceOwners) retiringMembers.delete(owner);
   // Do not retire the guardians of a register in use. A member that has left still votes until it is replaced, but
   // nodes ignore a retired member.
-  for (const owner of owners.filter((each) => !ended.has(each) || holders.has(each)))
-    for (const { member } of registers.latest(owner)?.members ?? []) retiring.delete(member);
-  for (const { member } of admissions.roots.founders) retiring.delete(member);
+  for (const owner of owners.filter((each) => !ended.has(each) || spaceOwners.has(each)))
+    for (const { member } of registers.latest(owner)?.members ?? []) retiringMembers.delete(member);
+  for (const { member } of admissions.roots.founders) retiringMembers.delete(member);
   for (const member of fences === undefined ? [] : Fences.writersOf(fences))
-    retiring.delete(member);
-  const sponsors = admitted.filter(({ body }) => !retiring.has(body.member));
-  for (const { writer } of sponsors) retiring.delete(writer);
-  return retiring;
+    retiringMembers.delete(member);
+  const sponsors = admitted.filter(({ body }) => !retiringMembers.has(body.member));
+  for (const { writer } of sponsors) retiringMembers.delete(writer);
+  return retiringMembers;
 }
 
 function latestGuardianSets({ registers }: Ledger, owner: MemberId): readonly GuardianSet[] {

@@ -70,11 +70,11 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   const admissions = new Admissions(trust);
   const { ever: authorities } = admissions.authorities;
   const registers = createRegisterBook(network, { authorities, verify }, base);
-  const certified = registers.vouchedBy.bind(registers);
+  const certifierOf = registers.vouchedBy.bind(registers);
   const view = createView({
     network,
     roots,
-    certified,
+    certified: certifierOf,
     registerOf: registerOwnerOf,
     authorities,
     base,
@@ -85,9 +85,9 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   const levels = new FeatureLevels(trust.pools, verify, base === undefined ? 0 : checkpointLevel);
   const pins = new Pins({ admissions, registers, verify });
   const proposals = new Proposals((base?.generation ?? 0) + 1, verify);
-  const restart = (next: Checkpoint | undefined): Ledger => ledgerFrom(options, next);
-  const checkpoints = { network, checkpoint, proposals, restart };
-  return { view, registers, admissions, pools, rulings, fences, levels, pins, ...checkpoints };
+  const ledgerFromCheckpoint = (next: Checkpoint | undefined): Ledger => ledgerFrom(options, next);
+  const checkpointFields = { network, checkpoint, proposals, restart: ledgerFromCheckpoint };
+  return { view, registers, admissions, pools, rulings, fences, levels, pins, ...checkpointFields };
 }
 
 function registerOwnerOf({ certificate }: SignedRecord): MemberId | undefined {

@@ -43,11 +43,11 @@ export class LoadQueue {
       this.#waiting.set(client, byClock.set(clock, struct));
       clients.add(client);
     }
-    const next = [...clients]
+    const readyStructs = [...clients]
       .sort((one, other) => other - one)
       .flatMap((client) => [...this.#contiguousStructs(client)]);
-    append(next);
-    for (const { client, clock } of next) {
+    append(readyStructs);
+    for (const { client, clock } of readyStructs) {
       if (clock < this.#log.next(client)) this.#waiting.get(client)?.delete(clock);
       if (this.#waiting.get(client)?.size === 0) this.#waiting.delete(client);
     }

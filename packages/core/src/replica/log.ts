@@ -4,7 +4,7 @@ import type { LogCut } from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { MembershipEntry, SignedEntry } from '../entries/index.ts';
 import { provesAdmission, type TrustRoots } from '../membership/admissions.ts';
-import { appended } from '../shortLists.ts';
+import { appendItem } from '../shortLists.ts';
 import type { Place, Volume } from './types.ts';
 
 /** One log. Copies may share `positions` and append to it, so only the clocks below `length` belong to this log. */
@@ -80,19 +80,19 @@ export class Log {
   /** Appends a position if it is next in its log, and returns `new`. Any other result changes nothing. */
   offer(place: Place): AppendOutcome {
     const { client, publisher } = place;
-    const run = this.#logs.get(client) ?? { positions: [], length: 0, firstClock: 0, publisher };
-    if (place.clock < run.firstClock) return 'known';
-    if (place.clock > run.length) return 'gap';
-    if (place.clock < run.length) {
-      return run.positions[place.clock - run.firstClock]?.id === place.id ? 'known' : 'taken';
+    const publisherLog = this.#logs.get(client) ?? { positions: [], length: 0, firstClock: 0, publisher };
+    if (place.clock < publisherLog.firstClock) return 'known';
+    if (place.clock > publisherLog.length) return 'gap';
+    if (place.clock < publisherLog.length) {
+      return publisherLog.positions[place.clock - publisherLog.firstClock]?.id === place.id ? 'known' : 'taken';
     }
-    const storedCount = run.length - run.firstClock;
-    if (run.positions.length > storedCount) run.positions = run.positions.slice(0, storedCount);
+    const storedCount = publisherLog.length - publisherLog.firstClock;
+    if (publisherLog.positions.length > storedCount) publisherLog.positions = publisherLog.positions.slice(0, storedCount);
     this.#size += 1;
     this.#vector = undefined;
-    run.positions = appended(run.positions, place);
-    run.length += 1;
-    this.#logs.set(place.client, run);
+    publisherLog.positions = appendItem(publisherLog.positions, place);
+    publisherLog.length += 1;
+    this.#logs.set(place.client, publisherLog);
     const [one, other] = this.#checksums;
     this.#checksums = [
       (one + positionHash(place, 0x9e3779b1)) >>> 0,
@@ -107,10 +107,10 @@ export class Log {
    */
   count({ publisher, clock, bytes = 0 }: Place, author: MemberId): void {
     if (clock === 0) this.#logCounts.set(publisher, (this.#logCounts.get(publisher) ?? 0) + 1);
-    const before = this.published(author);
+    const previousVolume = this.published(author);
     this.#volumes.set(author, {
-      entries: before.entries + 1,
-      bytes: before.bytes + bytes,
+      entries: previousVolume.entries + 1,
+      bytes: previousVolume.bytes + bytes,
     });
   }
 
@@ -219,14 +219,14 @@ export function findNonMemberLogs(
   log: Log,
   roots: TrustRoots,
 ): ReadonlySet<number> {
-  const found = new Set<number>();
+  const nonMemberLogs = new Set<number>();
   for (const [at, { client, clock, publisher }] of positions.entries()) {
     if (clock > 0 || log.next(client) > 0) continue;
-    const head = leadingMembershipEntries(positions.slice(at, at + maxProofEntries), client);
-    const proof = head.map(({ entry }) => entry).filter(isMembershipEntry);
-    if (!provesAdmission(roots, publisher, proof)) found.add(client);
+    const leadingPositions = leadingMembershipEntries(positions.slice(at, at + maxProofEntries), client);
+    const proof = leadingPositions.map(({ entry }) => entry).filter(isMembershipEntry);
+    if (!provesAdmission(roots, publisher, proof)) nonMemberLogs.add(client);
   }
-  return found;
+  return nonMemberLogs;
 }
 
 /** Trims a partial update so that it does not end inside a log's proof of admission, which must arrive whole. */

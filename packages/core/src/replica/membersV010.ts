@@ -15,9 +15,9 @@ export interface V010Members {
   readonly gone: ReadonlySet<string>;
 }
 
-const bytes = z.instanceof(Uint8Array);
-const envelope = z.tuple([z.string(), z.string(), bytes, bytes]);
-const entry = z.discriminatedUnion('type', [
+const bytesSchema = z.instanceof(Uint8Array);
+const envelopeSchema = z.tuple([z.string(), z.string(), bytesSchema, bytesSchema]);
+const entrySchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('member'),
     body: z.object({ member: z.string(), sequence: z.number(), name: z.string() }),
@@ -25,14 +25,14 @@ const entry = z.discriminatedUnion('type', [
   z.object({ type: z.literal('ownership'), body: z.object({ owner: z.string() }) }),
   z.object({
     type: z.literal('register'),
-    body: z.object({ owner: z.string(), certificate: bytes }),
+    body: z.object({ owner: z.string(), certificate: bytesSchema }),
   }),
 ]);
 /**
  * Parses a certificate or an override into true if it ends its register. A seal does, and so does an override without
  * `next`. An override with `next` returns the register to its owner.
  */
-const endsRegisterShape = z.union([
+const isRegisterEndedSchema = z.union([
   z.object({ head: z.object({ sealed: z.boolean() }) }).transform(({ head }) => head.sealed),
   z
     .object({ kind: z.literal('override'), next: z.unknown().optional() })
@@ -44,32 +44,32 @@ const endsRegisterShape = z.union([
  * update.
  */
 export function readV010Members(updates: readonly Uint8Array[]): Result<V010Members> {
-  const announced = new Map<string, { readonly sequence: number; readonly name: string }>();
+  const announcements = new Map<string, { readonly sequence: number; readonly name: string }>();
   const departed = new Set<string>();
   try {
     for (const { type, body } of updates.flatMap(entriesIn)) {
-      if (type === 'register' && endsRegisterShape.parse(decode(body.certificate)))
+      if (type === 'register' && isRegisterEndedSchema.parse(decode(body.certificate)))
         departed.add(body.owner);
       const [member, announcement] =
         type === 'member' ? [body.member, body] : [body.owner, { sequence: 0, name: '' }];
-      if (announcement.sequence >= (announced.get(member)?.sequence ?? 0))
-        announced.set(member, announcement);
+      if (announcement.sequence >= (announcements.get(member)?.sequence ?? 0))
+        announcements.set(member, announcement);
     }
   } catch (error) {
     return refuse('malformed-entry', `an update is not understood: ${(error as Error).message}`);
   }
   return ok({
-    names: new Map([...announced].map(([member, { name }]) => [member, name])),
+    names: new Map([...announcements].map(([member, { name }]) => [member, name])),
     gone: departed,
   });
 }
 
-function entriesIn(update: Uint8Array): readonly z.infer<typeof entry>[] {
+function entriesIn(update: Uint8Array): readonly z.infer<typeof entrySchema>[] {
   return decodeUpdate(update).structs.flatMap((struct) => {
     // Skip structs without content, which Yjs writes for gaps in a publisher's clocks.
     if (!(struct instanceof Item)) return [];
     if (!(struct.content instanceof ContentBinary)) throw new Error('it holds no entry');
-    const [, , , payload] = envelope.parse(decode(struct.content.content));
-    return [entry.parse(decode(payload))];
+    const [, , , payload] = envelopeSchema.parse(decode(struct.content.content));
+    return [entrySchema.parse(decode(payload))];
   });
 }

@@ -65,8 +65,8 @@ export class PreparedUpdateQueue {
     const requestedIds = [...entries.keys()];
     const existing = this.#pending.find((other) => equalIds(other.requestedIds, requestedIds));
     if (existing !== undefined) return existing.update;
-    const last = this.#pending.at(-1)?.places.at(-1)?.clock ?? -1;
-    const clock = Math.max(last + 1, this.#content.log.next(this.#packer.client));
+    const lastPendingClock = this.#pending.at(-1)?.places.at(-1)?.clock ?? -1;
+    const clock = Math.max(lastPendingClock + 1, this.#content.log.next(this.#packer.client));
     const prepared = this.#packer.pack(clock, entries);
     this.#pending.push({ ...prepared, requestedIds });
     return prepared.update;
@@ -79,8 +79,8 @@ export class PreparedUpdateQueue {
 
   /** Drops the pending updates whose positions are now filled, either by themselves or by entries from a peer. */
   settle(): void {
-    const next = this.#content.log.next(this.#packer.client);
-    this.#pending = this.#pending.filter(({ places }) => (places[0]?.clock ?? 0) >= next);
+    const nextClock = this.#content.log.next(this.#packer.client);
+    this.#pending = this.#pending.filter(({ places }) => (places[0]?.clock ?? 0) >= nextClock);
   }
 
   /** Drops all pending updates, which frees their positions. */

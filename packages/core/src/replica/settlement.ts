@@ -42,18 +42,18 @@ export interface Settlement {
 /** Computes the resolutions that end all disputes. Reads the whole replicated set. */
 export function settlementOf(replica: Replica, settling: Settling): Settlement {
   const { view, rulings } = replica;
-  const all = rankContenders(replica, settling.against);
-  const upheldIds = new Set(view.compatible(all.map(({ record }) => record)));
-  const losers = all.filter(({ record }) => !upheldIds.has(record));
+  const rankedContenders = rankContenders(replica, settling.against);
+  const upheldIds = new Set(view.compatible(rankedContenders.map(({ record }) => record)));
+  const losers = rankedContenders.filter(({ record }) => !upheldIds.has(record));
   const alreadyUpheld = new Set(rulings.standing);
-  const winners = all.filter(
+  const winners = rankedContenders.filter(
     ({ rank, record }) => rank !== 'nobody' && upheldIds.has(record) && !alreadyUpheld.has(record),
   );
   return {
     rulings: buildResolutions(replica, settling, winners, losers),
     undecided: losers.flatMap((loser) => {
       if (loser.rank !== 'taken') return [];
-      const winner = all.find((each) => upheldIds.has(each.record) && conflictsWith(each, loser));
+      const winner = rankedContenders.find((each) => upheldIds.has(each.record) && conflictsWith(each, loser));
       return winner === undefined ? [] : [[loser, winner] as const];
     }),
   };
@@ -81,7 +81,7 @@ function rankContenders(
 ): readonly RankedContender[] {
   const { view, admissions } = replica;
   const donors = new Set(view.disputes().map(({ signer }) => signer));
-  const revoked = [...view.pools].flatMap((pool) =>
+  const revokedOwners = [...view.pools].flatMap((pool) =>
     [...view.shares(pool).keys()].filter((member) => admissions.isRevoked(member)),
   );
   const acceptedIds = replica.taken();
@@ -92,7 +92,7 @@ function rankContenders(
     return needsCertificate(kind) ? 'certified' : 'nobody';
   };
   return view
-    .contenders(new Set([...donors, ...revoked]))
+    .contenders(new Set([...donors, ...revokedOwners]))
     .map((each) => ({ ...each, rank: rankOf(each) }))
     .sort(
       (a, b) =>
@@ -123,9 +123,9 @@ function buildResolutions(
   }
   const groups = new Map<string, { readonly yields: readonly MemberId[]; stands: RecordId[] }>();
   for (const each of winners) {
-    const yields = holders.overlapping(each).slice(0, maxYieldingMembers).sort();
-    const group = groups.get(yields.join()) ?? { yields, stands: [] };
-    groups.set(yields.join(), group);
+    const yieldingMembers = holders.overlapping(each).slice(0, maxYieldingMembers).sort();
+    const group = groups.get(yieldingMembers.join()) ?? { yields: yieldingMembers, stands: [] };
+    groups.set(yieldingMembers.join(), group);
     group.stands.push(each.record);
   }
   const sequence = replica.rulings.nextSequence();
@@ -153,9 +153,9 @@ class PossibleHolders {
 
   /** The other members that may hold any of this contender's addresses. */
   overlapping({ owner, pool, prefix }: Contender): MemberId[] {
-    const contested = prefixOf(prefix);
+    const contestedPrefix = prefixOf(prefix);
     return [...this.prefixes].flatMap(([member, pools]) => {
-      const hasOverlap = (pools.get(pool) ?? []).some((each) => overlaps(each, contested));
+      const hasOverlap = (pools.get(pool) ?? []).some((each) => overlaps(each, contestedPrefix));
       return member !== owner && hasOverlap ? [member] : [];
     });
   }

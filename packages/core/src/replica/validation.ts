@@ -94,21 +94,21 @@ function validateStruct(
   verified: VerifiedEntries,
 ): Result<Place, InvalidUpdate> {
   const { client, clock, value } = struct;
-  const name = struct.key === '' ? `at ${client}/${clock}` : idOfKey(struct.key);
+  const entryLabel = struct.key === '' ? `at ${client}/${clock}` : idOfKey(struct.key);
   const envelope = decodeEnvelope(value);
-  if (envelope === undefined) return refuseEntry(name, 'has a malformed envelope');
+  if (envelope === undefined) return refuseEntry(entryLabel, 'has a malformed envelope');
   const entry = decodeEntry(envelope.payload);
-  if (!entry.ok) return refuseEntry(name, `cannot be read: ${entry.error.message}`);
+  if (!entry.ok) return refuseEntry(entryLabel, `cannot be read: ${entry.error.message}`);
   const id = entryId(entry.value);
   const verifiedBytes = verified.get(id);
   if (verifiedBytes === undefined || !equalBytes(verifiedBytes, envelope.payload)) {
-    const signed = checkClusterAndSignature(entry.value, rules, id);
-    if (!signed.ok) return signed;
+    const signatureCheck = checkClusterAndSignature(entry.value, rules, id);
+    if (!signatureCheck.ok) return signatureCheck;
     verified.set(id, envelope.payload);
   }
   const key = positionKey({ id, client, clock });
   if (struct.key !== '' && struct.key !== key)
-    return refuseEntry(name, 'has a key that is not its own');
+    return refuseEntry(entryLabel, 'has a key that is not its own');
   if (!verifyEnvelope(rules.network, { client, clock, key }, envelope, rules.verify)) {
     return refuseEntry(
       id,

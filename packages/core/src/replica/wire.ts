@@ -37,15 +37,15 @@ export interface YjsItem {
 
 /** The update with these structs, which must be ordered: clients from high to low, clocks without holes. */
 export function encodeUpdate(structs: readonly YjsItem[]): Uint8Array {
-  const parts = new Map<number, YjsItem[]>();
+  const structsByClient = new Map<number, YjsItem[]>();
   for (const struct of structs) {
-    const part = parts.get(struct.client);
-    if (part === undefined) parts.set(struct.client, [struct]);
+    const part = structsByClient.get(struct.client);
+    if (part === undefined) structsByClient.set(struct.client, [struct]);
     else part.push(struct);
   }
   const writer = new ByteWriter();
-  writer.uint(parts.size);
-  for (const [client, part] of parts) {
+  writer.uint(structsByClient.size);
+  for (const [client, part] of structsByClient) {
     writer.uint(part.length);
     writer.uint(client);
     writer.uint((part[0] as YjsItem).clock);
@@ -88,15 +88,15 @@ function readClientItems(reader: ByteReader, structs: YjsItem[]): number {
   const count = reader.uint(maxUpdateEntries - structs.length);
   if (count === 0) reader.problem ??= 'a publisher has no entries in it';
   const client = reader.uint(maxClientId);
-  const first = reader.uint(maxClock - count);
+  const firstClock = reader.uint(maxClock - count);
   for (let i = 0; i < count && reader.problem === undefined; i += 1) {
-    const shape = reader.byte();
-    if (shape !== keyedBinaryTag) reader.problem ??= `it has a struct of shape ${shape}`;
-    const root =
+    const structTag = reader.byte();
+    if (structTag !== keyedBinaryTag) reader.problem ??= `it has a struct of shape ${structTag}`;
+    const rootName =
       reader.uint(parentIsRootNameFlag) === parentIsRootNameFlag ? reader.ascii(maxKeyBytes) : '';
-    if (root !== rootMapName) reader.problem ??= `it writes outside of '${rootMapName}'`;
+    if (rootName !== rootMapName) reader.problem ??= `it writes outside of '${rootMapName}'`;
     const key = reader.ascii(maxKeyBytes);
-    structs.push({ client, clock: first + i, key, value: reader.bytes(maxValueBytes) });
+    structs.push({ client, clock: firstClock + i, key, value: reader.bytes(maxValueBytes) });
   }
   return client;
 }
@@ -118,7 +118,7 @@ export function decodeVector(
 ): Result<ReadonlyMap<number, number>, Refusal<'invalid'>> {
   if (bytes.length > maxVectorBytes) return refuseInvalid('it is too long');
   const reader = new ByteReader(bytes);
-  const next = new Map<number, number>();
+  const nextClocks = new Map<number, number>();
   let previousClient = Number.POSITIVE_INFINITY;
   for (let left = reader.uint(maxVectorClients); left > 0; left -= 1) {
     const client = reader.uint(maxClientId);
@@ -126,10 +126,10 @@ export function decodeVector(
     if (reader.problem !== undefined) break;
     if (client >= previousClient) return refuseInvalid('its publishers are not in order');
     previousClient = client;
-    next.set(client, clock);
+    nextClocks.set(client, clock);
   }
   if (reader.problem !== undefined) return refuseInvalid(reader.problem);
-  return reader.done ? ok(next) : refuseInvalid('something follows its end');
+  return reader.done ? ok(nextClocks) : refuseInvalid('something follows its end');
 }
 
 function refuseInvalid(problem: string): {

@@ -11,7 +11,7 @@ import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import {
   EntryBytesStore,
   LazyLogPosition,
-  notEvicted,
+  inMemoryUpdateNumber,
   type ReadAgain,
   readOrFallback,
 } from './bodies.ts';
@@ -60,8 +60,8 @@ function yjsPacker(publisher: Publisher, bodies: EntryBytesStore): UpdatePacker 
     keep: (position, first) =>
       new LazyLogPosition(position, bodies, first as LazyLogPosition | undefined),
     idOf: (entry) => {
-      const shape = checkEntry(entry);
-      const checked = shape.ok ? checkClusterAndSignature(entry, publisher) : shape;
+      const shapeCheck = checkEntry(entry);
+      const checked = shapeCheck.ok ? checkClusterAndSignature(entry, publisher) : shapeCheck;
       if (checked.ok) return checked.value;
       throw new Error(
         `about to publish an entry that all members would reject: ${checked.error.message}`,
@@ -157,18 +157,18 @@ export class YjsReplica extends CoreReplica {
     if (update.length + maxKeyBytes * keylessItems.length > maxUpdateBytes) {
       return rejectedResult(refuse('invalid', 'an update is too long; nothing was changed').error);
     }
-    const prepared = this.core.outgoing.placesOf(update);
-    const positions = prepared === undefined ? this.#validate(structs.value) : ok(prepared);
+    const preparedPositions = this.core.outgoing.placesOf(update);
+    const positions = preparedPositions === undefined ? this.#validate(structs.value) : ok(preparedPositions);
     if (!positions.ok) return rejectedResult(positions.error);
     const fault = this.faultOf(sender, positions.value);
     if (fault !== undefined) return rejectedResult(fault);
     const accepted = this.core.accept(
       positions.value,
-      prepared !== undefined,
+      preparedPositions !== undefined,
       sender !== undefined,
     );
     if (accepted.places.length === 0) return acceptedResult(accepted, undefined);
-    const isFullyAccepted = prepared !== undefined && prepared.length === accepted.places.length;
+    const isFullyAccepted = preparedPositions !== undefined && preparedPositions.length === accepted.places.length;
     const newStructs = structsAt(structs.value, accepted.places);
     return acceptedResult(
       accepted,
@@ -179,15 +179,15 @@ export class YjsReplica extends CoreReplica {
   sent(update: Update, since: number = Number.POSITIVE_INFINITY): Update {
     const structs = update instanceof Uint8Array ? decodeUpdate(update) : undefined;
     if (!structs?.ok) throw new Error('no update of this replica');
-    const keyless = structs.value.map((struct) => ({ ...struct, key: '' }));
-    const before = readOrFallback(
+    const keylessStructs = structs.value.map((struct) => ({ ...struct, key: '' }));
+    const earlierStructs = readOrFallback(
       () => this.before(structs.value[0], since).map((position) => structOf(position, '')),
       [],
     );
-    const withEarlier = encodeUpdate([...before, ...keyless]);
+    const extendedUpdate = encodeUpdate([...earlierStructs, ...keylessStructs]);
     // Gossip does not send an update larger than `defaultDiffBytes`. If prepending the log's earlier positions exceeds
     // that size, send the update without them.
-    return withEarlier.length <= defaultDiffBytes ? withEarlier : encodeUpdate(keyless);
+    return extendedUpdate.length <= defaultDiffBytes ? extendedUpdate : encodeUpdate(keylessStructs);
   }
 
   /**
@@ -207,15 +207,15 @@ export class YjsReplica extends CoreReplica {
       const newStructs = structsAt(structs, this.core.accept(decoded, false, false).places);
       for (const { client, clock, stored } of newStructs)
         (this.#positionAt(client, clock) as LazyLogPosition).updateNumber = stored;
-      const inMemory = newStructs.filter(({ stored }) => stored === notEvicted);
-      for (const part of inBatches(inMemory, () => 0, { size: 0, count: maxUpdateEntries }))
+      const unevictedStructs = newStructs.filter(({ stored }) => stored === inMemoryUpdateNumber);
+      for (const part of inBatches(unevictedStructs, () => 0, { size: 0, count: maxUpdateEntries }))
         this.#bodies.add(part);
       positions += newStructs.length;
     };
     const structsOf = (update: Uint8Array): readonly StoredStruct[] => {
       const [structs = []] = collectValues([decodeUpdate(update)], problems);
-      const stored = source?.numberOf(update) ?? notEvicted;
-      return structs.map((struct) => ({ ...struct, stored }));
+      const storedUpdateNumber = source?.numberOf(update) ?? inMemoryUpdateNumber;
+      return structs.map((struct) => ({ ...struct, stored: storedUpdateNumber }));
     };
     for (const part of inBatches(updates, ({ length }) => length, loadBatchLimits)) {
       queue.add(part.flatMap(structsOf), appendStructs);
@@ -287,8 +287,8 @@ export class YjsReplica extends CoreReplica {
   }
 
   protected override readVector(vector: Vector): ReadonlyMap<number, number> | undefined {
-    const next = vector instanceof Uint8Array ? decodeVector(vector) : undefined;
-    return next?.ok ? next.value : undefined;
+    const decodedVector = vector instanceof Uint8Array ? decodeVector(vector) : undefined;
+    return decodedVector?.ok ? decodedVector.value : undefined;
   }
 
   /** Validates structs. Skips those already held byte for byte, because gossip delivers most of them twice. */

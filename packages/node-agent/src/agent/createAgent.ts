@@ -55,23 +55,23 @@ import { watchSlowness } from './tasks/watchSlowness.ts';
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
-  const interfaces = checkCanListInterfaces();
-  if (!interfaces.ok) return interfaces;
+  const interfacesCheck = checkCanListInterfaces();
+  if (!interfacesCheck.ok) return interfacesCheck;
   const state = openState(options.stateDir);
   if (!state.ok) return state;
   await nextTurn();
-  const assembled = await openParts(options, state.value);
-  if (!assembled.ok) {
+  const partsResult = await openParts(options, state.value);
+  if (!partsResult.ok) {
     state.value.store.close();
-    return assembled;
+    return partsResult;
   }
-  const parts = assembled.value;
+  const parts = partsResult.value;
   const notLeftCheck = checkNotLeft(parts);
   if (!notLeftCheck.ok) await parts.routes?.remove();
-  const start = notLeftCheck.ok ? buildStartInput(parts) : notLeftCheck;
-  if (!start.ok) {
-    await stopParts(parts, start.error.message);
-    return start;
+  const startInput = notLeftCheck.ok ? buildStartInput(parts) : notLeftCheck;
+  if (!startInput.ok) {
+    await stopParts(parts, startInput.error.message);
+    return startInput;
   }
   // Find and withhold the addresses that are live without a claim, before any member can request space.
   parts.tasks.kernel.start?.();
@@ -80,14 +80,14 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   if (parts.tunnel?.key !== undefined) await parts.routes?.settled();
   await nextTurn();
   await portSharingOf(options).release?.();
-  const listening = await parts.transport.start();
-  const existingBlocks = listening.ok ? parts.runDirectory.discoverBlocks() : listening;
+  const listenResult = await parts.transport.start();
+  const existingBlocks = listenResult.ok ? parts.runDirectory.discoverBlocks() : listenResult;
   if (!existingBlocks.ok) {
     await stopParts(parts, existingBlocks.error.message);
     return existingBlocks;
   }
   const eventBuffer = createEventBuffer(parts.events);
-  const stopTasks = startTasks(parts, start.value, existingBlocks.value);
+  const stopTasks = startTasks(parts, startInput.value, existingBlocks.value);
   eventBuffer.open();
   return ok(
     agentHandle(parts, eventBuffer, async () => {
@@ -108,7 +108,7 @@ async function openParts(options: AgentOptions, state: OpenedState): Promise<Res
 export function createTasks(parts: Parts): Tasks {
   const kernelWatcher = watchKernel(parts);
   const statusPublisher = createStatusPublisher(parts);
-  const lan = watchLan(parts, { kernel: kernelWatcher, telling: statusPublisher });
+  const lanWatcher = watchLan(parts, { kernel: kernelWatcher, telling: statusPublisher });
   const announcer = announceAddresses(parts);
   const baseTasks = {
     announcer,
@@ -117,13 +117,13 @@ export function createTasks(parts: Parts): Tasks {
     copies: watchClonesAndCopies(parts),
     draining: createDrainTask(parts),
     hints: createOwnerHints(parts),
-    lan,
+    lan: lanWatcher,
     names: watchStickyNames(parts),
     dns: serveDnsNames(parts),
     durable: createDurableTask(parts),
     host: watchHost(parts, {
       onScan() {
-        lan.refresh();
+        lanWatcher.refresh();
         announcer.check();
       },
       onDuplicates: () => statusPublisher.publishSoon(),

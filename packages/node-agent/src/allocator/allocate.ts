@@ -47,7 +47,7 @@ import {
   allocationOf,
   attachmentOf,
   openRunDir,
-  poolForRequests,
+  poolForRequestedAddress,
   type RefusedAllocation,
   refuseWithAdvice,
 } from './context.ts';
@@ -113,14 +113,14 @@ export async function allocate(
   const chains = readPoolsWithFallbacks(options);
   if (!chains.ok) return chains;
   const { attachment: name } = options;
-  const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
-  const { stickyName, previousName, pod = isHashed ? nameToLabel(name) : undefined } = options;
+  const isNameHashed = typeof name === 'string' && name !== attachment.value.containerId;
+  const { stickyName, previousName, pod = isNameHashed ? nameToLabel(name) : undefined } = options;
   const names = {
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(previousName && { previousName }),
     ...(pod && { pod }),
   };
-  const validated = {
+  const validatedRequest = {
     attachment: attachment.value,
     excluded: excluded.value,
     chains: chains.value,
@@ -131,7 +131,7 @@ export async function allocate(
   const requester = createBlockRequester(context.host.files);
   try {
     const budget = new WaitBudget(context.host, () => performance.now(), requester, waitMs);
-    return await retryAllocation(context, validated, budget, signal);
+    return await retryAllocation(context, validatedRequest, budget, signal);
   } finally {
     requester.end();
   }
@@ -143,10 +143,10 @@ async function retryAllocation(
   budget: WaitBudget<WatchedTicket>,
   signal: AbortSignal | undefined,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
-  const earlier: EarlierChoices = new Map();
+  const earlierChoices: EarlierChoices = new Map();
   for (let waitedMs = 0; ; waitedMs = budget.recordWake()) {
     if (signal?.aborted) return refuseAborted();
-    const result = attemptAllocation(context, validated, budget, earlier);
+    const result = attemptAllocation(context, validated, budget, earlierChoices);
     if (result.ok) {
       budget.requester.end();
       return waitForNameAnnouncement(result.isListed).then(() => ok(result.value));
@@ -176,17 +176,17 @@ function attemptAllocation(
   earlier: EarlierChoices,
 ): AttemptResult {
   const { host } = context;
-  const found = readRunState(context, validated);
-  if (!found.ok) {
-    const pause = retryableCodes.has(found.error.code) ? 'agent' : undefined;
-    return { ok: false, pause, refusal: () => refuseWithAdvice(found.error) };
+  const runState = readRunState(context, validated);
+  if (!runState.ok) {
+    const pause = retryableCodes.has(runState.error.code) ? 'agent' : undefined;
+    return { ok: false, pause, refusal: () => refuseWithAdvice(runState.error) };
   }
-  const { place, pools, agent, onlyBlocks } = found.value;
+  const { place, pools, agent, onlyBlocks } = runState.value;
   const requests = buildPoolRequests(context, pools, validated);
   if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
   let pause: SearchPause<WatchedTicket> | undefined;
   let unmetRequest: PoolWish | undefined;
-  const held = attach(
+  const attachResult = attach(
     {
       files: host.files,
       place,
@@ -213,15 +213,15 @@ function attemptAllocation(
     },
     requests.value.map((poolRequest) => withEarlierChoice(poolRequest, earlier)),
   );
-  if (!held.ok) {
+  if (!attachResult.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
-    if (earlier.delete(held.error.pool ?? ''))
+    if (earlier.delete(attachResult.error.pool ?? ''))
       return attemptAllocation(context, validated, budget, earlier);
-    const shortage = () => unmetRequest && budget.shortageOf(place, unmetRequest);
-    const refusal = () => explainRefusal(context, place, held.error, requests.value, shortage());
-    return { ok: false, pause, refusal };
+    const getShortage = () => unmetRequest && budget.shortageOf(place, unmetRequest);
+    const buildRefusal = () => explainRefusal(context, place, attachResult.error, requests.value, getShortage());
+    return { ok: false, pause, refusal: buildRefusal };
   }
-  const allocated = held.value.flatMap(({ address, pool: name }) => {
+  const allocated = attachResult.value.flatMap(({ address, pool: name }) => {
     const pool = pools.find((each) => each.name === name);
     return pool === undefined ? [] : [{ pool, address }];
   });
@@ -266,18 +266,18 @@ function buildPoolRequests(
   openPools: readonly OpenPool[],
   { excluded, ...validated }: ValidatedRequest,
 ): Result<readonly PoolWish[], AllocationRefusal> {
-  const rest = [...openPools];
-  const inZone = chooseInZone(
-    validated.chains.map(({ length }) => rest.splice(0, length)),
+  const remainingPools = [...openPools];
+  const chainsInZone = chooseInZone(
+    validated.chains.map(({ length }) => remainingPools.splice(0, length)),
     validated.requested,
   );
-  if (!inZone.ok) return refuse(inZone.error.code, `${inZone.error.message}: ${zoneAdvice}`);
-  const { chains, requested } = inZone.value;
+  if (!chainsInZone.ok) return refuse(chainsInZone.error.code, `${chainsInZone.error.message}: ${zoneAdvice}`);
+  const { chains, requested } = chainsInZone.value;
   const pools = chains.flat();
   const valid = checkFallbackPools(chains);
   if (!valid.ok) return valid;
   const checked = checkRequested(
-    pools.map((pool) => poolForRequests(context, pool)),
+    pools.map((pool) => poolForRequestedAddress(context, pool)),
     requested,
     excluded,
   );
@@ -285,7 +285,7 @@ function buildPoolRequests(
   const all = pools.map((pool): PoolWish => {
     const place = checked.value.find((one) => one.pool.name === pool.name);
     if (place === undefined) return { pool, excluded, isFreeOnly: context.isFreeOnly === true };
-    return { pool: poolForRequests(context, pool), excluded, requested: place.address };
+    return { pool: poolForRequestedAddress(context, pool), excluded, requested: place.address };
   });
   const requests: PoolWish[] = [];
   for (const { length } of chains) {
@@ -354,9 +354,9 @@ function withEarlierChoice(poolRequest: PoolWish, earlier: EarlierChoices): Pool
     for (const { pool } of chain) earlier.delete(pool.name);
     return poolRequest;
   }
-  const request = (each: PoolWish): PoolWish => {
+  const withEarlierAddress = (each: PoolWish): PoolWish => {
     const requested = earlier.get(each.pool.name);
     return requested === undefined ? each : { ...each, requested };
   };
-  return { ...request(poolRequest), fallbacks: fallbacks.map(request) };
+  return { ...withEarlierAddress(poolRequest), fallbacks: fallbacks.map(withEarlierAddress) };
 }

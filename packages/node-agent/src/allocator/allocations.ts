@@ -47,7 +47,7 @@ import {
   allocationOf,
   attachmentOf,
   openRunDir,
-  poolForRequests,
+  poolForRequestedAddress,
   refuseWithAdvice,
 } from './context.ts';
 
@@ -96,8 +96,8 @@ export function probe(context: AllocatorContext, text: string): ReturnType<Alloc
   const { files } = context.host;
   const why = whyNotGiven(files, place, pool, address);
   if (why === undefined) {
-    const from = giverOf(files, place, pool, address);
-    return ok({ pool: pool.name, ...(from === undefined ? {} : { from }) });
+    const donor = giverOf(files, place, pool, address);
+    return ok({ pool: pool.name, ...(donor === undefined ? {} : { from: donor }) });
   }
   const owner = takenBy(files, place, pool, address);
   return refuse(owner === undefined ? 'not-here' : 'taken', why);
@@ -117,7 +117,7 @@ export function locateRequestedAddress(
   const place = opened.value;
   const all = allPools(context, place);
   if (!all.ok) return all;
-  const pools = all.value.map((pool) => poolForRequests(context, pool));
+  const pools = all.value.map((pool) => poolForRequestedAddress(context, pool));
   const checked = checkRequested(pools, [text]);
   if (!checked.ok) return checked;
   const [found] = checked.value;

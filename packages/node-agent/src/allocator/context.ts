@@ -45,7 +45,7 @@ export interface AllocatorContext {
  * Returns the pool against which a requested address is checked. For an import or an adoption (`isAdopting`), the
  * result omits the fence, the ranges and `disabled`.
  */
-export function poolForRequests(
+export function poolForRequestedAddress(
   { isAdopting, ownExclusions }: AllocatorContext,
   pool: OpenPool,
 ): OpenPool {
@@ -84,10 +84,10 @@ export function attachmentOf(
 ): Result<Attachment, AllocationRefusal> {
   const { container, interface: ifname } =
     typeof name === 'string' ? { container: name, interface: onlyInterface } : name;
-  const allowed = checkNetworkName(network);
-  if (!allowed.ok && !isDurable) return allowed;
-  const unhashed = checkAttachment({ network, containerId: container, ifname });
-  if (unhashed.ok || typeof name !== 'string') return unhashed;
+  const networkNameCheck = checkNetworkName(network);
+  if (!networkNameCheck.ok && !isDurable) return networkNameCheck;
+  const unhashedAttachment = checkAttachment({ network, containerId: container, ifname });
+  if (unhashedAttachment.ok || typeof name !== 'string') return unhashedAttachment;
   // A name that cannot be a file name is replaced by its hash.
   const checked = checkHolderName(name);
   if (!checked.ok) return checked;

@@ -1,12 +1,12 @@
 /** The operator's confirmation of the state directory. */
 import { refuse } from '@hedgerow/core';
 import * as z from 'zod';
-import type { DiskOverride } from './handle.ts';
+import type { DiskConfirmation } from './handle.ts';
 import type { Handlers, Nothing, Route } from './operation.ts';
 
 /** The route that confirms the state directory. */
 export interface DiskRoutes {
-  'POST /v1/disk/confirm': Route<{ readonly override: DiskOverride }, Nothing>;
+  'POST /v1/disk/confirm': Route<{ readonly override: DiskConfirmation }, Nothing>;
 }
 
 /** The handler of that route. */

@@ -25,7 +25,7 @@ export function splitFileBody(
   body: Buffer,
   maxFieldBytes: number,
 ): { readonly fields: string; readonly file: Buffer | undefined } | undefined {
-  const members: string[] = [];
+  const jsonMembers: string[] = [];
   let size = 0;
   let file: Buffer | undefined;
   const hasBom = body.toString('utf8', 0, 3) === '\ufeff';
@@ -33,10 +33,10 @@ export function splitFileBody(
     const [opening] = /^"data"\s*:\s*"/.exec(item.toString('latin1', 0, 256)) ?? [];
     size += (opening ?? item).length + 1;
     if (size > maxFieldBytes) return undefined;
-    members.push(opening ? `${opening}"` : item.toString());
+    jsonMembers.push(opening ? `${opening}"` : item.toString());
     if (opening) file = unescapeInPlace(item.subarray(opening.length));
   }
-  return { fields: `{${members.join(',')}}`, file };
+  return { fields: `{${jsonMembers.join(',')}}`, file };
 }
 
 /** Decodes a JSON string from after its opening quote. No character is longer than its escape, so the result fits. */

@@ -19,11 +19,11 @@ export type AgentHandle = Omit<
   | typeof Symbol.asyncDispose
 > & {
   /** Restarts the node with this override. Only the daemon can do that. */
-  confirmDisk?(override: DiskOverride): Result<Readonly<Record<string, never>>>;
+  confirmDisk?(override: DiskConfirmation): Result<Readonly<Record<string, never>>>;
 };
 
 /** The options by which an operator confirms a state directory for one start. */
-export type DiskOverride = 'adopt' | 'alone';
+export type DiskConfirmation = 'adopt' | 'alone';
 
 /** Where the API of an agent listens. */
 export function apiSocketPath(runDir: string): string {

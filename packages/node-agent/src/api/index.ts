@@ -6,7 +6,7 @@ export {
   type OutputOf,
   sendImport,
 } from './client.ts';
-export type { DiskOverride } from './handle.ts';
+export type { DiskConfirmation } from './handle.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, listenOn, parseEndpoint } from './listen.ts';
 export type { WithBase64Signature } from './operation.ts';

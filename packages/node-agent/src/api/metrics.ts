@@ -239,9 +239,9 @@ function addCounters(registry: Registry, sample: MetricsSample): void {
 type CounterValue = number | Counts['messages'];
 
 function addProcessMetrics(registry: Registry): void {
-  const common = { registers: [registry] };
+  const registryOption = { registers: [registry] };
   new Gauge({
-    ...common,
+    ...registryOption,
     name: 'process_resident_memory_bytes',
     help: 'Resident memory size in bytes.',
     collect() {
@@ -249,7 +249,7 @@ function addProcessMetrics(registry: Registry): void {
     },
   });
   new Counter({
-    ...common,
+    ...registryOption,
     name: 'process_cpu_seconds_total',
     help: 'Total user and system CPU time spent in seconds.',
     collect() {
@@ -259,7 +259,7 @@ function addProcessMetrics(registry: Registry): void {
     },
   });
   new Gauge({
-    ...common,
+    ...registryOption,
     name: 'process_start_time_seconds',
     help: 'Start time of the process since unix epoch in seconds.',
   }).set(performance.timeOrigin / 1000);
@@ -295,15 +295,15 @@ function countGrants(registry: Registry, agent: MeasuredAgent, self: string): ()
     registers: [registry],
   });
   for (const direction of ['given', 'taken']) grants.inc({ direction }, 0);
-  const count: Parameters<typeof agent.on<'ownership'>>[1] = (records) => {
+  const countRecords: Parameters<typeof agent.on<'ownership'>>[1] = (records) => {
     for (const { writer, body } of records) {
       if (body.kind !== 'grant' || writer === body.owner) continue;
       if (writer === self) grants.inc({ direction: 'given' });
       if (body.owner === self) grants.inc({ direction: 'taken' });
     }
   };
-  agent.on('ownership', count);
-  return () => agent.off('ownership', count);
+  agent.on('ownership', countRecords);
+  return () => agent.off('ownership', countRecords);
 }
 
 /**

@@ -33,8 +33,8 @@ const keepAliveTimeout = 72_000;
 /** Starts serving `<run>/api.sock`. Refusals: `already-running`, `socket`. */
 export async function startApi(runDir: string, agent: AgentHandle): Promise<Result<ApiServer>> {
   const path = apiSocketPath(runDir);
-  let app = await serve(path, agent);
-  if (!app.ok) return app;
+  let apiServer = await serve(path, agent);
+  if (!apiServer.ok) return apiServer;
   let isReopening = false;
   /**
    * Recreates the socket after the run directory was wiped, which is when operators need the API to see what is wrong.
@@ -43,15 +43,15 @@ export async function startApi(runDir: string, agent: AgentHandle): Promise<Resu
     if (isReopening || existsSync(path) || !existsSync(runDir)) return;
     isReopening = true;
     // Close the old server first, because closing unlinks the socket's path.
-    if (app.ok) await app.value.close();
-    app = await serve(path, agent);
+    if (apiServer.ok) await apiServer.value.close();
+    apiServer = await serve(path, agent);
     isReopening = false;
   }
   const timer = setInterval(reopen, socketCheckIntervalMs).unref();
   return ok({
     async close() {
       clearInterval(timer);
-      if (app.ok) await app.value.close();
+      if (apiServer.ok) await apiServer.value.close();
     },
   });
 }

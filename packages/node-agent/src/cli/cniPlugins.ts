@@ -37,21 +37,21 @@ export function installStandardPlugins(
   ipamPluginPath: string,
   { binDir, root, neededPlugins }: InstallHost,
 ): Result<InstallResult> {
-  const bundled = readdirSync(dirname(ipamPluginPath)).filter(
+  const bundledPlugins = readdirSync(dirname(ipamPluginPath)).filter(
     (name) => !name.startsWith('hedgerow'),
   );
-  const missing = bundled
+  const missingPlugins = bundledPlugins
     .filter((name) => !hasPlugin(binDir, name))
     .map((name) => {
       const contents = readFileSync(join(dirname(ipamPluginPath), name));
       return { name, contents, glibc: newestGlibc(contents) };
     });
-  const neededGlibc = Math.max(0, ...missing.map(({ glibc }) => glibc));
+  const neededGlibc = Math.max(0, ...missingPlugins.map(({ glibc }) => glibc));
   const hostGlibc = neededGlibc === 0 || root === undefined ? undefined : hostGlibcVersion(root);
-  const incompatible = missing
+  const incompatible = missingPlugins
     .filter(({ glibc }) => glibc > (hostGlibc ?? neededGlibc))
     .map(({ name }) => name);
-  const warnings = bundled.flatMap((name) => brokenLinkWarning(join(binDir, name), root) ?? []);
+  const warnings = bundledPlugins.flatMap((name) => brokenLinkWarning(join(binDir, name), root) ?? []);
   if (incompatible.length > 0) {
     const why = `the bundled plugins ${incompatible.join(', ')} need glibc 2.${neededGlibc}, and this host has ${hostGlibc ? `2.${hostGlibc}` : 'no glibc'}`;
     const advice =
@@ -67,7 +67,7 @@ export function installStandardPlugins(
     );
   }
   const files: string[] = [];
-  for (const { name, contents } of missing.filter(({ name }) => !incompatible.includes(name))) {
+  for (const { name, contents } of missingPlugins.filter(({ name }) => !incompatible.includes(name))) {
     const target = join(binDir, name);
     const done = installFile(target, contents, 0o755);
     if (!done.ok) return done;
@@ -194,10 +194,10 @@ export function limitCniVersions(contents: Uint8Array, binDir: string): Compatib
   const isTooNew =
     Array.isArray(network.plugins) && compareVersions(requested, portableCniVersion) > 0;
   const maxVersion = isTooNew ? portableCniVersion : requested;
-  const older = supported
+  const olderVersions = supported
     .flatMap((known) => known ?? [])
     .filter((each) => compareVersions(each, maxVersion) < 0);
-  const version = newestVersion([maxVersion, ...older].filter(isSupported)) ?? requested;
+  const version = newestVersion([maxVersion, ...olderVersions].filter(isSupported)) ?? requested;
   const offeredVersions = [...new Set([version, requested, ...listed])]
     .filter(isSupported)
     .sort(compareVersions);

@@ -1,6 +1,6 @@
 /** Decides what a confirmation of the disk overrides. One confirmation overrides only the check that stops the node now. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { DiskOverride } from '../api/index.ts';
+import type { DiskConfirmation } from '../api/index.ts';
 import type { Status } from '../contract/status.ts';
 
 /** The causes of the waiting code `start` for which the node needs its peers to confirm its disk. */
@@ -12,7 +12,7 @@ const peerConfirmationCauses: ReadonlySet<string> = new Set([
 ]);
 
 /** The override that this node waits for, if any. Code: `quarantined`, if a confirmation is unsafe or cannot help. */
-export function neededOverride(status: Status): Result<DiskOverride | undefined> {
+export function neededDiskConfirmation(status: Status): Result<DiskConfirmation | undefined> {
   const { alarms, waiting, notices = [], recovery = [] } = status;
   if (recovery.some(({ action }) => action === 'adopt')) return ok('adopt');
   const obstacle = alarms.find(({ code }) =>
@@ -27,8 +27,8 @@ export function neededOverride(status: Status): Result<DiskOverride | undefined>
 }
 
 /** Refuses an override that the node does not wait for. Codes: `quarantined`, `not-confirmed`. */
-export function checkOverride(status: Status, override: DiskOverride): Result<void> {
-  const needed = neededOverride(status);
+export function checkDiskConfirmation(status: Status, override: DiskConfirmation): Result<void> {
+  const needed = neededDiskConfirmation(status);
   if (!needed.ok) return needed;
   if (needed.value === override) return ok(undefined);
   return refuse(

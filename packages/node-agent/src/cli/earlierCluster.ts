@@ -62,13 +62,13 @@ export function checkBeforeJoin({ config, command }: CheckContext, token: string
   const decoded = decodeToken(token);
   // Let a malformed token pass. The join itself refuses it, after checking the state directory.
   if (!decoded.ok) return ok(undefined);
-  const earlier = earlierClusterId(config.run);
-  if (skipsLiveAddressCheck({ config, command }) || earlier === decoded.value.invitation.network)
+  const earlierId = earlierClusterId(config.run);
+  if (skipsLiveAddressCheck({ config, command }) || earlierId === decoded.value.invitation.network)
     return ok(undefined);
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
   if (live.value.length === 0) return ok(undefined);
-  const clusterText = earlier ? `another cluster (${earlier})` : 'an earlier cluster';
+  const clusterText = earlierId ? `another cluster (${earlierId})` : 'an earlier cluster';
   return refuse(
     'live-addresses',
     `Containers on this machine still have addresses that ${clusterText} allocated: ${liveAddressesText(live.value)}. If the token's cluster has a ` +
@@ -120,8 +120,8 @@ export function addressesInPools(
 
 /** The first few addresses with their holders, and the number of the others. */
 export function liveAddressesText(live: readonly LiveAddress[]): string {
-  const named = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
-  return formatList(named, maxListedAddresses);
+  const addressLabels = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
+  return formatList(addressLabels, maxListedAddresses);
 }
 
 /**

@@ -38,19 +38,19 @@ export function startAdvice(
   environment: Environment,
   exists: (path: string) => boolean = existsSync,
 ): { readonly start: string; readonly routes: string } {
-  const hint = (how: string): string =>
+  const routesHint = (how: string): string =>
     `(add ${how} to install routes to containers on other hosts)`;
   if (environment === 'pod') {
-    const start = "Kubernetes starts the agent, in the DaemonSet's pod on this host";
-    return { start, routes: '(it takes its options, such as routes, from its ConfigMap)' };
+    const startText = "Kubernetes starts the agent, in the DaemonSet's pod on this host";
+    return { start: startText, routes: '(it takes its options, such as routes, from its ConfigMap)' };
   }
-  const words = agentCommandLine(command);
+  const commandWords = agentCommandLine(command);
   const hasUnit = unitDirs.some((folder) => exists(`${folder}/hedgerow.service`));
-  if (environment === 'systemd' && hasUnit && words.length === 2) {
-    const routes = hint('routes: host-gw in /etc/hedgerow/config.yaml');
-    return { start: 'systemctl start hedgerow', routes };
+  if (environment === 'systemd' && hasUnit && commandWords.length === 2) {
+    const systemdRoutesHint = routesHint('routes: host-gw in /etc/hedgerow/config.yaml');
+    return { start: 'systemctl start hedgerow', routes: systemdRoutesHint };
   }
-  return { start: words.map(shellQuote).join(' '), routes: hint('--routes host-gw') };
+  return { start: commandWords.map(shellQuote).join(' '), routes: routesHint('--routes host-gw') };
 }
 
 /**

@@ -25,9 +25,9 @@ export function firstToken(
   try {
     const hosts = nodeAddress.length > 0 ? nodeAddress : undefined;
     const dial = tokenDialAddresses({ advertise, listen }, pools, hosts);
-    const prepared = createInvitation(state.value, options, nowMs);
-    if (isDiscarded) return tokenText({ psk: store.identity.psk, dial, ...prepared });
-    return makeToken(state.value, dial, prepared);
+    const newInvitation = createInvitation(state.value, options, nowMs);
+    if (isDiscarded) return tokenText({ psk: store.identity.psk, dial, ...newInvitation });
+    return makeToken(state.value, dial, newInvitation);
   } finally {
     store.close();
   }

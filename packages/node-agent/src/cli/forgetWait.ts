@@ -25,9 +25,9 @@ export async function waitForContactExpiry(
     `waiting: ${nameOrId(first)} has only just stopped answering, and counts as running for up to ${roundedDurationText(leftMs)} more. Check meanwhile that it is off.`,
   );
   const isWaitOver = (report: ForgetReport): boolean => {
-    const beforeMs = leftMs;
+    const previousLeftMs = leftMs;
     leftMs = msUntilContactExpires(report);
-    return leftMs === 0 || leftMs > beforeMs;
+    return leftMs === 0 || leftMs > previousLeftMs;
   };
   const { member } = first;
   return waitFor(() => callAgent(config.run, 'GET /v1/forget', { member }), isWaitOver, leftMs);
@@ -59,9 +59,9 @@ export async function waitBeforeRetry(
 
 function msUntilContactExpires({ preview, isConnected }: ForgetReport): number {
   // Do not wait for a force-forget once the member's connection has timed out, because it asks no guardian.
-  const isForced = preview !== undefined && preview.forceWith.length > 0 && !isConnected;
+  const needsForce = preview !== undefined && preview.forceWith.length > 0 && !isConnected;
   // Without guardians, waiting removes no obstacle. The obstacle may be another member that the same command names.
-  if (isForced && (!preview.forceObstacle || !preview.hasGuardians)) return 0;
+  if (needsForce && (!preview.forceObstacle || !preview.hasGuardians)) return 0;
   return preview?.contactLeftMs ?? 0;
 }
 

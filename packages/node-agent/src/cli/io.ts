@@ -38,11 +38,11 @@ export interface Io {
 /** Prompts for one line. Returns an empty string if the input ends first, as with Ctrl+C or Ctrl+D. */
 export async function promptLine(streams: ReadLineOptions, question: string): Promise<string> {
   const terminal = createInterface(streams);
-  const ended = new Promise<undefined>((resolve) =>
+  const terminalClosed = new Promise<undefined>((resolve) =>
     terminal.once('close', () => resolve(undefined)),
   );
   try {
-    const typed = await Promise.race([terminal.question(question).catch(() => undefined), ended]);
+    const typed = await Promise.race([terminal.question(question).catch(() => undefined), terminalClosed]);
     if (typed === undefined) streams.output?.write('\n');
     return typed ?? '';
   } finally {

@@ -112,8 +112,8 @@ export function readTokenInput(command: Command, io: Io): Promise<Result<string>
   // The command may wait at a prompt or for a sponsor while the token is still unused.
   if (command.args.length > 0) io.setTitle?.(`hedgerow ${command.name()}`);
   const { tokenFile: file } = command.opts<{ tokenFile?: string }>();
-  const variable = file === undefined ? tokenInEnvironment(io) : undefined;
-  return readToken({ argument: command.args[0] ?? variable, file }, io);
+  const envToken = file === undefined ? tokenInEnvironment(io) : undefined;
+  return readToken({ argument: command.args[0] ?? envToken, file }, io);
 }
 
 /** Reads the token from the given source. Refusals: `usage`, `token-file`. */

@@ -62,21 +62,21 @@ export function checkLeave(roster: OutageMembers, command: LeaveCommandName): Re
   if (command === 'leave' && ['leaving', 'quarantined'].includes(state)) return ok(undefined);
   if (removalAlarmCode(status)) return ok(undefined);
   const others = members.filter(({ member, name }) => member !== status.member && name !== '');
-  const staying = others.filter((each) => !unreachable.includes(each));
-  if (others.length > 0 && staying.length === 0) return cannotLeaveRefusal('no-recipient', others);
-  const missing = guardians.connections.filter(
+  const reachableOthers = others.filter((each) => !unreachable.includes(each));
+  if (others.length > 0 && reachableOthers.length === 0) return cannotLeaveRefusal('no-recipient', others);
+  const missingGuardians = guardians.connections.filter(
     ({ member, connected }) => !connected || unreachable.some((each) => each.member === member),
   );
   const lacksQuorum =
-    missing.length > 0 && guardians.members.length - missing.length < guardians.quorum;
-  if (others.length > 0 && lacksQuorum) return cannotLeaveRefusal('guardians', missing);
+    missingGuardians.length > 0 && guardians.members.length - missingGuardians.length < guardians.quorum;
+  if (others.length > 0 && lacksQuorum) return cannotLeaveRefusal('guardians', missingGuardians);
   if (state === 'joining' || state === 'quarantined')
     return refusal('cannot-leave', 'not-ready', { state });
   if (others.length === 0) return ok(undefined);
   const dependants = unreachable.filter((each) => needsNodeToStay(each, status));
   // Refuse if unreachable members depend on this node. `leave` may go ahead if enough members stay, because it hands
   // over the space at once and finishes by itself later. `down` cannot wait that long.
-  if (dependants.length > 0 && (command === 'down' || staying.length < minGuardians))
+  if (dependants.length > 0 && (command === 'down' || reachableOthers.length < minGuardians))
     return cannotLeaveRefusal('needed', dependants);
   const addresses = heldByMigration(status, status.member);
   if (addresses.length > 0) return refusal('cannot-leave', 'migration', { addresses });

@@ -30,9 +30,9 @@ export async function followLeave(
     if (report.ok) await print(report.value.waiting.filter((reason) => !isRoutineWait(reason)));
     return report;
   }
-  const last = await waitFor(poll, ({ state }) => state !== 'leaving', timeoutMs);
-  if (last.ok) await print(last.value.waiting);
-  return last;
+  const lastReport = await waitFor(poll, ({ state }) => state !== 'leaving', timeoutMs);
+  if (lastReport.ok) await print(lastReport.value.waiting);
+  return lastReport;
 }
 
 /** Every leave makes grants, and a connected member normally acknowledges them at once. */

@@ -24,13 +24,13 @@ export function runbookPath(runbook: string, bundleDir: string = import.meta.dir
 export function withRunbookPaths<T extends Pick<Status, 'alarms' | 'waiting' | 'notices'>>(
   status: T,
 ): T {
-  const locate = <Entry extends { readonly runbook?: string }>(entry: Entry): Entry =>
+  const withRunbookPath = <Entry extends { readonly runbook?: string }>(entry: Entry): Entry =>
     entry.runbook === undefined ? entry : { ...entry, runbook: runbookPath(entry.runbook) };
   return {
     ...status,
-    alarms: status.alarms.map(locate),
-    waiting: status.waiting.map(locate),
-    ...(status.notices && { notices: status.notices.map(locate) }),
+    alarms: status.alarms.map(withRunbookPath),
+    waiting: status.waiting.map(withRunbookPath),
+    ...(status.notices && { notices: status.notices.map(withRunbookPath) }),
   };
 }
 

@@ -26,11 +26,11 @@ async function chooseSteps(
   if (!isOutage(status)) return plan;
   const members = await callAgent(caller.config.run, 'GET /v1/members');
   if (!members.ok) return plan;
-  const roster = outageMembersOf(status, members.value);
-  if (roster === undefined) return plan;
-  const removals = await fetchRemovalSteps(caller.config.run, roster);
+  const outageMembers = outageMembersOf(status, members.value);
+  if (outageMembers === undefined) return plan;
+  const removals = await fetchRemovalSteps(caller.config.run, outageMembers);
   const isKeyStored = (await forceForgetKeyPath(caller)) !== undefined;
-  return outageSteps(roster, removals, { isKeyStored, isVerbose, locate: runbookPath });
+  return outageSteps(outageMembers, removals, { isKeyStored, isVerbose, locate: runbookPath });
 }
 
 /** Asks the agent how each unreachable host can be forgotten. It changes nothing. */
@@ -39,7 +39,7 @@ export async function fetchRemovalSteps(
   { unreachable }: OutageMembers,
 ): Promise<readonly RemovalStep[]> {
   if (unreachable.length === 0) return [];
-  const lost = unreachable.slice(0, maxAdvisedHosts).map(({ member }) => member);
-  const plan = await callAgent(runDir, 'POST /v1/forget/plan', { lost });
+  const lostMemberIds = unreachable.slice(0, maxAdvisedHosts).map(({ member }) => member);
+  const plan = await callAgent(runDir, 'POST /v1/forget/plan', { lost: lostMemberIds });
   return plan.ok ? advisedSteps(plan.value) : [];
 }

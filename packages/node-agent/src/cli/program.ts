@@ -36,8 +36,8 @@ export function createProgram(
   run: (spec: CommandSpec, command: Command) => Promise<void>,
   firstWord?: string,
 ): Command {
-  const needed = commandsStartingWith(firstWord);
-  const width = (): number => io.width ?? 100;
+  const neededCommands = commandsStartingWith(firstWord);
+  const helpWidth = (): number => io.width ?? 100;
   const program = new Command('hedgerow')
     .description('IP address management for containers on many hosts, with no central store')
     .version(version, '-V, --version', 'print the version')
@@ -52,13 +52,13 @@ export function createProgram(
       writeErr: (text) => io.err(text.trimEnd()),
       // Suppress commander's error messages. `parseErrorText` replaces them.
       outputError: () => undefined,
-      getOutHelpWidth: width,
-      getErrHelpWidth: width,
+      getOutHelpWidth: helpWidth,
+      getErrHelpWidth: helpWidth,
     });
   addCommonOptions(program);
   for (const [heading, specs] of Object.entries(sections)) {
     program.commandsGroup(heading);
-    for (const spec of specs.filter((each) => needed.includes(each))) {
+    for (const spec of specs.filter((each) => neededCommands.includes(each))) {
       const parent = spec.group === undefined ? program : ensureGroup(program, spec.group);
       const command = withUsageErrors(parent.command(spec.usage)).description(spec.help);
       addOptions(command, spec.options ?? []);
@@ -183,10 +183,10 @@ function unknownOptionText(command: Command, typedWord: string): string {
   const [flag = typedWord] = typedWord.split('=');
   const flags = command.options.flatMap(({ long }) => long ?? []);
   if (flags.includes(flag)) return `${flag} takes no value.`;
-  const owners = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
-  const owner = owners.find((each) => command.args.includes(each.name())) ?? owners[0];
-  if (owner !== undefined) {
-    return `${flag} is not an option of ${fullCommandName(command)}: write it after the command, as in ${fullCommandName(owner)} ${flag}.`;
+  const commandsWithFlag = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
+  const commandWithFlag = commandsWithFlag.find((each) => command.args.includes(each.name())) ?? commandsWithFlag[0];
+  if (commandWithFlag !== undefined) {
+    return `${flag} is not an option of ${fullCommandName(command)}: write it after the command, as in ${fullCommandName(commandWithFlag)} ${flag}.`;
   }
   return `There is no option ${flag}.${didYouMean(flag.replace(/^-+/, ''), flags, '--')}`;
 }
@@ -195,8 +195,8 @@ function unknownOptionText(command: Command, typedWord: string): string {
 function unknownCommandText(group: Command, typedWord: string): string {
   const names = group.commands.map((command) => command.name());
   const guess = didYouMean(typedWord, names);
-  const all = guess === '' ? ` Available commands: ${names.join(', ')}.` : guess;
-  return `There is no command "${fullCommandName(group)} ${typedWord}".${all}`;
+  const suggestionText = guess === '' ? ` Available commands: ${names.join(', ')}.` : guess;
+  return `There is no command "${fullCommandName(group)} ${typedWord}".${suggestionText}`;
 }
 
 function didYouMean(typedWord: string, known: readonly string[], prefix = ''): string {

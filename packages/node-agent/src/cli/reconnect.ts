@@ -41,11 +41,11 @@ async function passTokenToAgent(
 
 /** Passes the token in a file to the agent, now and whenever it changes. Returns the function that ends this. */
 export function watchTokenFile(agent: Agent, file: string, log: Log): () => void {
-  let last = '';
+  let lastToken = '';
   async function pollTokenFile(): Promise<void> {
     const token = tokenOrEmpty(file);
-    if (token === '' || token === last) return;
-    last = token;
+    if (token === '' || token === lastToken) return;
+    lastToken = token;
     const result = await agent.reconnect(token);
     if (!result.ok) log.warn({}, `cannot use the token in ${file}: ${result.error.message}`);
   }

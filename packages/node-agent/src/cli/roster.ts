@@ -21,10 +21,10 @@ export async function readRoster(runDir: string): Promise<Result<OutageMembers>>
   for (let attempt = 0; attempt < maxAttempts && unreachable.length > 0; attempt++) {
     const nodes = await callAgent(runDir, 'GET /v1/nodes');
     if (!nodes.ok) return nodes;
-    const silent = nodes.value.filter(
+    const silentNodes = nodes.value.filter(
       ({ state, told }) => state === 'silent' || (state === 'connected' && told === undefined),
     );
-    const ids = new Set(silent.map(({ member }) => member));
+    const ids = new Set(silentNodes.map(({ member }) => member));
     unreachable = unreachable.filter(({ member }) => ids.has(member));
   }
   const status = await callAgent(runDir, 'GET /v1/status');

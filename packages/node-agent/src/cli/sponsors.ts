@@ -25,14 +25,14 @@ export async function checkSomeSponsorAnswers(
   if (!members.ok) return members;
   const sponsors = members.value.filter((each) => !each.isGone && mayAdmit(each, role));
   if (sponsors.length === 0 || sponsors.some(({ member }) => member === self)) return ok(undefined);
-  const queried = sponsors
+  const queriedSponsors = sponsors
     .toSorted((a, b) => +b.connected - +a.connected)
     .slice(0, maxQueriedSponsors);
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     const nodes = await callAgent(run, 'GET /v1/nodes');
     if (!nodes.ok) return nodes;
     const sponsorNodes = nodes.value.filter((node) =>
-      queried.some(({ member }) => member === node.member),
+      queriedSponsors.some(({ member }) => member === node.member),
     );
     if (sponsorNodes.some(({ told }) => told !== undefined)) return ok(undefined);
     // In a large cluster, request the alarms of unconnected sponsors, only to make the agent connect to them.
@@ -47,7 +47,7 @@ export async function checkSomeSponsorAnswers(
       : '';
   return refuse(
     'not-allowed',
-    `This token would not work: no host that may admit a host as ${role} answers (${queried.map(nameOrId).join(', ')}). ` +
+    `This token would not work: no host that may admit a host as ${role} answers (${queriedSponsors.map(nameOrId).join(', ')}). ` +
       `Add --for with the id that "hedgerow key" prints on the new host${promotionHint}. Nothing was changed.`,
   );
 }
@@ -72,9 +72,9 @@ export function leaveWarning(
   const isLastOperator =
     leaver.role === 'operator' && others.every(({ role }) => role !== 'operator');
   if (!isLastSponsor && !isLastOperator) return undefined;
-  const rights = [isLastSponsor && 'admit hosts', isLastOperator && 'forget hosts']
+  const lostRightsText = [isLastSponsor && 'admit hosts', isLastOperator && 'forget hosts']
     .filter(Boolean)
     .join(' and ');
   const tokenWarning = isLastSponsor ? ' Once it has left, no token works.' : '';
-  return `${nameOrId(leaver)} is the only host that may ${rights}.${tokenWarning} To make ${nameOrId(successor)} an operator, run "${promotionCommand(successor.member)}" there.`;
+  return `${nameOrId(leaver)} is the only host that may ${lostRightsText}.${tokenWarning} To make ${nameOrId(successor)} an operator, run "${promotionCommand(successor.member)}" there.`;
 }

@@ -34,11 +34,11 @@ export async function findTokenTarget(
       `Several hosts match "${text}": ${ids.join(', ')}. Pass the id that "hedgerow key" prints on the host. Nothing was changed.`,
     );
   if (isId) return ok(id);
-  const check = `Hosts choose their own names. Check that "hedgerow key" on ${text} prints ${id}`;
-  const answer = await ask?.(`${check}. Continue? [y/N] `);
+  const checkPrompt = `Hosts choose their own names. Check that "hedgerow key" on ${text} prints ${id}`;
+  const answer = await ask?.(`${checkPrompt}. Continue? [y/N] `);
   if (/^y(es)?$/i.test(answer?.trim() ?? '')) return ok(id);
   return refuse(
     'usage',
-    `${check}, and repeat the command with --for ${shortId(id)}. Nothing was changed.`,
+    `${checkPrompt}, and repeat the command with --for ${shortId(id)}. Nothing was changed.`,
   );
 }

@@ -14,18 +14,18 @@ export async function allocateSkippingDisabled(
   // A refused request changes nothing, and one for a name that has all its addresses succeeds even in disabled pools.
   const firstAttempt = await agent.allocateDurable(request);
   if (firstAttempt.ok || firstAttempt.error.code !== 'no-space') return firstAttempt;
-  const disabled = agent
+  const disabledPools = agent
     .pools()
     .filter(
       (pool) => pool.durable && pool.disabled && !requested.some((each) => isInPool(pool, each)),
     )
     .map((pool) => pool.name);
-  if (disabled.length === 0) return firstAttempt;
-  const found = await agent.findDurable({ name, pools: disabled, signal });
+  if (disabledPools.length === 0) return firstAttempt;
+  const found = await agent.findDurable({ name, pools: disabledPools, signal });
   if (!found.ok) return found;
   const allocatedPools = found.value.allocations.map(({ pool }) => pool);
   const pools = request.pools.filter(
-    (pool) => allocatedPools.includes(pool) || !disabled.includes(pool),
+    (pool) => allocatedPools.includes(pool) || !disabledPools.includes(pool),
   );
   return pools.length === 0 ? firstAttempt : agent.allocateDurable({ ...request, pools });
 }

@@ -37,10 +37,10 @@ export async function joinOrFoundCluster(
     return refuse('bad-option', '`create` needs `pools`, such as ["vpn=10.8.0.0/20"].');
   const claimed = await claimFounding(options);
   if (!claimed.ok) return claimed;
-  const release = claimed.value;
+  const releasePort = claimed.value;
   const founded = initCluster({ stateDir, cluster, pools });
-  if (founded.ok) return ok({ release });
-  await release();
+  if (founded.ok) return ok({ release: releasePort });
+  await releasePort();
   return founded;
 }
 

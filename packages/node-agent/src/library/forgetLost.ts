@@ -23,36 +23,36 @@ export function createForgetter(
   options: Pick<ForgetOptions, 'now'> = {},
 ): Forgetter {
   const { agent } = running;
-  let last = { order: '', atMs: Number.NEGATIVE_INFINITY };
+  let lastOrder = { order: '', atMs: Number.NEGATIVE_INFINITY };
   return (members) => {
     const reports = forgetReports(agent, members);
     if (!reports.ok) return reports;
-    const pending = reports.value.filter(({ isGone }) => !isGone);
-    const connected = pending.find(({ isConnected }) => isConnected);
-    if (connected)
+    const pendingReports = reports.value.filter(({ isGone }) => !isGone);
+    const connectedMember = pendingReports.find(({ isConnected }) => isConnected);
+    if (connectedMember)
       return refuse(
         'cannot-remove',
-        `${nameOrId(connected)} is still connected. Stop it, or remove it without \`force\`.`,
+        `${nameOrId(connectedMember)} is still connected. Stop it, or remove it without \`force\`.`,
       );
-    const lost = pending.map(({ member }) => member);
+    const lost = pendingReports.map(({ member }) => member);
     const plan = agent.planRemoval({ lost });
     if (!plan.ok) return plan;
     const step = plan.value.steps.find((each) => each.members.some((id) => lost.includes(id)));
     // Without a step, order a plain `forget`, whose refusal says why.
-    const next = pending.find(({ member }) => step?.members.includes(member)) ?? pending[0];
+    const next = pendingReports.find(({ member }) => step?.members.includes(member)) ?? pendingReports[0];
     if (next === undefined) return ok(undefined);
     const forcedMembers = step?.action === 'force-forget' ? step.members : [];
     const checked = checkForcedWereRequested(agent, forcedMembers, members);
     if (!checked.ok) return checked;
-    const waiting = ok(next.message ?? 'it is being forgotten.');
+    const waitResult = ok(next.message ?? 'it is being forgotten.');
     const order = [next.member, ...forcedMembers].join();
-    const isUnderway = next.state === 'running' && order === last.order;
-    if (isUnderway || performance.now() - last.atMs < retryDelayMs) return waiting;
+    const isUnderway = next.state === 'running' && order === lastOrder.order;
+    if (isUnderway || performance.now() - lastOrder.atMs < retryDelayMs) return waitResult;
     if (forcedMembers.length === 0 && next.preview?.contactLeftMs)
       return ok('it has only just stopped answering.');
-    last = { order, atMs: performance.now() };
+    lastOrder = { order, atMs: performance.now() };
     const started = forget(running, next.member, forcedMembers, options);
-    return started.ok ? waiting : started;
+    return started.ok ? waitResult : started;
   };
 }
 
@@ -75,13 +75,13 @@ function checkForcedWereRequested(
 ): Result<void> {
   const reports = forgetReports(agent, forcedMembers);
   if (!reports.ok) return reports;
-  const others = reports.value.filter(
+  const unrequestedMembers = reports.value.filter(
     ({ member, isGone }) => !isGone && !requested.includes(member),
   );
-  if (others.length === 0) return ok(undefined);
+  if (unrequestedMembers.length === 0) return ok(undefined);
   return refuse(
     'cannot-remove',
-    `Other replicas are unreachable too: ${others.map(nameOrId).join(', ')}. Start them, or pass all lost replicas to remove() as one list.`,
+    `Other replicas are unreachable too: ${unrequestedMembers.map(nameOrId).join(', ')}. Start them, or pass all lost replicas to remove() as one list.`,
   );
 }
 

@@ -61,32 +61,32 @@ type NamedAllocationResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 
 /** Creates the object that `openIpam` returns. */
 export function ipamHandle(agent: Agent, membership: Membership): Ipam {
-  const closing = new AbortController();
-  const poolNames = trackPools(agent);
+  const closeController = new AbortController();
+  const currentPoolNames = trackPools(agent);
 
   function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
-    return closing.signal.aborted ? refuseClosed() : checkStrictOptions(options, expected);
+    return closeController.signal.aborted ? refuseClosed() : checkStrictOptions(options, expected);
   }
 
   function close(): Promise<void> {
-    closing.abort();
+    closeController.abort();
     return agent.stop();
   }
 
   return {
     id: agent.member,
     agent,
-    ...addressMethods(agent, poolNames, check),
+    ...addressMethods(agent, currentPoolNames, check),
     watch(options = {}) {
       const checked = check(options, scopeOptionKinds);
       if (!checked.ok) return withPublicCode(checked);
-      const pools = selectPools(poolNames(), options);
-      return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
+      const pools = selectPools(currentPoolNames(), options);
+      return pools.ok ? ok(watchChanges(agent, closeController.signal, options)) : withPublicCode(pools);
     },
     async setPool(spec, options = {}) {
       const checked = check(options, { signal: 'an AbortSignal?' });
       if (!checked.ok) return withPublicCode(checked);
-      const signal = AbortSignal.any([closing.signal, options.signal ?? closing.signal]);
+      const signal = AbortSignal.any([closeController.signal, options.signal ?? closeController.signal]);
       return withPublicCode(await setPool(agent, membership, spec, signal));
     },
     async invite(options = {}) {
@@ -243,10 +243,10 @@ function selectPools(all: readonly string[], { pools }: IpamScope): Result<reado
     );
   if (pools?.length === 0)
     return refuse('bad-option', '`pools` must name at least one pool. Omit it to use all.');
-  const unknown = pools?.find((name) => !all.includes(name));
-  if (unknown === undefined) return ok(pools ?? all);
+  const unknownPool = pools?.find((name) => !all.includes(name));
+  if (unknownPool === undefined) return ok(pools ?? all);
   return refuse(
     'unknown-pool',
-    `There is no durable=only pool "${unknown}". Available pools: ${all.join(', ')}.`,
+    `There is no durable=only pool "${unknownPool}". Available pools: ${all.join(', ')}.`,
   );
 }

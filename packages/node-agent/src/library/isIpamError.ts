@@ -8,6 +8,6 @@ export function isIpamError<Code extends IpamErrorCode = IpamErrorCode>(
   error: unknown,
   ...codes: readonly Code[]
 ): error is RefusalError & IpamError & { readonly code: Code } {
-  const wanted: readonly string[] = codes.length > 0 ? codes : Object.keys(errorCodes);
-  return error instanceof RefusalError && wanted.includes(error.code);
+  const wantedCodes: readonly string[] = codes.length > 0 ? codes : Object.keys(errorCodes);
+  return error instanceof RefusalError && wantedCodes.includes(error.code);
 }

@@ -59,8 +59,8 @@ async function removeLostReplicas(
   const members = lost.map(({ member }) => member);
   const forget = createForgetter(running);
   const outcome = await waitUntilRemoved(replicas.join(', '), signal, async () => {
-    const waiting = forget(members);
-    if (!waiting.ok || waiting.value !== undefined) return waiting;
+    const forgetProgress = forget(members);
+    if (!forgetProgress.ok || forgetProgress.value !== undefined) return forgetProgress;
     const { state, voters = [] } = agent.status().sharedNames ?? {};
     // A name log in the state `lost` recovers at the next import.
     const isDone = state === 'lost' || !voters.some((voter) => members.includes(voter));

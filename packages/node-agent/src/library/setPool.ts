@@ -73,8 +73,8 @@ async function changePool(
     if (!plan.ok) return plan.error.code === 'taken' ? moveGateway(call, pool.name, spec) : plan;
     if (plan.value === undefined) return ok(undefined);
     const { before, after } = plan.value;
-    const isMoved = after.gateway !== before.gateway && after.gateway !== 'none';
-    return isMoved ? moveGateway(call, pool.name, spec) : publish(call, plan.value);
+    const isGatewayMoved = after.gateway !== before.gateway && after.gateway !== 'none';
+    return isGatewayMoved ? moveGateway(call, pool.name, spec) : publish(call, plan.value);
   }
   if (!covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
     return refuse(

@@ -76,9 +76,9 @@ async function fetchFounderBid(
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const first = await probePeer(peer, signal);
+  const firstProbe = await probePeer(peer, signal);
   // A loser that closes its port resets the connections that it has not accepted yet, and would look like an agent.
-  return first.wasReset ? (await probePeer(peer, signal)).found : first.found;
+  return firstProbe.wasReset ? (await probePeer(peer, signal)).found : firstProbe.found;
 }
 
 function probePeer(
@@ -91,21 +91,21 @@ function probePeer(
     timeout: probeTimeoutMs,
     ...(signal && { signal }),
   });
-  let found: string | undefined;
+  let peerBid: string | undefined;
   let wasReset = false;
   socket.on('connect', () => {
-    found = runningPeerBid;
+    peerBid = runningPeerBid;
   });
   socket.setEncoding('utf8').once('data', (text: string) => {
-    if (text.startsWith(founderBidPrefix)) found = text;
+    if (text.startsWith(founderBidPrefix)) peerBid = text;
     socket.destroy();
   });
   socket.on('timeout', () => socket.destroy());
   socket.on('error', ({ code }: NodeJS.ErrnoException) => {
     wasReset = code === 'ECONNRESET';
-    if (wasReset) found ??= runningPeerBid;
+    if (wasReset) peerBid ??= runningPeerBid;
   });
-  return new Promise((resolve) => socket.on('close', () => resolve({ found, wasReset })));
+  return new Promise((resolve) => socket.on('close', () => resolve({ found: peerBid, wasReset })));
 }
 
 function endpointOf(address: string): { readonly host: string | undefined; readonly port: number } {

@@ -25,9 +25,9 @@ export async function waitForGuardians(
 /** True if this replica and all connected ones have guardians, or if the cluster is too small for that. */
 function hasGuardians(agent: AgentReports): boolean {
   const current = agent.members().filter(({ isGone }) => !isGone);
-  const running =
+  const runningMembers =
     agent.status().sharedNames?.voters ?? current.filter(({ connected }) => connected);
-  if (running.length < minMembersForGuardians) return true;
+  if (runningMembers.length < minMembersForGuardians) return true;
   const currentIds = new Set(current.map(({ member }) => member));
   return current
     .filter(({ connected }) => connected)

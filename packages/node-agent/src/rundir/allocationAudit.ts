@@ -38,10 +38,10 @@ export function* auditAllocationLog(
   const isUnchanged =
     fingerprint === log.lastFingerprint && !needsFullAudit && cooldowns.size === 0;
   log.lastFingerprint = fingerprint;
-  const claimed = isUnchanged ? undefined : yield* blocksByClaimedAddress(files, place);
+  const blockByAddress = isUnchanged ? undefined : yield* blocksByClaimedAddress(files, place);
   const differences: { key: string; logged: string | undefined; line: string }[] = [];
-  for (const key of new Set(claimed && [...claimed.keys(), ...allocations.keys()])) {
-    const [location, logged] = [claimed?.get(key), allocations.get(key)?.claim];
+  for (const key of new Set(blockByAddress && [...blockByAddress.keys(), ...allocations.keys()])) {
+    const [location, logged] = [blockByAddress?.get(key), allocations.get(key)?.claim];
     if (location && logged && !needsFullAudit && !cooldowns.has(key)) continue;
     const address = parseAddressName(key);
     const line =
@@ -55,7 +55,7 @@ export function* auditAllocationLog(
   }
   const isReleasedSince = (key: string, ms: number): boolean =>
     (releasedMs.get(key) ?? 0) >= ms - timestampToleranceMs;
-  function* report(): Steps<void> {
+  function* logMissingChanges(): Steps<void> {
     const missing = differences.filter(
       ({ key, logged, line }) =>
         allocations.get(key)?.claim === logged && !isReleasedSince(key, Number.parseInt(line, 10)),
@@ -72,7 +72,7 @@ export function* auditAllocationLog(
       yield;
     }
   }
-  return report();
+  return logMissingChanges();
 }
 
 /**

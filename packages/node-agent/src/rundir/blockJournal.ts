@@ -109,13 +109,13 @@ export function readBlockJournal(
     );
   }
   const phaseByBlock = readPhasesFromRunDir(files, place);
-  const unwritten: Record<string, string | undefined> = { [sequenceNoteName]: `${last} ${bootId}` };
-  for (const name of bootNotes.keys()) unwritten[name] = undefined;
-  for (const [name, phase] of phaseByBlock) unwritten[name] = `${phase} ${bootId}`;
+  const unwrittenNotes: Record<string, string | undefined> = { [sequenceNoteName]: `${last} ${bootId}` };
+  for (const name of bootNotes.keys()) unwrittenNotes[name] = undefined;
+  for (const [name, phase] of phaseByBlock) unwrittenNotes[name] = `${phase} ${bootId}`;
   // Continue even if this write fails, because the journal's next write includes these changes.
-  const isWritten = store.putNotes(unwritten).ok;
+  const isWritten = store.putNotes(unwrittenNotes).ok;
   return ok(
-    createJournal(store, bootId, { phaseByBlock, unwritten: isWritten ? {} : unwritten, counter }),
+    createJournal(store, bootId, { phaseByBlock, unwritten: isWritten ? {} : unwrittenNotes, counter }),
   );
 }
 
@@ -129,9 +129,9 @@ interface JournalState {
 function createJournal(store: NoteStore, bootId: string, state: JournalState): BlockJournal {
   const { phaseByBlock, counter } = state;
   function write(phases: readonly (readonly [string, BlockPhase])[]): Result<void> {
-    const number = counter.next();
-    if (typeof number === 'string') return refuse('run-directory', number);
-    const changes: Record<string, string> = { [sequenceNoteName]: `${number} ${bootId}` };
+    const sequenceNumber = counter.next();
+    if (typeof sequenceNumber === 'string') return refuse('run-directory', sequenceNumber);
+    const changes: Record<string, string> = { [sequenceNoteName]: `${sequenceNumber} ${bootId}` };
     for (const [name, phase] of phases) changes[name] = `${phase} ${bootId}`;
     // The write needs no sync, because the notes of this boot are ignored after a power loss.
     const written = store.putNotes({ ...state.unwritten, ...changes }, 'boot');

@@ -179,14 +179,14 @@ export function advanceWithdrawal(context: BlockContext, block: BlockRef): Block
   const closeOutcome = moveToClosed(context, block, isRemoved ? 'removed' : 'draining');
   if (closeOutcome !== undefined) return closeOutcome;
   const prefix = prefixOf(block.prefix);
-  const closing = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
-  if (closing.kind === 'busy') return waitingOutcome(`addresses still in use: ${closing.taken}`);
-  if (closing.kind === 'resting' && !block.skipsCooldown)
-    return { kind: 'waiting', reason: 'in cooldown', cooldownMs: closing.leftMs };
-  if (closing.kind === 'failed') return failedOutcome('inspect the block', closing.error);
+  const closingState = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
+  if (closingState.kind === 'busy') return waitingOutcome(`addresses still in use: ${closingState.taken}`);
+  if (closingState.kind === 'resting' && !block.skipsCooldown)
+    return { kind: 'waiting', reason: 'in cooldown', cooldownMs: closingState.leftMs };
+  if (closingState.kind === 'failed') return failedOutcome('inspect the block', closingState.error);
   const outcome = recordPhase(context, block, 'removed') ?? removeEmptyBlock(context, block);
-  const isWithdrawnInCooldown = outcome.kind === 'withdrawn' && closing.kind === 'resting';
-  return isWithdrawnInCooldown ? { kind: 'withdrawn', cooldownMs: closing.leftMs } : outcome;
+  const isWithdrawnInCooldown = outcome.kind === 'withdrawn' && closingState.kind === 'resting';
+  return isWithdrawnInCooldown ? { kind: 'withdrawn', cooldownMs: closingState.leftMs } : outcome;
 }
 
 /** Removes a block that was seen empty, unless a missing marker shows that it is empty because of a wipe. */

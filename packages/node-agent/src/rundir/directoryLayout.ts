@@ -113,7 +113,7 @@ export function maintainLayout(
   const updateCooldowns = (): void => {
     for (const { name, restMs = layout.restMs } of layout.pools) poolCooldowns.set(name, restMs);
   };
-  const start = (): RequestWatch =>
+  const startWatch = (): RequestWatch =>
     watchBlockRequests(
       layout.files,
       layout.place,
@@ -121,14 +121,14 @@ export function maintainLayout(
       onNamesChanged,
     );
   updateCooldowns();
-  let watch = start();
+  let watch = startWatch();
   return {
     check() {
       if (!isWritten) isWritten = createLayout(layout).ok;
       if (isLayoutComplete(layout)) return watch.check();
       if (!createLayout(layout).ok) return;
       watch.stop();
-      watch = start();
+      watch = startWatch();
     },
     setPools(pools) {
       if (isDeepStrictEqual(pools, layout.pools) && isWritten) return true;

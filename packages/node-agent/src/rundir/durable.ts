@@ -28,7 +28,7 @@ import {
   escapeName,
   estateWeight,
   isWritingDurable,
-  maxWeightWithNames,
+  maxEstateWeightForNames,
   mayChangeDurable,
   nameHashOf,
   namesOf,
@@ -154,8 +154,8 @@ export class DurableAddresses {
 
   /** Returns a durable name's bindings in one pool. It has several only if this node inherited some as an heir. */
   bindingsForName(name: Pick<DurableBinding, 'key' | 'pool'>): readonly DurableBinding[] {
-    const inherited = [...this.#duplicates].filter((id) => id.startsWith(name.key)).sort();
-    return [durableId(name), ...inherited]
+    const inheritedIds = [...this.#duplicates].filter((id) => id.startsWith(name.key)).sort();
+    return [durableId(name), ...inheritedIds]
       .flatMap((id) => this.#bindings.get(id) ?? [])
       .filter(({ pool }) => pool === name.pool);
   }
@@ -180,12 +180,12 @@ export class DurableAddresses {
     this.blocks = new Map(
       holdings.filter((each) => each.durableKeys).map((each) => [each.prefix, each]),
     );
-    const old = changedBindings(before, this.blocks);
-    const changed = changedBindings(this.blocks, before);
+    const oldBindings = changedBindings(before, this.blocks);
+    const newBindings = changedBindings(this.blocks, before);
     const { state } = this.#context;
     this.#learnNames(before);
-    for (const id of new Set([...old.keys(), ...changed.keys()])) {
-      const [oldBinding, newBinding] = [old.get(id), changed.get(id)];
+    for (const id of new Set([...oldBindings.keys(), ...newBindings.keys()])) {
+      const [oldBinding, newBinding] = [oldBindings.get(id), newBindings.get(id)];
       if (isSameAddress(oldBinding, newBinding)) continue;
       if (newBinding === undefined) this.#bindings.delete(id);
       else this.#bindings.set(id, newBinding);
@@ -261,11 +261,11 @@ export class DurableAddresses {
 
   /** Stores the durable name of these allocations in the database. For new ones, it also stores the current time. */
   storeName(ids: readonly string[], name: string): Result<void> {
-    const unnamed = ids.filter((id) => !this.#names.has(id) || !this.#bindings.has(id));
-    const since = unnamed.some((id) => this.#bindings.has(id)) ? [] : [new Date().toISOString()];
-    const stored = this.#putNames(unnamed, JSON.stringify([name, ...since]));
-    if (stored.ok) for (const id of unnamed) this.#names.set(id, name);
-    for (const id of unnamed) if (this.#bindings.has(id)) this.#unnamedIds.add(id);
+    const idsToName = ids.filter((id) => !this.#names.has(id) || !this.#bindings.has(id));
+    const allocatedAtField = idsToName.some((id) => this.#bindings.has(id)) ? [] : [new Date().toISOString()];
+    const stored = this.#putNames(idsToName, JSON.stringify([name, ...allocatedAtField]));
+    if (stored.ok) for (const id of idsToName) this.#names.set(id, name);
+    for (const id of idsToName) if (this.#bindings.has(id)) this.#unnamedIds.add(id);
     return stored;
   }
 
@@ -318,15 +318,15 @@ export class DurableAddresses {
     if (!isWritingDurable(state)) this.#write();
     for (const binding of this.#vacated.advance(this.blocks).flatMap(bindingsOf))
       this.recheck(durableId(binding));
-    const done: string[] = [];
+    const reconciledIds: string[] = [];
     for (const id of this.#toReconcile.keys()) {
       if (this.claimingIds.has(id) || this.#pending.has(id) || !this.reconcile(id)) continue;
       this.#toReconcile.delete(id);
-      if (done.push(id) === stepsPerTurn) break;
+      if (reconciledIds.push(id) === stepsPerTurn) break;
     }
     // Remove the stored names that have no binding. If that fails, the next start removes them.
-    this.#putNames(done.filter((id) => !this.#bindings.has(id) && this.#names.delete(id)));
-    return done.length === stepsPerTurn;
+    this.#putNames(reconciledIds.filter((id) => !this.#bindings.has(id) && this.#names.delete(id)));
+    return reconciledIds.length === stepsPerTurn;
   }
 
   /** Submits all changes that were queued since the last register write, as one write. */
@@ -354,7 +354,7 @@ export class DurableAddresses {
    */
   #missingNames(): DurableChange[] {
     const { estate } = this.#context.state.register.value;
-    if (estateWeight(estate) >= maxWeightWithNames) return [];
+    if (estateWeight(estate) >= maxEstateWeightForNames) return [];
     const changes: DurableChange[] = [];
     for (const id of this.#unnamedIds) {
       const binding = this.#names.has(id) ? this.#bindings.get(id) : undefined;

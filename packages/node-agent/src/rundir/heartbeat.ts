@@ -130,7 +130,7 @@ export function createHeartbeat(
   let readiness = initialReadiness(ownFile);
   // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
   let wasReady = ownFile?.wasReady ?? false;
-  let limit = inheritedTimeLimit(last);
+  let timeLimit = inheritedTimeLimit(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
@@ -150,14 +150,14 @@ export function createHeartbeat(
       readiness = { ...readiness, confirmed: false };
     }
     const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
-    if (confirmed) limit = { confirmedSeconds: now };
+    if (confirmed) timeLimit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
-      limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
-    limit = withQuorumDeadline(limit, readiness, forgetRestMs, now);
-    const pins = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
-    const state = { ready, wasReady, reasons, pools, ...pins };
-    const seconds = { uptimeSeconds: now, ...limit };
-    const writeError = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
+      timeLimit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
+    timeLimit = withQuorumDeadline(timeLimit, readiness, forgetRestMs, now);
+    const pinFields = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
+    const state = { ready, wasReady, reasons, pools, ...pinFields };
+    const timeFields = { uptimeSeconds: now, ...timeLimit };
+    const writeError = writeAgentFile(files, root, { ...identity, ...state, ...timeFields });
     if (writeError === undefined) writtenAt = now;
     failure = writeError ?? checkWritable(now);
   }
@@ -170,7 +170,7 @@ export function createHeartbeat(
     },
     beat() {
       const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
-      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(limit, periodSeconds))
+      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(timeLimit, periodSeconds))
         write();
     },
     stop(why) {
@@ -180,7 +180,7 @@ export function createHeartbeat(
     hasExpired: () =>
       !readiness.confirmed &&
       readiness.pinned === undefined &&
-      isLimitExpired({ forgetRestMs, ...limit }, uptimeSeconds()),
+      isLimitExpired({ forgetRestMs, ...timeLimit }, uptimeSeconds()),
     get failure() {
       return failure;
     },
@@ -251,10 +251,10 @@ function withQuorumDeadline(
     return { confirmedSeconds: 0, forgetRestMs: 1, quorumDeadline: 'passed' };
   const leftMs = readiness.leftMs?.();
   if (leftMs === undefined) return limit;
-  const sinceMs = (nowSeconds - limit.confirmedSeconds) * 1000;
-  const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, minAllocationWindowMs));
-  const isSooner = forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
-  return isSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
+  const sinceConfirmedMs = (nowSeconds - limit.confirmedSeconds) * 1000;
+  const forgetRestMs = 2 * Math.floor(sinceConfirmedMs + Math.max(leftMs, minAllocationWindowMs));
+  const isDeadlineSooner = forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
+  return isDeadlineSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
 }
 
 /** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
@@ -286,7 +286,7 @@ function onDemandPools(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
 function inheritedTimeLimit(last: AgentFile | undefined): AllocationTimeLimit {
   if (last === undefined) return { confirmedSeconds: 0 };
   const { confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = last;
-  const offline = isOffline === true ? { forgetRestMs, isOffline } : {};
-  const deadline = quorumDeadline === undefined ? {} : { forgetRestMs, quorumDeadline };
-  return { confirmedSeconds, ...offline, ...deadline };
+  const offlineFields = isOffline === true ? { forgetRestMs, isOffline } : {};
+  const deadlineFields = quorumDeadline === undefined ? {} : { forgetRestMs, quorumDeadline };
+  return { confirmedSeconds, ...offlineFields, ...deadlineFields };
 }

@@ -8,7 +8,7 @@ export { clearReasons, type Readiness } from './heartbeat.ts';
 export type { AddressInBlock } from './holder.ts';
 export { createLossHandler, type LossHandler } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';
-export { openBlockCheck } from './openBlockCheck.ts';
+export { createOpenBlockCheck } from './openBlockCheck.ts';
 export { prepareRoot, readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
 export { PreviousAddresses, type PreviousAddressesContext } from './previous.ts';
 export { watchReleases } from './releaseWatch.ts';

@@ -176,11 +176,11 @@ function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => 
   }
   function poll(): void {
     const observed = readableBlocks(context);
-    const unknown = [...observed.values()].filter(
+    const untrackedBlocks = [...observed.values()].filter(
       (each) => isOpen(each) && !blocks.has(keyOf(each)),
     );
-    const known = [...blocks].flatMap(([key, block]) => checkBlock(key, block, observed.get(key)));
-    reportUsage([...known, ...unknown.map((each) => usageRowOf(each, true))]);
+    const trackedUsage = [...blocks].flatMap(([key, block]) => checkBlock(key, block, observed.get(key)));
+    reportUsage([...trackedUsage, ...untrackedBlocks.map((each) => usageRowOf(each, true))]);
   }
   return { blocks, setGoal, advance, discover, poll };
 }

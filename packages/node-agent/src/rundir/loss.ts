@@ -61,23 +61,23 @@ export function createLossHandler(options: LossOptions): LossHandler {
   async function report(): Promise<LossReport> {
     const lost = [...lostBlocks(context, trackedBlocks()), ...addressesWithoutRecords(context)];
     if (lost.length === 0) return { lost };
-    const seen = await options.inUse();
-    const inUse = describeLiveHolder(options, lost, seen);
-    return { lost, ...(inUse && { inUse }), ...(seen.unseen && { unseen: seen.unseen }) };
+    const addressScan = await options.inUse();
+    const liveHolderText = describeLiveHolder(options, lost, addressScan);
+    return { lost, ...(liveHolderText && { inUse: liveHolderText }), ...(addressScan.unseen && { unseen: addressScan.unseen }) };
   }
   return {
     report,
     async accept(ignoreBlind = false) {
-      const found = await report();
-      if (found.inUse !== undefined) return refuse('in-use', lostAddressInUseText(found.inUse));
-      if (found.unseen !== undefined && !ignoreBlind)
-        return refuse('blind', uninspectedNetnsText(found.unseen));
-      if (found.lost.length === 0 && isRunDirIntact(context)) return ok(found);
-      const blocks = found.lost.filter(({ lost }) => lost !== 'record');
+      const lossReport = await report();
+      if (lossReport.inUse !== undefined) return refuse('in-use', lostAddressInUseText(lossReport.inUse));
+      if (lossReport.unseen !== undefined && !ignoreBlind)
+        return refuse('blind', uninspectedNetnsText(lossReport.unseen));
+      if (lossReport.lost.length === 0 && isRunDirIntact(context)) return ok(lossReport);
+      const blocks = lossReport.lost.filter(({ lost }) => lost !== 'record');
       const accepted = acceptLostBlocks(context, blocks);
       if (!accepted.ok) return accepted;
       onAccepted(blocks);
-      return ok(found);
+      return ok(lossReport);
     },
   };
 }
@@ -177,9 +177,9 @@ function describeLiveHolder(
       return `${ownerText(attachment)}, whose network namespace ${record.netns} exists`;
     }
   }
-  const live = addresses.find(({ address }) => isLost(address));
-  if (live === undefined) return undefined;
-  return live.process === ''
-    ? `the network namespace ${live.path} has ${live.text}`
-    : `process ${live.process} runs in a network namespace that has ${live.text}`;
+  const liveLostAddress = addresses.find(({ address }) => isLost(address));
+  if (liveLostAddress === undefined) return undefined;
+  return liveLostAddress.process === ''
+    ? `the network namespace ${liveLostAddress.path} has ${liveLostAddress.text}`
+    : `process ${liveLostAddress.process} runs in a network namespace that has ${liveLostAddress.text}`;
 }

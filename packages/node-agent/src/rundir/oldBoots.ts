@@ -50,7 +50,7 @@ function renameOldBoots(
       name.startsWith(oldBootPrefix) && runPlace(root, name.slice(oldBootPrefix.length));
     if (isRenamed) return [path];
     if (runPlace(root, name) === undefined) return [];
-    const to = `${root}/${oldBootPrefix}${name}`;
-    return files.rename(path, to) === undefined ? [to] : [];
+    const renamedPath = `${root}/${oldBootPrefix}${name}`;
+    return files.rename(path, renamedPath) === undefined ? [renamedPath] : [];
   });
 }

@@ -4,7 +4,7 @@ import type { Prefix } from '@hedgerow/core/address';
 import { blockPath, runPlace } from '@hedgerow/core/claims';
 
 /** Returns a function that checks whether a block is open on this boot. */
-export function openBlockCheck(
+export function createOpenBlockCheck(
   runDir: string | undefined,
   bootId: string,
 ): (pool: string, block: Prefix) => boolean {

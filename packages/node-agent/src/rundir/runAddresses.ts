@@ -102,24 +102,24 @@ function* listAddressesInSteps(
   filter: AddressFilter = () => true,
 ): Steps<readonly AddressReport[]> {
   const reports: AddressReport[] = [];
-  const dockerName = dockerNameReader(place);
+  const dockerNameOf = dockerNameReader(place);
   for (const { pool, block } of blocksOf(files, place, durable)) {
     if (!filter(pool, block)) continue;
     const names = namesInAreas(files, (area) => blockPath(place, pool, area, block));
     const blockText = formatPrefix(block);
-    const stored = durable?.reportsForBlock(blockText);
-    const claimed = names.flatMap((name) => parseAddressName(name)?.value ?? []);
-    const values = [...new Set([...claimed, ...(stored?.keys() ?? [])])];
+    const durableReports = durable?.reportsForBlock(blockText);
+    const claimedValues = names.flatMap((name) => parseAddressName(name)?.value ?? []);
+    const values = [...new Set([...claimedValues, ...(durableReports?.keys() ?? [])])];
     const addresses = values.map((value) => ({ family: block.family, value })).sort(compareAddress);
     yield;
     for (const address of addresses) {
       if (!filter(pool, hostPrefix(address))) continue;
       yield;
       const owner = holderAt(files, place, { pool, block, address })?.attachment;
-      const row = stored?.get(address.value);
+      const row = durableReports?.get(address.value);
       if (row && !owner && durable?.bound.has(row.container)) reports.push(row);
       if (owner === undefined) continue;
-      const pod = dockerName(owner, address) ?? podOf(files, place, owner);
+      const pod = dockerNameOf(owner, address) ?? podOf(files, place, owner);
       reports.push({
         address: formatAddress(address),
         pool,
@@ -184,9 +184,9 @@ function blocksOf(files: Files, place: RunPlace, durable?: DurableAddresses): re
       .flatMap((name) => parseBlockName(name) ?? [])
       .map((block) => ({ pool, block })),
   );
-  const present = new Set(durable?.blocks.size ? all.map(({ block }) => formatPrefix(block)) : []);
+  const presentBlocks = new Set(durable?.blocks.size ? all.map(({ block }) => formatPrefix(block)) : []);
   for (const { pool, prefix } of durable?.blocks.values() ?? [])
-    if (!present.has(prefix)) all.push({ pool, block: prefixOf(prefix) });
+    if (!presentBlocks.has(prefix)) all.push({ pool, block: prefixOf(prefix) });
   return all.sort((a, b) => compareAddress(a.block, b.block));
 }
 

@@ -189,13 +189,13 @@ function start(
   const watch = maintainLayout(layout, context, waiters, notifyNames);
   const upkeep = createUpkeep({ files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan });
   let polls = 0;
-  const reportTrouble = createWriteProblemReporter(context, options.onWriteProblem);
+  const reportWriteProblem = createWriteProblemReporter(context, options.onWriteProblem);
   function poll(): void {
     notifyNames();
     keeper.poll();
     for (const each of [watch, waiters]) each.check();
     heartbeat.beat();
-    reportTrouble(heartbeat);
+    reportWriteProblem(heartbeat);
     if (++polls % pollsPerUpkeep === 0) detach(upkeep.runPeriodic());
   }
   const checkSoon = oncePerTurn(() => stopped || waiters.onBlockChange());
@@ -318,8 +318,8 @@ function createWriteProblemReporter(
   let last = '';
   return (heartbeat) => {
     const [problem] = writeAccessProblems(context, heartbeat);
-    const now = JSON.stringify(problem?.args) ?? '';
-    if (now !== last) onWriteProblem?.(problem?.message ?? '');
-    last = now;
+    const problemKey = JSON.stringify(problem?.args) ?? '';
+    if (problemKey !== last) onWriteProblem?.(problem?.message ?? '');
+    last = problemKey;
   };
 }

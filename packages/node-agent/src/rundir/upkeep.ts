@@ -58,44 +58,44 @@ export interface Upkeep {
 export function createUpkeep(context: UpkeepContext): Upkeep {
   const { files, place, wallMs, collectsLeaks } = context;
   const claims = createClaimLister(files, place);
-  const leaks = createCollector({ ...context, claims });
+  const leakCollector = createCollector({ ...context, claims });
   let [isStopped, isRunning, minutesToSweep] = [false, false, 1];
   const sweepAll = (): Steps<Swept> =>
     sweepSteps(files, place, { wallMs: wallMs(), readWallMs: wallMs });
   /** Runs the steps until they end or the cleanup is stopped, and returns how many ran. */
-  function* untilStopped(steps: Steps<unknown>): Steps<number> {
+  function* runUntilStopped(steps: Steps<unknown>): Steps<number> {
     let count = 0;
     for (; !isStopped && !steps.next().done; count += 1) yield;
     return count;
   }
   function* sweep(): Steps<void> {
-    const count = yield* untilStopped(sweepAll());
+    const count = yield* runUntilStopped(sweepAll());
     minutesToSweep = Math.min(Math.ceil(count / sweepStepsPerMinute), maxSweepMinutes);
   }
   function* repair(): Steps<void> {
-    yield* untilStopped(restoreHiddenSteps(files, place));
+    yield* runUntilStopped(restoreHiddenSteps(files, place));
     yield* sweep();
   }
   // Leak collection waits for the repair. An interrupted sweep may have moved an address's entry aside, and the
   // collector would then conclude that the claim has no address.
-  const repaired = runInTurns(repair());
+  const repairDone = runInTurns(repair());
   return {
     claims,
     async runPeriodic() {
       if (isRunning) return;
       isRunning = true;
-      await repaired;
+      await repairDone;
       await context.onScan?.();
-      if (collectsLeaks && !isStopped) await leaks.release();
+      if (collectsLeaks && !isStopped) await leakCollector.release();
       minutesToSweep -= 1;
       if (minutesToSweep <= 0) await runInTurns(sweep());
       isRunning = false;
     },
     sweep: () => detach(runInTurns(sweep())),
     async collect(dryRun) {
-      await repaired;
+      await repairDone;
       await context.onScan?.();
-      const found = await leaks.check(dryRun);
+      const found = await leakCollector.check(dryRun);
       return { dryRun, leaks: found, swept: dryRun ? nothingSwept : await runInTurns(sweepAll()) };
     },
     stop() {

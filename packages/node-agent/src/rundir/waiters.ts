@@ -90,10 +90,10 @@ export class WaitingAdds {
       if (request.requested && newRequests.length > 0 && !hasOpened && !freshNames.has(name))
         continue;
       const isStarved = queue.length > 0 && this.#serve(request, queue, hasOpened);
-      const reportsCount = request.requested === undefined && queue.length > 0;
-      if (freshNames.has(name) || (isStarved && (reportsCount || this.#isRepeatDue(queue))))
+      const shouldReportCount = request.requested === undefined && queue.length > 0;
+      if (freshNames.has(name) || (isStarved && (shouldReportCount || this.#isRepeatDue(queue))))
         onRequest(
-          reportsCount
+          shouldReportCount
             ? { ...request, count: queue.length }
             : { ...request, ...takeWaitingVm(this.#context, request) },
         );
@@ -160,12 +160,12 @@ export class WaitingAdds {
         leaseStartMs: nowMs,
         wokenAtMs: Number.NEGATIVE_INFINITY,
       };
-      const isKnown =
+      const isRequestKnown =
         tracked.ticket !== undefined && this.#requests.has(tracked.ticket.requestName);
       // Expire a ticket early if the agent does not know its request for space, as after a restart. The waiting plugin
       // then repeats the request.
-      const isDue = nowMs - tracked.leaseStartMs >= (isKnown ? ticketLifetimeMs : wakeIntervalMs);
-      const isExpired = isDue && !(isKnown && hasReader(`${wakeupTicketsPath(place)}/${name}`));
+      const isDue = nowMs - tracked.leaseStartMs >= (isRequestKnown ? ticketLifetimeMs : wakeIntervalMs);
+      const isExpired = isDue && !(isRequestKnown && hasReader(`${wakeupTicketsPath(place)}/${name}`));
       if (isDue) tracked.leaseStartMs = nowMs;
       if (isExpired) this.#wake(name, true);
       else this.#tickets.set(name, tracked);

@@ -12,7 +12,7 @@ import type { Store } from './types.ts';
 type Rows = Pick<Store, 'loadAcceptors' | 'persistAcceptor' | 'dropAcceptor'>;
 
 /** Creates the store's methods for the registers that this node guards, after verifying all their rows. */
-export function acceptorRows(
+export function createAcceptorMethods(
   database: DatabaseSync,
   path: string,
   appendUpdate: (update: Uint8Array) => void,
@@ -24,7 +24,7 @@ export function acceptorRows(
   const promises = new Map<string, Ballot>(
     loaded.value.map((record) => [keyOf(record), record.promised]),
   );
-  let put: StatementSync | undefined;
+  let putStatement: StatementSync | undefined;
   return ok({
     loadAcceptors,
     persistAcceptor: (record, updates = []) => {
@@ -33,18 +33,18 @@ export function acceptorRows(
         throw new Error(`the promise for ${keyOf(record)} went back below ${before.counter}`);
       }
       if (hasUnsafeNumber(record)) {
-        const what = `the register of ${keyOf(record)} has a counter that could not be read back`;
+        const problemText = `the register of ${keyOf(record)} has a counter that could not be read back`;
         return refuse(
           'storage-corrupt',
-          `${what}: the change was not stored, and existing data is intact`,
+          `${problemText}: the change was not stored, and existing data is intact`,
         );
       }
       const { text, sum } = encodeRegister(record);
       const stored = transactDurably(database, path, () => {
-        put ??= database.prepare(
+        putStatement ??= database.prepare(
           'INSERT OR REPLACE INTO acceptors (owner, epoch, value, sum) VALUES (?, ?, ?, ?)',
         );
-        put.run(record.owner, record.set.epoch, text, sum);
+        putStatement.run(record.owner, record.set.epoch, text, sum);
         for (const update of updates) appendUpdate(update);
       });
       if (stored.ok) promises.set(keyOf(record), record.promised);

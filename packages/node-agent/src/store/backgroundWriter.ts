@@ -17,7 +17,7 @@ import { guardWrites, type StorageResult, transactUnsynced, tryStorage } from '.
 import type { WalMonitor } from './walMonitor.ts';
 import { isWalLong, maxWalPages, walPath } from './writeAheadLog.ts';
 
-interface Files {
+interface DatabaseFiles {
   readonly main: SyncedFile;
   readonly log: SyncedFile;
 }
@@ -27,7 +27,7 @@ export class BackgroundWriter {
   readonly #database: DatabaseSync;
   readonly #path: string;
   readonly #monitor: WalMonitor;
-  #files: Files | undefined;
+  #files: DatabaseFiles | undefined;
   /** The file that must be synced before the next transaction. */
   #fileToSync: SyncedFile | undefined;
   /** True if another transaction has followed this writer's last, so that the end of the log may be unsynced. */

@@ -13,7 +13,7 @@ import {
   tryStorage,
 } from './database.ts';
 import { writeMeta } from './meta.ts';
-import { registerRow } from './registerRow.ts';
+import { createRegisterRow } from './registerRow.ts';
 import { createTablesSql } from './schema.ts';
 import { databasePath } from './store.ts';
 import type { NewStoreContents } from './types.ts';
@@ -54,7 +54,7 @@ function buildStore(tempPath: string, contents: NewStoreContents): StorageResult
     return transactDurably(database, tempPath, () => {
       database.exec(createTablesSql);
       writeMeta(database, contents.storeId, contents);
-      registerRow(database, tempPath, contents.member).write(contents.register);
+      createRegisterRow(database, tempPath, contents.member).write(contents.register);
       const insert = database.prepare(insertUpdateSql);
       for (const bytes of contents.updates) insert.run({ bytes });
     });

@@ -23,10 +23,10 @@ import {
   type Store,
 } from './index.ts';
 import { createNoteMethods } from './notes.ts';
-import { rowChecksums } from './rowChecksums.ts';
+import { checksumSqlByTable } from './rowChecksums.ts';
 import { codeOf, contents, key, otherKey, persistNames, TestStores } from './testStores.ts';
 import { createTokenMethods } from './tokens.ts';
-import { checkpointRow, updateLog } from './updateLog.ts';
+import { createCheckpointMethods, openUpdateLog } from './updateLog.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -112,14 +112,14 @@ it('a flipped bit anywhere after the header is refused as damage, or changes no 
 
 it('a row that changes while the agent runs is refused when it is read', () => {
   const database = connect(path);
-  const log = updateLog(database, path);
+  const log = openUpdateLog(database, path);
   database.exec(
     `UPDATE updates SET bytes = x'00'; UPDATE notes SET value = ''; UPDATE tokens SET revoked = 0; UPDATE checkpoint SET compacted = 1`,
   );
   const notes = createNoteMethods(database, path);
   const reads = [
     log.read(1),
-    checkpointRow(database, path, log.append).loadCheckpoint(),
+    createCheckpointMethods(database, path, log.append).loadCheckpoint(),
     notes.note('a-name'),
     notes.notes(''),
     createTokenMethods(database, path).tokens(),
@@ -167,7 +167,7 @@ it('the migration from schema 7 adds the checkpoint table', () => {
 });
 
 it('the migration from schema 6 adds checksums in one transaction, or changes nothing', () => {
-  const dropped = Object.keys(rowChecksums).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
+  const dropped = Object.keys(checksumSqlByTable).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
   const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
   alter(
     `${dropped.join('')} DROP TABLE checkpoint; DROP TABLE name_log; PRAGMA user_version = 6; ${failing}`,

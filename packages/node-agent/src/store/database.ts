@@ -152,8 +152,8 @@ function transact<T>(
   onCommit?: (ms: number) => void,
 ): StorageResult<T> {
   const guard = writeGuards.get(database);
-  const allowed = guard?.before();
-  if (allowed?.ok === false) return allowed;
+  const guardCheck = guard?.before();
+  if (guardCheck?.ok === false) return guardCheck;
   return tryStorage(path, () => {
     database.exec('BEGIN IMMEDIATE');
     try {
@@ -206,8 +206,8 @@ export function tryStorage<T>(
       return storageRefusal('storage-corrupt', path, error.message);
     const { code, errcode, message } = error as Error & { code?: string; errcode?: number };
     if (code !== 'ERR_SQLITE_ERROR' || errcode === undefined) throw error;
-    const isMismatch = errcode === sqliteGenericErrorCode && !badStatementPattern.test(message);
-    const fault = isMismatch
+    const isSchemaMismatch = errcode === sqliteGenericErrorCode && !badStatementPattern.test(message);
+    const fault = isSchemaMismatch
       ? queryFault
       : (faultsBySqliteCode[errcode & 0xff] ?? 'storage-internal');
     return storageRefusal(fault, path, `SQLite ${errcode}: ${message}`);

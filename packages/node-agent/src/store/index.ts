@@ -5,8 +5,8 @@ export { lockDirectory, refuseAlreadyOpen } from './directoryLock.ts';
 export { renewMarker, wasCopied } from './marker.ts';
 export { newStoreId } from './meta.ts';
 export { archiveDamagedState, type DamagedState, damagedState, moveState } from './moveState.ts';
-export { importedNameNote } from './notes.ts';
-export { repeatedOverrides, storeOverrides } from './overrides.ts';
+export { importedNameNoteKey } from './notes.ts';
+export { repeatedRecoveryFlags, storeRecoveryFlags } from './overrides.ts';
 export { isDiskFull } from './preallocation.ts';
 export { exportedSchemaVersion, readSchemaVersion, v010SchemaVersion } from './schema.ts';
 export {

@@ -19,7 +19,7 @@ import type { Store } from './types.ts';
 type Notes = Pick<Store, 'note' | 'putNotes'>;
 
 /** The note with the marker's file name and the identities of both files, separated by spaces. */
-const markerNote = 'marker';
+const markerNoteName = 'marker';
 const markerNamePattern = /^marker\.[0-9a-f]{16}$/;
 
 /** The marker is not empty, so that jobs which delete empty files leave it. */
@@ -78,7 +78,7 @@ export function isSameFile(path: string, recorded: string, type: number): boolea
 
 /** True if the files are not those that the database recorded. False if it recorded none. Codes: `storage-...`. */
 export function wasCopied(directory: string, notes: Notes): Result<boolean> {
-  const note = notes.note(markerNote);
+  const note = notes.note(markerNoteName);
   if (!note.ok) return note;
   if (note.value === undefined || !hasStableInodes(directory)) return ok(false);
   const [name = '', marker = '', database = ''] = note.value.split(' ');
@@ -96,12 +96,12 @@ export function wasCopied(directory: string, notes: Notes): Result<boolean> {
 
 /** Records the directory as current. The previous marker stays valid until that is stored. Codes: `state-io`, `storage-...`. */
 export function renewMarker(directory: string, notes: Notes): Result<void> {
-  if (!hasStableInodes(directory)) return notes.putNotes({ [markerNote]: undefined });
+  if (!hasStableInodes(directory)) return notes.putNotes({ [markerNoteName]: undefined });
   const name = `marker.${randomBytes(8).toString('hex')}`;
   try {
     const previous = listMarkers(directory);
     createDurably(join(directory, name), markerText, 0o600);
-    const stored = notes.putNotes({ [markerNote]: fingerprint(directory, name) });
+    const stored = notes.putNotes({ [markerNoteName]: fingerprint(directory, name) });
     for (const each of stored.ok ? previous : [name]) removeDurably(join(directory, each));
     return stored;
   } catch (error) {

@@ -31,8 +31,8 @@ export function moveState(from: string, to: string): Result<void> {
     );
   const prepared = prepareStateDirectory(to);
   if (!prepared.ok) return prepared;
-  const unused = checkStateDirUnused(to);
-  if (!unused.ok) return unused;
+  const unusedCheck = checkStateDirUnused(to);
+  if (!unusedCheck.ok) return unusedCheck;
   const [sourceKey, targetKey] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
     removeDurably(targetKey);

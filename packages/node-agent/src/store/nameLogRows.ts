@@ -7,12 +7,12 @@ import { assertIntact, selectChecked } from './rowChecksums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for the name log. */
-export function nameLogRows(
+export function createNameLogMethods(
   database: DatabaseSync,
   path: string,
   writer: BackgroundWriter,
 ): Pick<Store, 'loadNameLog' | 'persistNameLog'> {
-  const page = database.prepare(
+  const selectPage = database.prepare(
     `${selectChecked('key, value', 'name_log')} WHERE key > ? ORDER BY key LIMIT ?`,
   );
   const put = database.prepare(
@@ -22,7 +22,7 @@ export function nameLogRows(
   return {
     loadNameLog: (after, limit) =>
       tryStorage(path, () =>
-        page
+        selectPage
           .all(after, limit)
           .map(assertIntact)
           .map((row) => [String(row['key']), String(row['value'])] as const),

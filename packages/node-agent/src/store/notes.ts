@@ -45,4 +45,4 @@ export function createNoteMethods(
 }
 
 /** The note with the name that a node had in its 0.1.0 cluster. That name applies while no `name` is configured. */
-export const importedNameNote = 'imported name';
+export const importedNameNoteKey = 'imported name';

@@ -5,33 +5,33 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Store } from './types.ts';
 
-type StartOverride = 'adopt' | 'alone';
-type StartOverrides = Readonly<Partial<Record<StartOverride, boolean>>>;
+type RecoveryFlag = 'adopt' | 'alone';
+type RecoveryFlags = Readonly<Partial<Record<RecoveryFlag, boolean>>>;
 
-const overridesNote = 'overrides';
+const recoveryFlagsNoteName = 'overrides';
 
-function enabledOverrides(options: StartOverrides): readonly StartOverride[] {
+function enabledRecoveryFlags(options: RecoveryFlags): readonly RecoveryFlag[] {
   return (['adopt', 'alone'] as const).filter((name) => options[name] === true);
 }
 
 /** The overrides of this start that the previous start had too. Codes: `storage-...`. */
-export function repeatedOverrides(
+export function repeatedRecoveryFlags(
   store: Pick<Store, 'note'>,
-  options: StartOverrides,
-): Result<readonly StartOverride[]> {
-  const note = store.note(overridesNote);
+  options: RecoveryFlags,
+): Result<readonly RecoveryFlag[]> {
+  const note = store.note(recoveryFlagsNoteName);
   if (!note.ok) return note;
   const previous = note.value?.split(' ') ?? [];
-  return ok(enabledOverrides(options).filter((name) => previous.includes(name)));
+  return ok(enabledRecoveryFlags(options).filter((name) => previous.includes(name)));
 }
 
 /** Stores the overrides of this start, if they differ from the stored ones. Codes: `storage-...`. */
-export function storeOverrides(
+export function storeRecoveryFlags(
   store: Pick<Store, 'note' | 'putNotes'>,
-  options: StartOverrides,
+  options: RecoveryFlags,
 ): Result<void> {
-  const note = store.note(overridesNote);
+  const note = store.note(recoveryFlagsNoteName);
   if (!note.ok) return note;
-  const current = enabledOverrides(options).join(' ') || undefined;
-  return current === note.value ? ok(undefined) : store.putNotes({ [overridesNote]: current });
+  const current = enabledRecoveryFlags(options).join(' ') || undefined;
+  return current === note.value ? ok(undefined) : store.putNotes({ [recoveryFlagsNoteName]: current });
 }

@@ -18,7 +18,7 @@ const preallocatedBytes = 1024 * 1024;
 /** Nothing is preallocated on a disk with less free space than this. */
 const minFreeBytes = 8 * preallocatedBytes;
 
-const fillerNote = 'filler';
+const fillerNoteName = 'filler';
 
 /** Creates the store's methods that preallocate disk space and keep it. */
 export function createPreallocation(
@@ -29,15 +29,15 @@ export function createPreallocation(
   database.exec(`PRAGMA wal_autocheckpoint = ${maxWalPages}`);
   return {
     preallocate(): StorageResult<void> {
-      const free = tryStorage(path, () => database.prepare('PRAGMA freelist_count').get());
-      if (!free.ok) return free;
+      const freelistCount = tryStorage(path, () => database.prepare('PRAGMA freelist_count').get());
+      if (!freelistCount.ok) return freelistCount;
       const hasFreePages =
-        Number(free.value?.['freelist_count']) * pageBytes >= preallocatedBytes / 2;
+        Number(freelistCount.value?.['freelist_count']) * pageBytes >= preallocatedBytes / 2;
       if ((hasFreePages && isLogPreallocated(path)) || freeBytes(path) < minFreeBytes)
         return ok(undefined);
       // Writing the filler grows both files, and deleting it shrinks neither.
-      const filled = putNotes({ [fillerNote]: '-'.repeat(preallocatedBytes) }, 'boot');
-      return filled.ok ? putNotes({ [fillerNote]: undefined }) : filled;
+      const filled = putNotes({ [fillerNoteName]: '-'.repeat(preallocatedBytes) }, 'boot');
+      return filled.ok ? putNotes({ [fillerNoteName]: undefined }) : filled;
     },
     close(): void {
       // SQLite deletes the log once it has merged it into the database.

@@ -5,7 +5,7 @@ import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 
 /** By table, the SQL expression that its column `sum` must equal. */
-export const rowChecksums = {
+export const checksumSqlByTable = {
   meta: 'row_sum(name, value)',
   updates: 'row_sum(bytes)',
   checkpoint: 'row_sum(bytes, compacted)',
@@ -15,7 +15,7 @@ export const rowChecksums = {
   token_uses: 'row_sum(token, member)',
 } as const;
 
-type Table = keyof typeof rowChecksums;
+type Table = keyof typeof checksumSqlByTable;
 
 /** Thrown if a row differs from what was written. `guarded` turns the error into `storage-corrupt`. */
 export class CorruptionError extends Error {}
@@ -39,7 +39,7 @@ export function defineRowSum(database: DatabaseSync): void {
  * test failed.
  */
 export function selectChecked(columns: string, table: Table): string {
-  return `SELECT ${columns}, iif(sum IS ${rowChecksums[table]}, NULL, '${table}') AS damaged FROM ${table}`;
+  return `SELECT ${columns}, iif(sum IS ${checksumSqlByTable[table]}, NULL, '${table}') AS damaged FROM ${table}`;
 }
 
 /** Verifies a row from a `selectChecked` query, and returns it. Throws `CorruptionError` if its checksum is wrong. */
@@ -51,7 +51,7 @@ export function assertIntact<Row extends Record<string, SQLOutputValue> | undefi
   return row;
 }
 
-/** Checks the structure of the file, its indexes, and the rows of `rowChecksums`. Throws `CorruptionError`, or an error of SQLite. */
+/** Checks the structure of the file, its indexes, and the rows of `checksumSqlByTable`. Throws `CorruptionError`, or an error of SQLite. */
 export function checkRows(database: DatabaseSync): void {
   const found = String(database.prepare('PRAGMA integrity_check(1)').get()?.['integrity_check']);
   if (found !== 'ok') throw new CorruptionError(found.replace(/\s+/g, ' '));
@@ -60,9 +60,9 @@ export function checkRows(database: DatabaseSync): void {
     'SELECT c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE c.name != lower(c.name)';
   if (database.prepare(miscasedColumnQuery).get() !== undefined)
     throw new CorruptionError('a column has a wrong name');
-  for (const table of Object.keys(rowChecksums) as Table[]) {
-    const damaged = database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`);
+  for (const table of Object.keys(checksumSqlByTable) as Table[]) {
+    const selectDamaged = database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`);
     // Skip the name log, which is too long for one turn of the event loop. Each start checks it page by page instead.
-    if (table !== 'name_log') assertIntact(damaged.get());
+    if (table !== 'name_log') assertIntact(selectDamaged.get());
   }
 }

@@ -2,7 +2,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
-import { rowChecksums } from './rowChecksums.ts';
+import { checksumSqlByTable } from './rowChecksums.ts';
 
 /**
  * The schema that this program writes. What each version added:
@@ -41,7 +41,7 @@ const migrations: Migrations = {
   6: (['meta', 'updates', 'notes', 'tokens', 'token_uses'] as const)
     .map(
       (table) =>
-        `ALTER TABLE ${table} ADD COLUMN ${checksumColumn}; UPDATE ${table} SET sum = ${rowChecksums[table]};`,
+        `ALTER TABLE ${table} ADD COLUMN ${checksumColumn}; UPDATE ${table} SET sum = ${checksumSqlByTable[table]};`,
     )
     .join('\n'),
   7: checkpointTable,
@@ -160,13 +160,13 @@ export function markEncryption(database: DatabaseSync, path: string): StorageRes
 }
 
 function refuseNotImported(path: string, version: number): StorageResult<never> {
-  const next =
+  const nextStepAdvice =
     version === exportedSchemaVersion
       ? 'This host is exported already: "hedgerow import 623671a" lists the steps that remain'
       : 'Run "hedgerow import 623671a", which lists the steps; containers keep running and keep their addresses';
   return refuse(
     'storage-older',
-    `The database ${path} is of the release 623671a, which this version imports but does not open. ${next}. See docs/how-to/upgrade-from-623671a.md.`,
+    `The database ${path} is of the release 623671a, which this version imports but does not open. ${nextStepAdvice}. See docs/how-to/upgrade-from-623671a.md.`,
   );
 }
 

@@ -40,13 +40,13 @@ export function draftKeyPath(directory: string, member: MemberId): string {
  */
 export function checkStateDirUnused(directory: string): Result<void> {
   const database = databasePath(directory);
-  const used = [keyPath(directory), database, renamedPathOf(database)].find((path) =>
+  const existingFile = [keyPath(directory), database, renamedPathOf(database)].find((path) =>
     existsSync(path),
   );
-  if (used === undefined) return checkStatePath(directory);
+  if (existingFile === undefined) return checkStatePath(directory);
   return refuse(
     'state-used',
-    `The state directory ${directory} is in use: ${used} exists. Run \`hedgerow agent\` to start its agent. If it ` +
+    `The state directory ${directory} is in use: ${existingFile} exists. Run \`hedgerow agent\` to start its agent. If it ` +
       'was forgotten or has left, run `hedgerow rejoin TOKEN`. To discard a cluster that no container ' +
       'uses, stop the agent and remove the directory. For a second agent on this machine, choose ' +
       'another directory with `stateDir`.',
@@ -65,14 +65,14 @@ export function createState(
   if (contents.member !== key.member) throw new Error('the register belongs to another key');
   const prepared = prepareStateDirectory(directory);
   if (!prepared.ok) return prepared;
-  const unused = checkStateDirUnused(directory);
-  if (!unused.ok) return unused;
-  const draft = draftKeyPath(directory, key.member);
-  removeDurably(draft);
-  const written = writeKey(draft, key);
+  const unusedCheck = checkStateDirUnused(directory);
+  if (!unusedCheck.ok) return unusedCheck;
+  const draftPath = draftKeyPath(directory, key.member);
+  removeDurably(draftPath);
+  const written = writeKey(draftPath, key);
   const created = written.ok ? createStore(directory, contents) : written;
   if (created.ok) return commitDraftKey(directory, key.member);
-  removeDurably(draft);
+  removeDurably(draftPath);
   return created;
 }
 
@@ -80,12 +80,12 @@ export function createState(
 export function openState(directory: string, options: StoreOptions = {}): Result<OpenedState> {
   const checked = checkStateDirectory(directory);
   if (!checked.ok) return checked;
-  const dropped = dropUsedPreparedKey(directory);
-  if (!dropped.ok) return dropped;
-  const finished = finishInterruptedClose(directory);
-  if (!finished.ok) return finished;
-  const complete = checkHasDatabase(directory);
-  if (!complete.ok) return complete;
+  const keyDropped = dropUsedPreparedKey(directory);
+  if (!keyDropped.ok) return keyDropped;
+  const closeFinished = finishInterruptedClose(directory);
+  if (!closeFinished.ok) return closeFinished;
+  const databaseCheck = checkHasDatabase(directory);
+  if (!databaseCheck.ok) return databaseCheck;
   const store = openStore(directory, options);
   if (!store.ok) return store;
   const key = loadMemberKey(directory, store.value.identity.member);

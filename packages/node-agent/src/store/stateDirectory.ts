@@ -97,8 +97,8 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
     );
   }
   if (!stat.isDirectory()) return notADirectory(path);
-  const access = isGroupVolume(stat) ? restrictSecretFiles(path) : checkPrivate(path);
-  return access.ok ? (checkWritable(path) ?? access) : access;
+  const accessCheck = isGroupVolume(stat) ? restrictSecretFiles(path) : checkPrivate(path);
+  return accessCheck.ok ? (checkWritable(path) ?? accessCheck) : accessCheck;
 }
 
 /**

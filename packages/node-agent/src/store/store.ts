@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
-import { acceptorRows } from './acceptorRows.ts';
+import { createAcceptorMethods } from './acceptorRows.ts';
 import { BackgroundWriter } from './backgroundWriter.ts';
 import {
   openDatabase,
@@ -15,15 +15,15 @@ import {
 } from './database.ts';
 import { lockDirectory } from './directoryLock.ts';
 import { readMeta } from './meta.ts';
-import { nameLogRows } from './nameLogRows.ts';
+import { createNameLogMethods } from './nameLogRows.ts';
 import { createNoteMethods } from './notes.ts';
 import { createPreallocation } from './preallocation.ts';
-import { registerRow } from './registerRow.ts';
+import { createRegisterRow } from './registerRow.ts';
 import { checkRows } from './rowChecksums.ts';
 import { checkSchema, markEncryption } from './schema.ts';
 import { createTokenMethods } from './tokens.ts';
 import type { Store, StoreWrite } from './types.ts';
-import { checkpointRow, updateLog } from './updateLog.ts';
+import { createCheckpointMethods, openUpdateLog } from './updateLog.ts';
 import { WalMonitor } from './walMonitor.ts';
 import { syncWal } from './writeAheadLog.ts';
 
@@ -94,29 +94,29 @@ function assembleStore(
   const meta = readMeta(database, path);
   if (!meta.ok) return meta;
   const { storeId, identity } = meta.value;
-  const register = registerRow(database, path, identity.member);
+  const register = createRegisterRow(database, path, identity.member);
   const loaded = register.load();
   if (!loaded.ok) return loaded;
-  const { append, load, numberOf, read, compact } = updateLog(database, path);
-  const acceptors = acceptorRows(database, path, append);
+  const { append, load, numberOf, read, compact } = openUpdateLog(database, path);
+  const acceptors = createAcceptorMethods(database, path, append);
   if (!acceptors.ok) return acceptors;
   const notes = createNoteMethods(database, path);
   const preallocation = createPreallocation(database, path, notes);
   const monitor = WalMonitor.open(path);
   if (!monitor.ok) return monitor;
-  const background = new BackgroundWriter(database, path, monitor.value);
-  let last = loaded.value;
+  const writer = new BackgroundWriter(database, path, monitor.value);
+  let lastRegister = loaded.value;
 
   const persist = (write: StoreWrite): StorageResult<void> => {
-    const next = write.register ?? last;
-    assertBallotOrder(last, next);
+    const next = write.register ?? lastRegister;
+    assertBallotOrder(lastRegister, next);
     const updates = write.updates ?? [];
     const written = transactDurably(database, path, () => {
       if (write.register !== undefined) register.write(write.register);
       for (const update of updates) append(update);
     });
     if (!written.ok) return written;
-    last = next;
+    lastRegister = next;
     return written;
   };
 
@@ -131,15 +131,15 @@ function assembleStore(
     persist,
     appendUpdates: (updates) => persist({ updates }),
     compact,
-    ...checkpointRow(database, path, append),
-    ...nameLogRows(database, path, background),
+    ...createCheckpointMethods(database, path, append),
+    ...createNameLogMethods(database, path, writer),
     ...notes,
     markEncryption: () => markEncryption(database, path),
     ...createTokenMethods(database, path),
     preallocate: preallocation.preallocate,
     close() {
       try {
-        background.close(
+        writer.close(
           options.releasesPreallocated ? () => database.close() : preallocation.close,
         );
       } finally {

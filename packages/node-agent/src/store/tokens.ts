@@ -19,10 +19,10 @@ export function createTokenMethods(
   const insertToken = database.prepare(
     'INSERT OR IGNORE INTO tokens (id, invitation, revoked, sum) VALUES (:id, :invitation, 0, row_sum(:id, :invitation, 0))',
   );
-  const use = database.prepare(
+  const insertUse = database.prepare(
     'INSERT OR IGNORE INTO token_uses (token, member, sum) VALUES (:id, :member, row_sum(:id, :member))',
   );
-  const revoke = database.prepare(
+  const revokeStatement = database.prepare(
     'UPDATE tokens SET revoked = 1, sum = row_sum(id, invitation, 1) WHERE id = ?',
   );
   return {
@@ -44,17 +44,17 @@ export function createTokenMethods(
     recordToken: ({ id, invitation }, member) =>
       transactDurably(database, path, () => {
         insertToken.run({ id, invitation });
-        if (member !== undefined) use.run({ id, member });
+        if (member !== undefined) insertUse.run({ id, member });
       }),
-    revokeToken: (id) => transactDurably(database, path, () => revoke.run(id).changes > 0),
+    revokeToken: (id) => transactDurably(database, path, () => revokeStatement.run(id).changes > 0),
     dropTokens: (ids, singleUses) =>
       transactDurably(database, path, () => {
         for (const id of ids) {
           database.prepare('DELETE FROM tokens WHERE id = ?').run(id);
           database.prepare('DELETE FROM token_uses WHERE token = ?').run(id);
         }
-        const drop = database.prepare('DELETE FROM token_uses WHERE token = ? AND member = ?');
-        for (const use of singleUses) drop.run(...use);
+        const deleteUse = database.prepare('DELETE FROM token_uses WHERE token = ? AND member = ?');
+        for (const use of singleUses) deleteUse.run(...use);
       }),
   };
 }

@@ -19,7 +19,7 @@ interface UpdateLog {
 }
 
 /** Opens the table that stores the updates of the replicated set. */
-export function updateLog(database: DatabaseSync, path: string): UpdateLog {
+export function openUpdateLog(database: DatabaseSync, path: string): UpdateLog {
   const rowIdsByUpdate = new WeakMap<Uint8Array, number>();
   const insert = database.prepare(insertUpdateSql);
   const append = (update: Uint8Array): void => {
@@ -54,7 +54,7 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
 /**
  * The latest checkpoint, in one row. It is stored before the updates that it covers are removed, so a crash between the two loses nothing.
  */
-export function checkpointRow(
+export function createCheckpointMethods(
   database: DatabaseSync,
   path: string,
   append: UpdateLog['append'],

@@ -139,7 +139,7 @@ export function renamedPathOf(path: string): string {
   return `${path}.aside`;
 }
 
-/** Calls `work` while the file is named `PATH.renamedPath`, where a crash in that moment leaves it. */
+/** Calls `work` while the file is named `PATH.aside`, where a crash in that moment leaves it. */
 export function whileRenamed(path: string, work: () => void): void {
   const renamedPath = renamedPathOf(path);
   renameSync(path, renamedPath);

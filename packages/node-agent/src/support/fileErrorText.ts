@@ -17,6 +17,6 @@ const errnoMessages: Readonly<Record<string, string>> = {
 /** Describes the error, followed by its errno: `it does not exist (ENOENT)`. */
 export function fileErrorText(error: unknown): string {
   const { code = '', message } = error as { readonly code?: string; readonly message?: string };
-  const known = errnoMessages[code];
-  return known === undefined ? (message ?? String(error)) : `${known} (${code})`;
+  const knownMessage = errnoMessages[code];
+  return knownMessage === undefined ? (message ?? String(error)) : `${knownMessage} (${code})`;
 }

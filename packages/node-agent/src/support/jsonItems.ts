@@ -5,12 +5,12 @@
 
 const [quote, backslash, comma, openList, closeList, openObject, closeObject] =
   Buffer.from('"\\,[]{}');
-const spaces = new Set(Buffer.from(' \t\r\n'));
+const whitespaceBytes = new Set(Buffer.from(' \t\r\n'));
 
 /** Returns the bytes without the white space at either end. It copies nothing. */
 export function trimBytes(bytes: Buffer): Buffer {
-  const isText = (byte: number): boolean => !spaces.has(byte);
-  return bytes.subarray(Math.max(0, bytes.findIndex(isText)), bytes.findLastIndex(isText) + 1);
+  const isNotWhitespace = (byte: number): boolean => !whitespaceBytes.has(byte);
+  return bytes.subarray(Math.max(0, bytes.findIndex(isNotWhitespace)), bytes.findLastIndex(isNotWhitespace) + 1);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Recognizes the conditions that only mean "another host does not answer", so that a message can say that once. */
 
 /** A waiting entry of the status, or a finding of `doctor`. */
-interface Condition {
+interface WaitingOrFinding {
   readonly code?: string;
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
@@ -21,22 +21,22 @@ const outageConditions: ReadonlySet<string> = new Set([
 ]);
 
 /** True for a connection that failed because no agent answered. */
-export function isUnansweredDial({ code, cause, args }: Condition): boolean {
+export function isUnansweredDial({ code, cause, args }: WaitingOrFinding): boolean {
   return code === 'connection' && (cause === 'all-moved' || noAnswerFaults.has(args?.['fault']));
 }
 
 /** True for a connection that failed because another member, possibly this one, has the address now. */
-export function isAddressReassigned({ code, args }: Condition): boolean {
+export function isAddressReassigned({ code, args }: WaitingOrFinding): boolean {
   return code === 'connection' && ['wrong-identity', 'same-address'].includes(`${args?.['fault']}`);
 }
 
 /** True for a condition that ends when the other hosts answer again. */
-export function isCausedByOutage({ code, cause }: Condition): boolean {
+export function isCausedByOutage({ code, cause }: WaitingOrFinding): boolean {
   return outageConditions.has(`${code}/${cause}`);
 }
 
 /** True for a shortage of addresses on a node that reaches no other member to ask. */
-export function lacksDonors({ code, args }: Condition): boolean {
+export function lacksDonors({ code, args }: WaitingOrFinding): boolean {
   return code === 'space' && args?.['donors'] === 'unreachable';
 }
 

@@ -35,10 +35,10 @@ export class TreeWatch {
   /** Watches the directories that exist now. Call it before each read of the tree, so that no later change is missed. */
   renew(): void {
     this.stop();
-    let level = [this.#root];
+    let levelPaths = [this.#root];
     for (let depth = 0; depth <= this.#depth; depth++) {
-      const paths = level.slice(0, maxWatches - this.#watchers.length);
-      level = paths.flatMap((path) => this.#watch(path, depth));
+      const paths = levelPaths.slice(0, maxWatches - this.#watchers.length);
+      levelPaths = paths.flatMap((path) => this.#watch(path, depth));
     }
   }
 

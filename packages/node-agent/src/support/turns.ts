@@ -25,7 +25,7 @@ export function nextTurn(): Promise<void> {
 /** Runs the steps in slices. The first slice runs during the call, so short work is done when it returns. */
 export function runInTurns<T>(steps: Steps<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const slice = (): void => {
+    const runSlice = (): void => {
       for (let count = 0; count < stepsPerTurn; count += 1) {
         const step = steps.next();
         if (step.done) {
@@ -33,9 +33,9 @@ export function runInTurns<T>(steps: Steps<T>): Promise<T> {
           return;
         }
       }
-      nextTurn().then(slice).catch(reject);
+      nextTurn().then(runSlice).catch(reject);
     };
-    slice();
+    runSlice();
   });
 }
 

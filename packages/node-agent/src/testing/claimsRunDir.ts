@@ -276,7 +276,7 @@ export class ClaimsRunDir implements RunDir {
     const requests = withRequestedAddress(baseRequests, this.parts.space, addOptions?.requested);
     if (requests === undefined) return undefined;
     const isRepeated = this.held(container).length > 0;
-    const call = (files: Files): ReturnType<typeof attach> =>
+    const runAttach = (files: Files): ReturnType<typeof attach> =>
       attach(
         {
           files,
@@ -306,11 +306,11 @@ export class ClaimsRunDir implements RunDir {
         },
         requests,
       );
-    let result = this.runWithRandomKill(call);
+    let result = this.runWithRandomKill(runAttach);
     // The killed ADD had already allocated, so the runtime sends a DEL and starts again.
     if (!result.ok && result.error.code === 'held' && !isRepeated) {
       detach(this.files, this.paths, attachmentOf(container));
-      result = call(this.files);
+      result = runAttach(this.files);
     }
     if (!result.ok) return undefined;
     return result.value.map(({ pool, address }) =>
@@ -493,12 +493,12 @@ export class ClaimsRunDir implements RunDir {
   private runWithRandomKill<R>(call: (files: Files) => R): R {
     if (this.parts.random() * pluginCallsPerKill >= 1) return call(this.files);
     let operationsLeft = Math.floor(this.parts.random() * maxOpsBeforeKill);
-    const before = (): void => {
+    const killWhenDue = (): void => {
       operationsLeft -= 1;
       if (operationsLeft < 0) throw new Killed();
     };
     try {
-      return call(this.files.with({ before }));
+      return call(this.files.with({ before: killWhenDue }));
     } catch (error) {
       if (!(error instanceof Killed)) throw error;
       this.kills += 1;

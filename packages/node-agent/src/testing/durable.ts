@@ -69,8 +69,8 @@ function allocateOrRelease(node: Machine, durable: DurableAddresses, random: Ran
   const pool = cluster.poolNames[random.below(cluster.poolNames.length)] ?? '';
   const id = durableId({ key, pool });
   if (!state || !replica || durable.pending.has(id)) return;
-  const bound = durable.bindingsForName({ key, pool }).at(-1);
-  if (bound) return release(node, durable, bound);
+  const existingBinding = durable.bindingsForName({ key, pool }).at(-1);
+  if (existingBinding) return release(node, durable, existingBinding);
   if (
     (node.featureLevel ?? 0) < durableAddressLevel ||
     !checkFeatureLevel({ env: { replica }, shell: { state } }, durableAddressLevel, '').ok
@@ -78,8 +78,8 @@ function allocateOrRelease(node: Machine, durable: DurableAddresses, random: Ran
     return;
   durable.storeName([id], name);
   durable.reconcile(id);
-  const claimed = (node.run as ClaimsRunDir).claimDurable(key, pool);
-  if (claimed) durable.queueChange('bindDurable', claimed);
+  const claimedBinding = (node.run as ClaimsRunDir).claimDurable(key, pool);
+  if (claimedBinding) durable.queueChange('bindDurable', claimedBinding);
 }
 
 function release(node: Machine, durable: DurableAddresses, binding: DurableBinding): void {

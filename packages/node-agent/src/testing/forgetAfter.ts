@@ -63,7 +63,7 @@ export function createForgetPolicy(node: SimNode, forgetAfterMs: number): () => 
       watch = { gone: {}, forgotten: watch.forgotten };
       pendingForgets.clear();
     }
-    const refused = node.forgotten
+    const refusedMembers = node.forgotten
       .slice(seenOutcomes)
       .filter(({ member, outcome }) => pendingForgets.delete(member) && outcome === 'refused')
       .map(({ member }) => member);
@@ -72,7 +72,7 @@ export function createForgetPolicy(node: SimNode, forgetAfterMs: number): () => 
       peers: peersOf(node),
       elapsedMs,
       forgetAfterMs,
-      refused,
+      refused: refusedMembers,
     });
     watch = orders.watch;
     for (const member of orders.dial)

@@ -32,7 +32,7 @@ import { forgetAfterEvent } from './forgetAfter.ts';
 import { devicePool } from './nameLog/pool.ts';
 import { nameLogLivenessChecker, nameLogWorkload } from './nameLog/workload.ts';
 import { bootForgottenNode } from './pins.ts';
-import { forgetRunningNode, probedBlocksStayHeld, shortHoldDownMs } from './probes.ts';
+import { forgetRunningNode, probedBlocksChecker, shortHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
 import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowScans.ts';
@@ -161,7 +161,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     runDir: claimsRunDir,
     checkers: () => [
       ...allCheckers(),
-      probedBlocksStayHeld(),
+      probedBlocksChecker(),
       nameLogLivenessChecker(),
       openBlocksKeptChecker(),
       drainsCompleteChecker(),
@@ -251,8 +251,8 @@ function drawStartAndJoins(
   const nodes = 1 + random.below(2);
   const length = random.chance(2 / 3) ? size - nodes : 0;
   const joins = Array.from({ length }, () => action(random.below(400_000), 'join'));
-  const isReplacing = nodes === 2 && random.chance(0.6);
-  return { nodes, joins: isReplacing ? [...drawJoinDuringOutage(random), ...joins] : joins };
+  const hasJoinDuringOutage = nodes === 2 && random.chance(0.6);
+  return { nodes, joins: hasJoinDuringOutage ? [...drawJoinDuringOutage(random), ...joins] : joins };
 }
 
 /** Draws actions in which a third node joins just as one of the first two stops, for minutes or permanently. */

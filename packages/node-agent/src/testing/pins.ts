@@ -43,11 +43,11 @@ function switchOffPinningNode(cluster: World, pick: number, clockErrorMs: number
 
 function forget(victim: Machine, node: number): void {
   const { cluster } = victim;
-  const dead = cluster.nodes.filter(({ member }) =>
+  const deadNodes = cluster.nodes.filter(({ member }) =>
     cluster.nodesOf(member).every((each) => each.isDead),
   );
-  if (dead.includes(victim))
-    playAction(cluster, action(0, 'forget', { node, other: dead.indexOf(victim) }));
+  if (deadNodes.includes(victim))
+    playAction(cluster, action(0, 'forget', { node, other: deadNodes.indexOf(victim) }));
 }
 
 function boot(victim: Machine, clockErrorMs: number): void {

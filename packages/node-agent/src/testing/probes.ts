@@ -68,7 +68,7 @@ export function playAction(cluster: World, { name, args }: Action): void {
  * Checks that a block stays in hold-down while it answers every hold-down probe of its heir. Otherwise an address could
  * be live on two nodes (invariant S1).
  */
-export function probedBlocksStayHeld(): Checker {
+export function probedBlocksChecker(): Checker {
   /**
    * Whether each block has answered all probes, keyed by member and block. One unanswered probe sets it to false
    * permanently, because the heir may write the resulting release later.
@@ -80,9 +80,9 @@ export function probedBlocksStayHeld(): Checker {
     stepped(node, input) {
       if (input.type !== 'probed') return undefined;
       const { space } = node.cluster;
-      const live = input.answered.map((text) => keyOf(node, space.numberOf(input.pool, text) >> 8));
+      const answeredKeys = input.answered.map((text) => keyOf(node, space.numberOf(input.pool, text) >> 8));
       for (const key of keysOf(node, input.pool, input.prefix))
-        hasAlwaysAnswered.set(key, live.includes(key) && hasAlwaysAnswered.get(key) !== false);
+        hasAlwaysAnswered.set(key, answeredKeys.includes(key) && hasAlwaysAnswered.get(key) !== false);
       return undefined;
     },
     register(node, before, after) {
@@ -91,12 +91,12 @@ export function probedBlocksStayHeld(): Checker {
         .flatMap(({ pool, prefix }) => keysOf(node, pool, prefix))
         .filter((key) => hasAlwaysAnswered.get(key));
       if (answeringBlocks.length === 0) return undefined;
-      const released = after.holdings.find(
+      const releasedHolding = after.holdings.find(
         ({ use, pool, prefix }) =>
           use === 'reserve' &&
           keysOf(node, pool, prefix).some((key) => answeringBlocks.includes(key)),
       );
-      return released && `${node.name} releases ${released.prefix}, which answered its probes`;
+      return releasedHolding && `${node.name} releases ${releasedHolding.prefix}, which answered its probes`;
     },
   };
 }

@@ -17,13 +17,13 @@ export const slowHardware: FaultEvent = {
   play(cluster, [pick = 0, voteMs = 0, items = 2]) {
     const node = cluster.nodes[pick % cluster.nodes.length];
     if (node === undefined) return undefined;
-    const renew = (): void => {
+    const reapplySlowness = (): void => {
       const isActive = cluster.healedAtMs === undefined;
       node.disk.voteMs = isActive ? voteMs : undefined;
       if (node.state?.checkpoints) Object.assign(node.state.checkpoints, { itemsPerStep: items });
-      if (isActive) cluster.after(reapplyIntervalMs, renew);
+      if (isActive) cluster.after(reapplyIntervalMs, reapplySlowness);
     };
-    renew();
+    reapplySlowness();
     return `${node.name} takes up to ${voteMs} ms to store a vote, and computes ${items} items per step`;
   },
 };

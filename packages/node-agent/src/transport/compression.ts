@@ -93,12 +93,12 @@ function buildFrame(kind: number, bytes: Uint8Array): Uint8Array {
 export function buildDictionary(network: NetworkId): Uint8Array {
   const key = '12D3KooW';
   const signature = new Uint8Array(0);
-  const signed = { writer: key, signature };
+  const signatureFields = { writer: key, signature };
   const guardian = { store: '', member: key };
-  const set = { epoch: 2, members: [guardian, guardian] };
+  const guardianSet = { epoch: 2, members: [guardian, guardian] };
   const digest = '';
   const ballot = { counter: 6, proposer: key, bootNonce: '' };
-  const head = { mark: '', next: set, estate: digest, sealed: false, records: digest, version: 6 };
+  const head = { mark: '', next: guardianSet, estate: digest, sealed: false, records: digest, version: 6 };
   const samples = [
     {
       type: 'registerAnswer',
@@ -108,11 +108,11 @@ export function buildDictionary(network: NetworkId): Uint8Array {
     { type: 'syncUpdate', more: false, update: signature },
     { type: 'hello', zone: '', hash: digest, proof: signature },
     { head, epoch: 1, owner: key, votes: [{ guardian, signature }], ballot },
-    { body: { owner: key, network, certificate: signature }, type: 'register', ...signed },
+    { body: { owner: key, network, certificate: signature }, type: 'register', ...signatureFields },
     {
       body: { role: 'member', salt: '', member: key, network, sequence: 1, nodeAddresses: [] },
       type: 'admission',
-      ...signed,
+      ...signatureFields,
     },
     {
       body: {
@@ -126,7 +126,7 @@ export function buildDictionary(network: NetworkId): Uint8Array {
         nodeAddresses: ['10.0.0.1'],
       },
       type: 'member',
-      ...signed,
+      ...signatureFields,
     },
     {
       body: {
@@ -139,7 +139,7 @@ export function buildDictionary(network: NetworkId): Uint8Array {
         predecessors: [digest],
       },
       type: 'ownership',
-      ...signed,
+      ...signatureFields,
     },
   ];
   return Buffer.concat(samples.map((each) => encode(each)));

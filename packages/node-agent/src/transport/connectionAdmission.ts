@@ -121,10 +121,10 @@ export class ConnectionAdmission {
   }
 
   #dropSlowest(): void {
-    let largest: ReadonlySet<MultiaddrConnection> = new Set();
+    let largestHostGroup: ReadonlySet<MultiaddrConnection> = new Set();
     for (const fromHost of this.#pending.values())
-      if (fromHost.size > largest.size) largest = fromHost;
-    const [slowest] = largest;
+      if (fromHost.size > largestHostGroup.size) largestHostGroup = fromHost;
+    const [slowest] = largestHostGroup;
     if (slowest === undefined) return;
     this.#endHandshake(slowest);
     slowest.abort(new Error('too many pending handshakes'));
@@ -139,11 +139,11 @@ export class ConnectionAdmission {
     const member = peer.toString();
     const keys = [`host ${hostOf(connection)}`, `member ${member}`] as const;
     const [fromHost = 0, fromMember = 0] = keys.map((key) => this.#openByKey.get(key) ?? 0);
-    const half = this.#limits.maxConnections / 2;
+    const halfOfMaxConnections = this.#limits.maxConnections / 2;
     if (fromMember >= maxConnectionsPerMember) return true;
     if (this.#openCount >= this.#limits.maxConnections && !this.permanentPeers.has(member))
       return true;
-    if (!this.membership.admits(member) && (this.#openCount >= half || fromHost >= half / 2))
+    if (!this.membership.admits(member) && (this.#openCount >= halfOfMaxConnections || fromHost >= halfOfMaxConnections / 2))
       return true;
     this.#count(keys, 1);
     connection.addEventListener('close', () => this.#count(keys, -1));

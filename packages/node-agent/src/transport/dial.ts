@@ -53,12 +53,12 @@ export async function dialWithEachKey(
   keyCount: number,
 ): ReturnType<typeof dialAddresses> {
   const addresses = texts.map((address) => multiaddr(address));
-  let dialled = await dialAddresses(node, addresses, dialler);
+  let dialResult = await dialAddresses(node, addresses, dialler);
   for (let candidates = 1; candidates < keyCount; candidates += 1) {
-    if (dialled.ok || dialled.error.code !== 'wrong-key') break;
-    dialled = await dialAddresses(node, addresses, dialler);
+    if (dialResult.ok || dialResult.error.code !== 'wrong-key') break;
+    dialResult = await dialAddresses(node, addresses, dialler);
   }
-  return dialled;
+  return dialResult;
 }
 
 /** Returns the remote IP addresses of the connections, by member. */
@@ -78,8 +78,8 @@ export function hostOf(address: Multiaddr): string {
   return (address.toString().split('/')[2] ?? '').replace(/^::ffff:(?=\d+\.)/, '');
 }
 
-const loopback = /^(127\.|::1$)/;
-const unspecified = /^(0\.0\.0\.0|::)$/;
+const loopbackPattern = /^(127\.|::1$)/;
+const unspecifiedPattern = /^(0\.0\.0\.0|::)$/;
 
 /** Addresses of this host right now, loopback included. */
 export function ownAddresses(): ReadonlySet<string> {
@@ -101,9 +101,9 @@ export function isOwnAddress(
   return listen.some((each) => {
     const [, , listenHost = '', , listenPort] = each.split('/');
     if (port !== listenPort) return false;
-    if (!unspecified.test(listenHost)) return host === listenHost;
+    if (!unspecifiedPattern.test(listenHost)) return host === listenHost;
     return (
-      host.includes(':') === listenHost.includes(':') && (localIps.has(host) || loopback.test(host))
+      host.includes(':') === listenHost.includes(':') && (localIps.has(host) || loopbackPattern.test(host))
     );
   });
 }

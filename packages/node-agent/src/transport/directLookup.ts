@@ -12,17 +12,17 @@ export async function lookUpDirectly(
   host: string,
   family: LookupOptions['family'],
 ): Promise<readonly LookupAddress[]> {
-  const usable = (addresses: readonly string[]): readonly LookupAddress[] =>
+  const toLookupAddresses = (addresses: readonly string[]): readonly LookupAddress[] =>
     addresses
       .map((address) => ({ address, family: isIP(address) }))
       .filter((each) => each.family !== 0 && (!family || each.family === family));
   const lines = readFields('/etc/hosts').filter((words) => words.includes(host.toLowerCase()));
-  const known = usable([host, ...lines.map(([address = '']) => address)]);
-  if (known.length > 0) return known;
+  const staticAddresses = toLookupAddresses([host, ...lines.map(([address = '']) => address)]);
+  if (staticAddresses.length > 0) return staticAddresses;
   const resolver = new Resolver({ timeout: timeoutMs, tries: 1 });
   for (const name of searchedNames(host)) {
     const answers = await Promise.allSettled([resolver.resolve4(name), resolver.resolve6(name)]);
-    const found = usable(answers.flatMap((each) => ('value' in each ? each.value : [])));
+    const found = toLookupAddresses(answers.flatMap((each) => ('value' in each ? each.value : [])));
     const hasTimedOut = answers.some((each) => 'reason' in each && each.reason.code === 'ETIMEOUT');
     if (found.length > 0 || hasTimedOut) return found;
   }
@@ -35,8 +35,8 @@ function searchedNames(host: string): readonly string[] {
   const lines = readFields('/etc/resolv.conf');
   const [, ...domains] = lines.findLast(([key]) => key === 'search' || key === 'domain') ?? [];
   const minDots = Number(/\bndots:(\d+)/.exec(lines.join())?.[1] ?? 1);
-  const searched = domains.map((domain) => `${host}.${domain}`);
-  return host.split('.').length > minDots ? [host, ...searched] : [...searched, host];
+  const qualifiedNames = domains.map((domain) => `${host}.${domain}`);
+  return host.split('.').length > minDots ? [host, ...qualifiedNames] : [...qualifiedNames, host];
 }
 
 /** The words of each line in lower case, without comments. */

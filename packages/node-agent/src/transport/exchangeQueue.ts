@@ -55,11 +55,11 @@ export class ExchangeQueue {
       replies: 0,
     };
     this.#queues.set(member, queue);
-    const content = Buffer.from(request).toString('latin1');
-    const waiting: QueuedRequest = queue.waiting.get(content) ?? { request, callers: [] };
-    queue.waiting.set(content, waiting);
+    const requestKey = Buffer.from(request).toString('latin1');
+    const queuedRequest: QueuedRequest = queue.waiting.get(requestKey) ?? { request, callers: [] };
+    queue.waiting.set(requestKey, queuedRequest);
     return new Promise((resolve) => {
-      waiting.callers.push(resolve);
+      queuedRequest.callers.push(resolve);
       this.#advance(member, queue);
     });
   }

@@ -18,16 +18,16 @@ interface CachedFrame {
 
 /** Creates a framer. It does not encode the same message object twice in a row, because messages are immutable. */
 export function createFramer(compressor: Compressor): Framer {
-  let latest: CachedFrame | undefined;
+  let lastFrame: CachedFrame | undefined;
   return (message, version) => {
-    if (latest?.message === message && latest.version === version) return latest.frame;
+    if (lastFrame?.message === message && lastFrame.version === version) return lastFrame.frame;
     const bytes = version.encode(message);
     if (bytes === undefined) return undefined;
     const frame =
-      latest && Buffer.compare(latest.bytes, bytes) === 0
-        ? latest.frame
+      lastFrame && Buffer.compare(lastFrame.bytes, bytes) === 0
+        ? lastFrame.frame
         : compressor.compress(bytes);
-    latest = { message, version, bytes, frame };
+    lastFrame = { message, version, bytes, frame };
     return frame;
   };
 }

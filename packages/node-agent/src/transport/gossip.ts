@@ -65,7 +65,7 @@ type GossipValidator = (from: MemberId, update: Uint8Array | undefined) => Gossi
  * CVE-2026-46679 in the predecessor of this library.
  */
 export function gossipService(membership: MembershipCheck): GossipService {
-  const create = gossipsub({
+  const createGossipsub = gossipsub({
     globalSignaturePolicy: 'StrictNoSign',
     msgIdFn: ({ data }) => createHash('sha256').update(data).digest().subarray(0, messageIdBytes),
     allowedTopics: [gossipTopic],
@@ -93,7 +93,7 @@ export function gossipService(membership: MembershipCheck): GossipService {
   });
   return (components) => {
     const registrar = { value: membersOnlyRegistrar(components, membership) };
-    const service = create(Object.create(components, { registrar }));
+    const service = createGossipsub(Object.create(components, { registrar }));
     keepOpenStreams(service);
     forwardInBatches(service);
     // gossipsub depends on the identify service only to learn of peers, which `membersOnlyRegistrar` reports instead.
@@ -112,9 +112,9 @@ function streamsOf(service: GossipSub): Map<MemberId, { readonly rawStream: Stre
  */
 function keepOpenStreams(service: GossipSub): void {
   const streams = streamsOf(service);
-  const set = streams.set.bind(streams);
+  const originalSet = streams.set.bind(streams);
   streams.set = (peer, stream) =>
-    stream.rawStream.status === 'open' ? set(peer, stream) : streams;
+    stream.rawStream.status === 'open' ? originalSet(peer, stream) : streams;
 }
 
 /** One message of gossipsub's wire format: any number of updates, and control messages. */

@@ -24,23 +24,23 @@ let activeLookup: SystemLookup | undefined;
 
 /** Returns the addresses of a host. Rejects with the codes of `dns.lookup`. */
 export async function lookUpHost(host: string, options: LookupOptions = {}): Promise<Addresses> {
-  const question = `${host} ${options.family ?? 0}`;
+  const lookupKey = `${host} ${options.family ?? 0}`;
   let directLookup: Promise<Addresses> | undefined;
   for (;;) {
-    activeLookup ??= startSystemLookup(question, host, options);
+    activeLookup ??= startSystemLookup(lookupKey, host, options);
     const current = activeLookup;
-    const isOwn = current.question === question;
+    const isSameLookup = current.question === lookupKey;
     if (await current.isSlow) {
       directLookup ??= lookUpDirectly(host, options.family);
       // Without a direct answer, go on waiting: only the system knows names from other sources, such as mDNS.
-      const ended = current.answer.then(
+      const systemLookupEnded = current.answer.then(
         () => undefined,
         () => undefined,
       );
-      const found = await Promise.race([ended, directLookup.then((all) => (all[0] ? all : ended))]);
+      const found = await Promise.race([systemLookupEnded, directLookup.then((all) => (all[0] ? all : systemLookupEnded))]);
       if (found !== undefined) return found;
     }
-    if (isOwn) return current.answer;
+    if (isSameLookup) return current.answer;
   }
 }
 

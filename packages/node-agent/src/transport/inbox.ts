@@ -43,7 +43,7 @@ export async function readMessages(
     for (;;) {
       const frame = (await frames.read()).subarray();
       await throttle(stream, budget);
-      const syncs = diskSyncTimes.count;
+      const syncsBefore = diskSyncTimes.count;
       let delivery: ReturnType<typeof deliver>;
       let fault: string | undefined;
       budget.charge(() => {
@@ -52,7 +52,7 @@ export async function readMessages(
         if (decoded.ok) delivery = deliver(decoded.value, frame.length);
         else fault = decoded.error.message;
       });
-      const hasSynced = diskSyncTimes.count > syncs;
+      const hasSynced = diskSyncTimes.count > syncsBefore;
       if (fault !== undefined) {
         stream.abort(new Error(fault));
         return fault;

@@ -173,13 +173,13 @@ export class Libp2pTransport implements Transport {
   }
 
   send(to: MemberId, message: Message): void {
-    const pushed = this.#sessions.push(to, message);
-    if (pushed === 'queued' || (pushed === 'absent' && this.#onDemand.queueAndDial(to, message)))
+    const pushOutcome = this.#sessions.push(to, message);
+    if (pushOutcome === 'queued' || (pushOutcome === 'absent' && this.#onDemand.queueAndDial(to, message)))
       return;
     this.#traffic.dropped();
-    if (pushed === 'absent') this.#redialer.dialNow(to);
-    const level = pushed === 'long' ? 'error' : 'debug';
-    this.#log(level, `dropped a ${message.type} message to ${to}: ${dropReasons[pushed]}`);
+    if (pushOutcome === 'absent') this.#redialer.dialNow(to);
+    const level = pushOutcome === 'long' ? 'error' : 'debug';
+    this.#log(level, `dropped a ${message.type} message to ${to}: ${dropReasons[pushOutcome]}`);
   }
 
   sendNameLog(to: MemberId, frame: Uint8Array): void {
@@ -257,12 +257,12 @@ export class Libp2pTransport implements Transport {
 
   async dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {
     const targets = addresses.map((address) => this.#addBootstrap(address));
-    let last: Result<MemberId, Refusal<DialFault>> = nothingToDial;
+    let lastResult: Result<MemberId, Refusal<DialFault>> = nothingToDial;
     for (const target of targets) {
-      last = target.ok ? await this.#redialer.attempt(target.value) : target;
-      if (last.ok) return last;
+      lastResult = target.ok ? await this.#redialer.attempt(target.value) : target;
+      if (lastResult.ok) return lastResult;
     }
-    return last;
+    return lastResult;
   }
 
   setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void {
@@ -283,9 +283,9 @@ export class Libp2pTransport implements Transport {
   }
 
   async dialContacts(): Promise<readonly Refusal<DialFault>[]> {
-    const dialled = await this.#redialer.attemptContacts();
-    if (dialled.some((each) => each.ok)) return [];
-    return dialled.flatMap((each) => (each.ok || each.error.code === 'self' ? [] : each.error));
+    const dialResults = await this.#redialer.attemptContacts();
+    if (dialResults.some((each) => each.ok)) return [];
+    return dialResults.flatMap((each) => (each.ok || each.error.code === 'self' ? [] : each.error));
   }
 
   async disconnect(peer: MemberId): Promise<void> {

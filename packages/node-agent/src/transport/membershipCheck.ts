@@ -69,7 +69,7 @@ export function membersOnlyRegistrar(
   events.addEventListener('peer:disconnect', ({ detail: peer }) => {
     for (const each of topologies) each.onDisconnect?.(peer);
   });
-  const restricted: Pick<Registrar, 'handle' | 'register' | 'unregister'> = {
+  const restrictedMethods: Pick<Registrar, 'handle' | 'register' | 'unregister'> = {
     handle: (protocol, handler, options) =>
       registrar.handle(
         protocol,
@@ -88,5 +88,5 @@ export function membersOnlyRegistrar(
     // Only one service uses this registrar, so unregistering can clear everything.
     unregister: () => topologies.clear(),
   };
-  return Object.assign(Object.create(registrar), restricted);
+  return Object.assign(Object.create(registrar), restrictedMethods);
 }

@@ -64,12 +64,12 @@ const nativeCrypto: ICryptoInterface = {
     ]);
   },
   chaCha20Poly1305Decrypt(ciphertext, nonce, associatedData, key) {
-    const sealed = ciphertext.subarray();
-    const body = sealed.subarray(0, -authTagLength);
+    const taggedCiphertext = ciphertext.subarray();
+    const body = taggedCiphertext.subarray(0, -authTagLength);
     const decipher = createDecipheriv(cipherName, key, nonce, { authTagLength });
     if (associatedData.length > 0)
       decipher.setAAD(associatedData, { plaintextLength: body.length });
-    decipher.setAuthTag(sealed.subarray(-authTagLength));
+    decipher.setAuthTag(taggedCiphertext.subarray(-authTagLength));
     const plaintext = decipher.update(body);
     // This call throws if the message is not authentic.
     decipher.final();

@@ -43,9 +43,9 @@ export class PendingMessages {
       if (untilMs > nowMs) break;
       this.#queues.delete(member);
     }
-    const known = this.#queues.get(to);
-    if (known === undefined && this.#queues.size >= maxMembersWithQueues) return false;
-    const messages = known?.messages ?? [];
+    const existingQueue = this.#queues.get(to);
+    if (existingQueue === undefined && this.#queues.size >= maxMembersWithQueues) return false;
+    const messages = existingQueue?.messages ?? [];
     if (messages.length >= maxQueuedPerMember) return false;
     messages.push(message);
     // Reinsert the member, so that the map stays in order of expiry.
@@ -160,8 +160,8 @@ export class OnDemandConnections {
   /** The peers of the on-demand connections that this node dialled, and must therefore close. */
   #dialledPeers(): readonly MemberId[] {
     const { node, redialer, lookUpAddresses } = this.#options;
-    const dialled = node.getConnections().filter(({ direction }) => direction === 'outbound');
-    return [...new Set(dialled.map(({ remotePeer }) => remotePeer.toString()))].filter(
+    const outboundConnections = node.getConnections().filter(({ direction }) => direction === 'outbound');
+    return [...new Set(outboundConnections.map(({ remotePeer }) => remotePeer.toString()))].filter(
       (peer) =>
         !this.#closing.has(peer) &&
         !redialer.isPermanentPeer(peer) &&

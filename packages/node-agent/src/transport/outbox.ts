@@ -29,9 +29,9 @@ const urgentLimitFactor = 1.25;
 /** Creates the send queue of a stream, which holds at most `maxQueuedBytes`. */
 export function createSendQueue(stream: Stream, maxQueuedBytes: number): SendQueue {
   const frames = lpStream(stream, { maxDataLength: 1 + maxFrameBytes });
-  const waiting: Uint8Array[] = [];
-  const urgent: Uint8Array[] = [];
-  const dequeue = (): Uint8Array | undefined => urgent.shift() ?? waiting.shift();
+  const normalFrames: Uint8Array[] = [];
+  const urgentFrames: Uint8Array[] = [];
+  const dequeue = (): Uint8Array | undefined => urgentFrames.shift() ?? normalFrames.shift();
   let queuedBytes = 0;
   let pumping = false;
   let pumpDone: Promise<void> = Promise.resolve();
@@ -58,7 +58,7 @@ export function createSendQueue(stream: Stream, maxQueuedBytes: number): SendQue
     push: (frame, isUrgent = false) => {
       if (queuedBytes + frame.length > maxQueuedBytes * (isUrgent ? urgentLimitFactor : 1))
         return false;
-      (isUrgent ? urgent : waiting).push(frame);
+      (isUrgent ? urgentFrames : normalFrames).push(frame);
       queuedBytes += frame.length;
       if (!pumping) pumpDone = pump();
       return true;

@@ -57,7 +57,7 @@ export function pskProtector(
         const acceptedKeys = keys();
         if (acceptedKeys.length === 1) refusalCountByAddress.clear();
         const refusalCount = refusalCountByAddress.get(address) ?? 0;
-        const selected =
+        const selectedKey =
           connection.direction === 'outbound'
             ? await announceKey(
                 connection,
@@ -65,7 +65,7 @@ export function pskProtector(
                 signal,
               )
             : await identifyKey(connection, acceptedKeys, pollKey, signal);
-        const stream = await exchangeProofs(selected, signal).catch((cause: Error) => {
+        const stream = await exchangeProofs(selectedKey, signal).catch((cause: Error) => {
           throw timeout.aborted ? new SlowHandshakeError('', { cause }) : cause;
         });
         if (stream !== undefined) return stream;
@@ -107,10 +107,10 @@ async function identifyKey(
   signal: AbortSignal,
 ): Promise<SelectedKey> {
   const bytes = byteStream(connection);
-  const name = await bytes.read({ bytes: keyIdLength, signal }).catch((error: Error) => {
+  const keyIdBytes = await bytes.read({ bytes: keyIdLength, signal }).catch((error: Error) => {
     throw new NoHandshakeError(`invalid key name: ${error.message}`);
   });
-  const keyId = name.subarray();
+  const keyId = keyIdBytes.subarray();
   const salt = keyId.subarray(0, saltLength);
   const psk = [...keys, pollKey].find((key) => key && keyIdOf(key, salt).equals(keyId)) ?? keys[0];
   if (psk === undefined) throw new NoHandshakeError('this host belongs to no cluster yet');

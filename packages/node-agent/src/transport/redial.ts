@@ -45,9 +45,9 @@ class UnverifiedDialLimiter {
   /** Dials the target. The attempt counts toward the rate limit unless the target answers. */
   async attempt(target: DialTarget, dial: () => Promise<DialResult>): Promise<void> {
     if (target.isKnownToExist) return void (await dial());
-    const kind = rateLimitKeyOf(target);
-    this.#attempts.penalty(kind);
-    if ((await dial()).ok) this.#attempts.reward(kind);
+    const rateLimitKey = rateLimitKeyOf(target);
+    this.#attempts.penalty(rateLimitKey);
+    if ((await dial()).ok) this.#attempts.reward(rateLimitKey);
   }
 }
 
@@ -186,14 +186,14 @@ export class Redialer {
     departed: ReadonlySet<MemberId> = new Set(),
   ): void {
     this.#departed = departed;
-    const next = new Map<MemberId, DialTarget>();
+    const newTargets = new Map<MemberId, DialTarget>();
     for (const [member, addresses] of members) {
       if (member === this.#options.self || addresses.length === 0) continue;
-      const known = this.#members.get(member);
-      if (known !== undefined) updateAddresses(known, addresses);
-      next.set(member, known ?? newDialTarget(member, addresses, this.#dialDelayMs(member)));
+      const knownTarget = this.#members.get(member);
+      if (knownTarget !== undefined) updateAddresses(knownTarget, addresses);
+      newTargets.set(member, knownTarget ?? newDialTarget(member, addresses, this.#dialDelayMs(member)));
     }
-    this.#members = next;
+    this.#members = newTargets;
     this.#scheduleDials();
   }
 
@@ -209,17 +209,17 @@ export class Redialer {
     const before = new Map(this.#contacts.map((target) => [target.announced[0], target]));
     this.#contacts = [...contacts].map(([address, member]) => {
       const known = before.get(address);
-      const isSame = known !== undefined && (member === undefined || member === known.member);
-      return isSame ? known : newDialTarget(member, [address], 0);
+      const isSameTarget = known !== undefined && (member === undefined || member === known.member);
+      return isSameTarget ? known : newDialTarget(member, [address], 0);
     });
     this.#scheduleDials();
   }
 
   /** Dials the useful contacts now, whatever their backoff. Resolves when each attempt has ended. */
   async attemptContacts(): Promise<readonly DialResult[]> {
-    const dialled = await Promise.all(this.#usefulContacts().map((target) => this.#dial(target)));
+    const dialResults = await Promise.all(this.#usefulContacts().map((target) => this.#dial(target)));
     this.#scheduleDials();
-    return dialled;
+    return dialResults;
   }
 
   /** Records that the member is connected, whichever side dialled. */

@@ -71,9 +71,9 @@ export async function pollReplica(
 async function createPollNode({ psk }: PollKeys, listen: readonly string[]): Promise<Libp2p> {
   const { createNodeWithoutGossip, defaultLimits } = await import('./node.ts');
   // Without a cluster's key, the listener hangs up on members that dial it. They would take a wrong key for another cluster.
-  const keys = listen.length > 0 ? { keys: () => [], pollKey: psk } : { keys: () => [psk] };
+  const keyOptions = listen.length > 0 ? { keys: () => [], pollKey: psk } : { keys: () => [psk] };
   return createNodeWithoutGossip({
-    ...keys,
+    ...keyOptions,
     key: createKey(),
     listen,
     advertise: [],

@@ -98,12 +98,12 @@ function newAddresses(referred: readonly string[], known: readonly string[]): re
  */
 function messagesOf(errors: readonly MemberRefusal[]): string {
   const all = new Map(errors.map((each) => [each.message, each]));
-  const isSingle = all.size === 1;
+  const hasOneMessage = all.size === 1;
   return [...all.values()]
     .map(({ message, address }) =>
-      isSingle || address === undefined ? message : `${address}: ${message}`,
+      hasOneMessage || address === undefined ? message : `${address}: ${message}`,
     )
-    .join(isSingle ? '' : '\n  ');
+    .join(hasOneMessage ? '' : '\n  ');
 }
 
 /**

@@ -166,12 +166,12 @@ export class Sessions {
 
   /** Sends a message on the member's connections that its session does not use. */
   #pushOnSideStreams(to: MemberId, message: Message): void {
-    const used = this.#sessions.get(to)?.stream;
+    const sessionStream = this.#sessions.get(to)?.stream;
     for (const connection of this.#options.node.getConnections(peerIdFromString(to))) {
-      if (connection.streams.some((stream) => stream === used)) continue;
-      const opened = this.#sideStreams.get(connection) ?? this.#openSideStream(connection);
-      this.#sideStreams.set(connection, opened);
-      opened
+      if (connection.streams.some((stream) => stream === sessionStream)) continue;
+      const sideStreamOpened = this.#sideStreams.get(connection) ?? this.#openSideStream(connection);
+      this.#sideStreams.set(connection, sideStreamOpened);
+      sideStreamOpened
         .then((sideStream) => {
           const frame = sideStream && this.#encodeFrame(message, sideStream.codec);
           if (frame !== undefined) sideStream?.outbox.push(frame);
@@ -185,8 +185,8 @@ export class Sessions {
     const stream = await this.#newStream(connection).catch(() => undefined);
     if (stream?.status !== 'open') return dropStream();
     stream.addEventListener('close', dropStream);
-    const outbox = createSendQueue(stream, this.#options.maxQueuedBytes);
-    return { outbox, codec: this.#codecOf(stream) };
+    const sendQueue = createSendQueue(stream, this.#options.maxQueuedBytes);
+    return { outbox: sendQueue, codec: this.#codecOf(stream) };
   }
 
   #newStream(connection: Connection): Promise<Stream> {

@@ -28,7 +28,7 @@ interface YamuxStreamHooks {
   onRemoteStream(stream: YamuxStreamWindow): void;
 }
 
-/** `StreamState.OpenResult` of `@libp2p/yamux`. */
+/** `StreamState.Established` of `@libp2p/yamux`. */
 const establishedState = 3;
 
 /**
@@ -67,9 +67,9 @@ export function muxerWithPingTimeout(
   intervalMs: number = pingIntervalMs,
 ): () => StreamMuxerFactory {
   // Turn off yamux's own keep-alive, which sends pings but does nothing when they go unanswered.
-  const create = yamux({ enableKeepAlive: false });
+  const createYamux = yamux({ enableKeepAlive: false });
   return () => {
-    const factory = create();
+    const factory = createYamux();
     return {
       protocol: factory.protocol,
       createStreamMuxer(connection) {

@@ -32,9 +32,9 @@ export function alarmSummary(
 ): string {
   const { title = 'The agent reports an alarm', runbook = 'docs/reference/diagnostics.md' } =
     adviceFor('alarm', code) ?? {};
-  const more = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
+  const moreAlarmsText = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
   const risk = riskOf('alarm', { code });
-  const suffix = `${more}.${risk === undefined ? '' : ` Risk: ${risk}`} See ${runbook}`;
+  const suffix = `${moreAlarmsText}.${risk === undefined ? '' : ` Risk: ${risk}`} See ${runbook}`;
   const headline = `${title}: ${printable(first?.message ?? '')}`;
   return headline.slice(0, maxLength - suffix.length) + suffix;
 }

@@ -43,19 +43,19 @@ export function outageSteps(
   options: DisplayOptions,
 ): readonly RecoveryStatus[] {
   const { recovery: plan = [] } = roster.status;
-  const removal = removalStep(roster, removals, options);
-  if (removal === undefined) return plan;
-  const start = startHostsStep(roster);
+  const removalAdvice = removalStep(roster, removals, options);
+  if (removalAdvice === undefined) return plan;
+  const startAdvice = startHostsStep(roster);
   // A host that misses several others is likely to be the one that is cut off, so it needs the plan's checks.
-  const needsChecks = removal.action === 'force-forget' && removal.members.length > 1;
-  if (needsChecks && plan.length === 0) return [start];
+  const needsChecks = removalAdvice.action === 'force-forget' && removalAdvice.members.length > 1;
+  if (needsChecks && plan.length === 0) return [startAdvice];
   // The plan can remove more than the hosts that do not answer, such as a forgotten one that still owns addresses.
-  const isCovered = plan.every(({ members }) =>
-    members.every((id) => removal.members.includes(id)),
+  const removalCoversPlan = plan.every(({ members }) =>
+    members.every((id) => removalAdvice.members.includes(id)),
   );
-  if (plan.length === 0 || (isCovered && !options.isVerbose && !needsChecks))
-    return [start, removal];
-  return plan.some(({ commands }) => commands.length > 0) ? plan : [...plan, removal];
+  if (plan.length === 0 || (removalCoversPlan && !options.isVerbose && !needsChecks))
+    return [startAdvice, removalAdvice];
+  return plan.some(({ commands }) => commands.length > 0) ? plan : [...plan, removalAdvice];
 }
 
 /** The former member of a restored host is missing too, although its successor answers at its address. */
@@ -111,12 +111,12 @@ function removalStep(
 ): RecoveryStatus | undefined {
   const ids = roster.unreachable.map(({ member }) => member);
   const plainForgets = removals.filter(({ action }) => action === 'forget');
-  const advised = plainForgets.length > 0 ? plainForgets : removals;
-  const [first] = advised;
+  const advisedRemovals = plainForgets.length > 0 ? plainForgets : removals;
+  const [first] = advisedRemovals;
   if (first === undefined) return undefined;
-  const members = advised.flatMap((step) => step.members);
+  const members = advisedRemovals.flatMap((step) => step.members);
   if (members.toSorted().join() !== ids.toSorted().join()) return undefined;
-  const commands = advised.map((step) => commandOf(step, isKeyStored));
+  const commands = advisedRemovals.map((step) => commandOf(step, isKeyStored));
   const isSingleHost = ids.length === 1;
   const subject = isSingleHost ? unreachableHostsText(roster) : 'a host';
   const risk = `If ${subject} still runs, two containers can get the same address.`;
@@ -130,15 +130,15 @@ function removalStep(
       commands,
     };
   }
-  const condition = isSingleHost
+  const conditionText = isSingleHost
     ? `Only if ${subject} is permanently off, forget it.`
     : `Only if all of ${formatList(first.names, maxAdvisedHosts)} are permanently off, forget them together.`;
-  const key = isKeyStored ? '' : keyFileHint;
+  const keyHint = isKeyStored ? '' : keyFileHint;
   const keyLostAdvice = isSingleHost && !isKeyStored ? ` ${keyLostText(locate)}` : '';
   return {
     action: 'force-forget',
     members: ids,
-    summary: `${condition}${key}${keyLostAdvice}`,
+    summary: `${conditionText}${keyHint}${keyLostAdvice}`,
     risk: `This cannot be undone. ${risk} Check on that machine, because this host may be the one that is cut off.`,
     commands,
   };

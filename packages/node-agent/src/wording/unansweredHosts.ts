@@ -43,8 +43,8 @@ export function withKnownHosts(
 ): readonly WaitingEntry[] {
   const targets = new Set(entries.filter(isUnansweredDial).map(targetOf));
   const hosts = [...targets].flatMap((member) => {
-    const known = members.get(member);
-    return known === undefined ? [] : { ...known, member };
+    const knownHost = members.get(member);
+    return knownHost === undefined ? [] : { ...knownHost, member };
   });
   return rewordUnansweredDials(entries, hosts);
 }

@@ -179,15 +179,15 @@ export function dropClaims(
   former: DurableBinding | undefined,
 ): FileError {
   const attachment = attachmentOf(id);
-  const currentValue = current && locateBinding(current).address.value;
+  const currentAddressValue = current && locateBinding(current).address.value;
   let error: FileError;
   for (const { claim, held } of listAttachment(files, place, attachment)?.claims ?? []) {
-    if (held === undefined || held.address.value !== currentValue)
+    if (held === undefined || held.address.value !== currentAddressValue)
       error ??= undoClaim(files, place, attachment, claim);
   }
   const location = former && locateBinding(former);
   const holder =
-    location && location.address.value !== currentValue && holderAt(files, place, location);
+    location && location.address.value !== currentAddressValue && holderAt(files, place, location);
   if (holder && ownerText(holder.attachment) === ownerText(attachment))
     error ??= undoClaim(files, place, attachment, holder.claim, {
       record: { ...location, candidates: [location.address] },

@@ -100,8 +100,8 @@ function tryAttachOnce(
     previousName === stickyName
       ? stickyFields.nameKey
       : previousName && nameKey(attachment, previousName);
-  const identity = identifyNamespace(files, context.netns);
-  const netnsFields = identity === undefined ? {} : { sight: identity };
+  const netnsIdentity = identifyNamespace(files, context.netns);
+  const netnsFields = netnsIdentity === undefined ? {} : { sight: netnsIdentity };
   return claimAllAddresses(
     { ...context, ...stickyFields, ...netnsFields, previousKey, addId, newClaim },
     requests,
@@ -140,14 +140,14 @@ function claimAllAddresses(
     chosen.push(outcome.value);
     held.push(outcome.value.held);
   }
-  const missing = refuseIfMissing(required.value, held);
-  if (missing !== undefined) return rollBack(context, held, missing);
+  const missingAddressRefusal = refuseIfMissing(required.value, held);
+  if (missingAddressRefusal !== undefined) return rollBack(context, held, missingAddressRefusal);
   // Fail if a block has lost its marker, because another container's claim of the address may have been deleted too.
-  const unmarked = held.find(
+  const addressInUnmarkedBlock = held.find(
     ({ pool, block }) => !isMarked(context.files, context.place, pool, block),
   );
-  if (unmarked !== undefined) {
-    return rollBack(context, held, refuse('tidied', unmarkedText(unmarked.block)));
+  if (addressInUnmarkedBlock !== undefined) {
+    return rollBack(context, held, refuse('tidied', unmarkedText(addressInUnmarkedBlock.block)));
   }
   recordNames(context, requests, chosen);
   const key = chosen.some(({ isNameInUse }) => isNameInUse) ? undefined : context.nameKey;

@@ -69,17 +69,17 @@ function chooseInAnyBlock(
     const isNameInUse = nameUsesOtherAddress(context, chain, requested);
     return toChosenAddress(claimRequested(context, { ...request, requested }), isNameInUse);
   }
-  const sticky = claimStickyAddress(context, chain);
-  if (typeof sticky === 'object') return toChosenAddress(sticky, false);
+  const stickyOutcome = claimStickyAddress(context, chain);
+  if (typeof stickyOutcome === 'object') return toChosenAddress(stickyOutcome, false);
   if (chain.length === 1)
-    return toChosenAddress(claimAnyAddress(context, first), sticky === 'second');
+    return toChosenAddress(claimAnyAddress(context, first), stickyOutcome === 'second');
   // Try the free addresses of all pools before any that is kept for another name. A single pool needs no extra round,
   // because `claimAnyAddress` already prefers free addresses.
-  const freeOnly = chain.map((each) => ({ ...each, isFreeOnly: true }));
-  const enabled = chain.filter(({ pool }) => pool.isDisabled !== true);
+  const freeOnlyRequests = chain.map((each) => ({ ...each, isFreeOnly: true }));
+  const enabledPoolRequests = chain.filter(({ pool }) => pool.isDisabled !== true);
   return toChosenAddress(
-    claimInFirstFreePool(context, [...freeOnly, ...enabled]),
-    sticky === 'second',
+    claimInFirstFreePool(context, [...freeOnlyRequests, ...enabledPoolRequests]),
+    stickyOutcome === 'second',
   );
 }
 

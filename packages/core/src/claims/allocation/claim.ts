@@ -83,8 +83,8 @@ function prepareClaim(
   record: ClaimRecord,
 ): ClaimOutcome | undefined {
   const { files, place, attachment } = context;
-  const failed = writeRecord(context, claim, record);
-  if (failed !== undefined) return { kind: 'failed', error: failed, action: 'write a claim' };
+  const writeError = writeRecord(context, claim, record);
+  if (writeError !== undefined) return { kind: 'failed', error: writeError, action: 'write a claim' };
   const path = preparedClaimPath(place, attachment, claim);
   const error = files.mkdir(path) ?? files.symlink(ownerText(attachment), `${path}/${claim}`);
   if (error === undefined) return undefined;

@@ -90,26 +90,26 @@ export function claimAnyAddress(
     const previous = names === undefined ? claimPreviousAddress(context, request) : undefined;
     if (previous === 'waited') continue;
     if (previous !== undefined) return previous;
-    const found = claimFreeOrListReusable(context, request, names);
-    if ('ok' in found) return found;
+    const outcomeOrReusable = claimFreeOrListReusable(context, request, names);
+    if ('ok' in outcomeOrReusable) return outcomeOrReusable;
     const refusal = restrictedPoolRefusal(pool, false);
     if (refusal !== undefined) return refusal;
-    const inCooldown = found.filter(({ isSticky }) => !isSticky);
+    const inCooldown = outcomeOrReusable.filter(({ isSticky }) => !isSticky);
     // Do not count kept addresses if they follow names between nodes. The agent then decides when to reuse one, and
     // picks the oldest in the cluster.
-    const stickyCount = names === undefined ? found.length - inCooldown.length : 0;
+    const stickyCount = names === undefined ? outcomeOrReusable.length - inCooldown.length : 0;
     const preferenceField = inCooldown[0]?.isPrevious && { isPreference: true };
-    const cooldowns = {
+    const cooldownShortage = {
       resting: inCooldown.length,
       leftMs: inCooldown[0]?.leftMs ?? 0,
       ...preferenceField,
     };
-    const shortage = stickyCount > 0 ? { ...cooldowns, kept: stickyCount } : cooldowns;
+    const shortage = stickyCount > 0 ? { ...cooldownShortage, kept: stickyCount } : cooldownShortage;
     if (context.waitForSpace(request, shortage)) continue;
     const mayTakeSticky =
       !request.isFreeOnly && (names === undefined || context.takesFollowed !== false);
-    const lastResort = inCooldown.length > 0 || !mayTakeSticky ? inCooldown : found;
-    const allowed = lastResort.filter(
+    const reuseCandidates = inCooldown.length > 0 || !mayTakeSticky ? inCooldown : outcomeOrReusable;
+    const allowed = reuseCandidates.filter(
       ({ leftMs }) => leftMs === 0 || context.takesResting !== false,
     );
     if (allowed.length > 0 && !context.isPausing?.()) {
@@ -137,18 +137,18 @@ function claimFreeOrListReusable(
   names: NameLookup | undefined,
 ): Result<HeldAddress, AttachRefusal> | readonly ReuseCandidate[] {
   const { files, place } = context;
-  const reuse = createReuseChecker(context, pool, names);
+  const reuseChecker = createReuseChecker(context, pool, names);
   const batches = searchCandidateBatches({ files, place, pool, excluded });
   for (let next = batches.next(); ; next = batches.next()) {
     if (next.done === true) {
       const error = next.value;
-      return error === undefined ? reuse.all() : refuseIo(error, `read pool ${pool.name}`);
+      return error === undefined ? reuseChecker.all() : refuseIo(error, `read pool ${pool.name}`);
     }
     const { block, candidates } = next.value;
-    const from = candidates.findIndex((address) => !reuse.check(address));
+    const from = candidates.findIndex((address) => !reuseChecker.check(address));
     if (from < 0) continue;
     const untried = candidates.slice(from);
-    const outcome = claimFirstFreeCandidate(context, pool.name, block, untried, reuse.check);
+    const outcome = claimFirstFreeCandidate(context, pool.name, block, untried, reuseChecker.check);
     if (outcome.kind === 'held') {
       writeCursor(files, place, pool.name, outcome.held.address);
       return ok(outcome.held);
@@ -189,7 +189,7 @@ function createReuseChecker(
     seen.set(address.value, known);
     return known.leftMs > 0 || known.isPrevious;
   };
-  const all = (): readonly ReuseCandidate[] => {
+  const listCandidates = (): readonly ReuseCandidate[] => {
     const found = [...seen.values()].sort((a, b) => a.leftMs - b.leftMs);
     const previous = found.filter(({ isPrevious }) => isPrevious);
     return [
@@ -198,7 +198,7 @@ function createReuseChecker(
       ...found.filter(({ isSticky }) => isSticky),
     ];
   };
-  return { check, all };
+  return { check, all: listCandidates };
 }
 
 /** Claims the first of these addresses that is still unallocated. Returns undefined if none is. */

@@ -49,12 +49,12 @@ export function countFreeByBlock(
   const pool = readPool(files, place, name);
   const blocks = blockUsage(files, place, name, onlyBlock);
   if (pool === undefined || typeof blocks === 'string') return [];
-  const area = { files, place, pool, excluded };
-  const cooldowns = cooldownsOf(area, blocks, wallMs);
+  const searchArea = { files, place, pool, excluded };
+  const cooldowns = cooldownsOf(searchArea, blocks, wallMs);
   return blocks.map((each) => ({
     prefix: formatPrefix(each.block),
     used: each.used,
-    free: countFree(area, each),
+    free: countFree(searchArea, each),
     cooldownMs: cooldowns.get(each.block.value) ?? 0,
   }));
 }
@@ -103,9 +103,9 @@ function cooldownsOf(
     const address = parseAddressName(name);
     if (address === undefined) continue;
     const { value } = blockOf(pool, address);
-    const known = maxCooldownByBlock.get(value);
-    if (known !== undefined)
-      maxCooldownByBlock.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
+    const maxSoFarMs = maxCooldownByBlock.get(value);
+    if (maxSoFarMs !== undefined)
+      maxCooldownByBlock.set(value, Math.max(maxSoFarMs, restLeft(files, place, pool, address, wallMs)));
   }
   return maxCooldownByBlock;
 }

@@ -47,10 +47,10 @@ export function* searchCandidateBatches(
   let cursor = readCursor(files, place, pool);
   for (let tries = 0; cursor && tries < maxFastPathTries; tries++) {
     const block = blockOf(pool, cursor);
-    const taken = usedCountUnlessFull(area, block);
+    const usedCount = usedCountUnlessFull(area, block);
     // Try addresses without listing the block only if the link count shows that the block has room. Otherwise too many
     // tries would fail.
-    if (typeof taken === 'number') yield fastPathBatch(area, block, cursor);
+    if (typeof usedCount === 'number') yield fastPathBatch(area, block, cursor);
     // Read the cursor again: in a burst, other ADDs advance it while this one waits for the CPU.
     const latest = readCursor(files, place, pool);
     if (!latest || latest.value === cursor.value) break;
@@ -85,10 +85,10 @@ function fastPathBatch(
   block: Prefix,
   cursor?: Address,
 ): CandidateBatch {
-  const first: Address[] = [];
+  const firstCandidates: Address[] = [];
   for (const address of candidates(pool, block, excluded, cursor))
-    if (first.push(address) === fastPathCandidates) break;
-  return { block, candidates: first };
+    if (firstCandidates.push(address) === fastPathCandidates) break;
+  return { block, candidates: firstCandidates };
 }
 
 /**

@@ -159,22 +159,22 @@ function findStickyInPool(context: PoolClaimContext, request: PoolWish): StickyA
   const { pool } = request;
   if (key === undefined || !pool.stickyMs) return undefined;
   const names = readStickyNames(files, place, pool);
-  const line = readLocalBinding(context, pool, key, names) ?? names?.findByKey(key);
-  if (!line || !contains(pool.prefix, line.address)) return undefined;
-  const { address } = line;
+  const stickyBinding = readLocalBinding(context, pool, key, names) ?? names?.findByKey(key);
+  if (!stickyBinding || !contains(pool.prefix, stickyBinding.address)) return undefined;
+  const { address } = stickyBinding;
   const block = blockOf(pool, address);
   const isOpen = blockState(files, place, pool.name, block) === 'open';
-  const sticky = { request, line, isClusterWide: names !== undefined, isOpen };
+  const sticky = { request, line: stickyBinding, isClusterWide: names !== undefined, isOpen };
   const holder = holderAt(files, place, { pool: pool.name, block, address });
   if (!holder) {
-    if (bindingLeftMs(line, pool, context.wallMs()) === 0) return undefined;
-    return { ...sticky, usedOn: line.state === 'used' ? 'elsewhere' : undefined };
+    if (bindingLeftMs(stickyBinding, pool, context.wallMs()) === 0) return undefined;
+    return { ...sticky, usedOn: stickyBinding.state === 'used' ? 'elsewhere' : undefined };
   }
   // Check that the address still belongs to this name. Another container may have got it since the agent wrote its list
   // of sticky names.
   const isAnswered = readAnsweredMarker(files, place, holder.attachment) !== undefined;
   if (isAnswered && readStickyKey(files, place, pool.name, address) !== key) return undefined;
-  return { ...sticky, line: { ...line, untilMs: 0 }, usedOn: 'here' };
+  return { ...sticky, line: { ...stickyBinding, untilMs: 0 }, usedOn: 'here' };
 }
 
 /**
@@ -239,11 +239,11 @@ function refuseSticky(
     default: {
       const owner = findOwnerLine(files, place, pool.name, line.address);
       const isRefused = owner?.obstacle === 'refused' || owner?.obstacle === 'requester';
-      const next = isRefused
+      const nextStepAdvice = isRefused
         ? obstacleText(pool, line.address, owner)
         : 'try again, and check `hedgerow status` on both hosts; an offline block never moves';
       const why = `it did not arrive from host ${node} in time`;
-      return refusal('not-here', why, `${next}; to start with another address, run ${dropCommand}`);
+      return refusal('not-here', why, `${nextStepAdvice}; to start with another address, run ${dropCommand}`);
     }
   }
 }

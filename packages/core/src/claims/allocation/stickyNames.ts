@@ -61,9 +61,9 @@ export function* bindRunningContainers(
     if (entry.pool !== pool.name || readStickyKey(files, place, pool.name, entry.address) !== '')
       continue;
     const owner = ownerOf(files, place, entry);
-    const answered = owner && readAnsweredMarker(files, place, owner);
-    if (owner === undefined || answered === undefined) continue;
-    const key = answered.key ?? stickyKeyFromPodName(owner, podOf(files, place, owner));
+    const answeredMarker = owner && readAnsweredMarker(files, place, owner);
+    if (owner === undefined || answeredMarker === undefined) continue;
+    const key = answeredMarker.key ?? stickyKeyFromPodName(owner, podOf(files, place, owner));
     if (key !== '' && readStickyAddress(files, place, pool, key) === undefined)
       bindSticky(files, place, pool.name, entry.address, key);
   }

@@ -49,10 +49,10 @@ export function undoClaim(
   if (!unplaced) {
     const read = files.readlink(path);
     if (typeof read === 'string' && !isAbsent(read)) return read;
-    const known = typeof read === 'string' ? record : (parseRecord(read.target) ?? record);
-    const failed =
-      known && freeCandidates(files, place, claim, known, rest ? attachment : undefined);
-    if (failed !== undefined) return failed;
+    const knownRecord = typeof read === 'string' ? record : (parseRecord(read.target) ?? record);
+    const releaseError =
+      knownRecord && freeCandidates(files, place, claim, knownRecord, rest ? attachment : undefined);
+    if (releaseError !== undefined) return releaseError;
   }
   const unlinkError = files.unlink(path);
   return isAbsent(unlinkError) ? undefined : unlinkError;
@@ -67,8 +67,8 @@ function removePreparedDir(files: Files, path: string, claim: string): FileError
     const error = files.rmdir(path);
     if (error === undefined || isAbsent(error)) return undefined;
     if (!isNotEmptyError(error) || round === 2) return error;
-    const unlinked = files.unlink(`${path}/${claim}`);
-    if (unlinked !== undefined && !isAbsent(unlinked)) return unlinked;
+    const claimUnlinkError = files.unlink(`${path}/${claim}`);
+    if (claimUnlinkError !== undefined && !isAbsent(claimUnlinkError)) return claimUnlinkError;
   }
 }
 

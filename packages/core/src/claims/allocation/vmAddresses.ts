@@ -57,7 +57,7 @@ export function requiredAddresses(
       (chain) =>
         chain.find((request) => request.requested)?.requested ?? stickyAddressOf(context, chain),
     );
-  const known = plannedAddresses.filter((address) => address !== undefined);
+  const knownAddresses = plannedAddresses.filter((address) => address !== undefined);
   const pools = [...chains.flat().map(({ pool }) => pool), ...guest.skipped];
   const inherited = inheritedAddresses(
     context,
@@ -65,12 +65,12 @@ export function requiredAddresses(
     pools,
   );
   const unavailableAddress = inherited.find(
-    (used) => !isSameInterface(context, used) || !includesAddress(known, prefixOf(used.prefix)),
+    (used) => !isSameInterface(context, used) || !includesAddress(knownAddresses, prefixOf(used.prefix)),
   );
   if (unavailableAddress !== undefined)
     return refuseVmAddressTakeover(context, unavailableAddress, pools);
   if (guest.doubt === undefined) return ok(inherited.map(({ prefix }) => prefixOf(prefix)));
-  if (known.length === plannedAddresses.length) return ok(known);
+  if (knownAddresses.length === plannedAddresses.length) return ok(knownAddresses);
   const { why, advice } =
     unknownVmLocationMessages[guest.doubt] ?? unknownVmLocationMessages['no-agent'];
   return refuseVm(`cannot tell whether this VM already runs on another host: ${why}`, advice);

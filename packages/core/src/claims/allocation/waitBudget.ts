@@ -89,20 +89,20 @@ export class WaitBudget<T extends WakeupTicket> {
   ): SearchPause<T> | undefined {
     const key = shortage.isPreference ? `${keyOf(request)} preference` : keyOf(request);
     const hasNextChoice = request.isFreeOnly || shortage.isPreference;
-    const step = this.#steps.get(key) ?? {
+    const poolWait = this.#steps.get(key) ?? {
       atMs: this.#nowMs(),
       wallMs: this.#host.wallMs(),
       wakesBefore: this.#wakeCount,
     };
-    this.#steps.set(key, step);
-    if (request.requested === undefined && this.#wakeCount > step.wakesBefore) {
-      const found = step.shortage ?? readShortage(this.#host, place, request, step.wallMs);
+    this.#steps.set(key, poolWait);
+    if (request.requested === undefined && this.#wakeCount > poolWait.wakesBefore) {
+      const reportedShortage = poolWait.shortage ?? readShortage(this.#host, place, request, poolWait.wallMs);
       // Stop waiting if the shortage will last. An ADD with another choice, such as a fallback pool, stops at any
       // shortage, even one that a cooldown or an unreachable node causes.
-      if (hasNextChoice || isPermanentShortage(found)) step.shortage = found;
-      if (step.shortage !== undefined) return undefined;
+      if (hasNextChoice || isPermanentShortage(reportedShortage)) poolWait.shortage = reportedShortage;
+      if (poolWait.shortage !== undefined) return undefined;
     }
-    const fromMs = hasNextChoice ? step.atMs : this.#startedAtMs;
+    const fromMs = hasNextChoice ? poolWait.atMs : this.#startedAtMs;
     // Leave half of the remaining time to the later choices.
     const waitBudgetMs = hasNextChoice
       ? (this.#startedAtMs + this.waitMs - fromMs) / 2
@@ -112,7 +112,7 @@ export class WaitBudget<T extends WakeupTicket> {
       : this.#limitMs(agent, request, shortage);
     const limitMs = Math.min(waitBudgetMs, maxMs);
     const isExpired = Math.max(0, this.#lastWakeMs - fromMs) >= limitMs;
-    const pending = this.requester.request(place, request, isExpired ? undefined : step.wallMs);
+    const pending = this.requester.request(place, request, isExpired ? undefined : poolWait.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
     return isExpired ? undefined : { ...pending, leftMs };
   }

@@ -41,8 +41,8 @@ export function whyNoSpace(
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
   if (!isRunning(host, file)) reasons.push(whyAgentSilent(host, place.root));
-  const hint = file?.pools[pool]?.reason;
-  if (hint !== undefined) reasons.push(hint);
+  const poolReason = file?.pools[pool]?.reason;
+  if (poolReason !== undefined) reasons.push(poolReason);
   if (reasons.length === 0) reasons.push(...(file?.reasons ?? []));
   return reasons.join('; ') || 'the agent was asked for another block; try again';
 }
@@ -85,12 +85,12 @@ export function noSpaceNotes(
   name: string,
   shortage?: string,
 ): string {
-  const isLast = ({ pool }: PoolWish): boolean => pool.name === name;
-  const chain = chains.find((each) => each.some(isLast)) ?? [];
+  const isFailedPool = ({ pool }: PoolWish): boolean => pool.name === name;
+  const chain = chains.find((each) => each.some(isFailedPool)) ?? [];
   if (chain.some(({ requested }) => requested !== undefined)) return '';
-  const earlier = chain.slice(0, chain.findIndex(isLast)).map(({ pool }) => pool.name);
+  const earlierPoolNames = chain.slice(0, chain.findIndex(isFailedPool)).map(({ pool }) => pool.name);
   const triedPoolsText =
-    earlier.length === 0 ? '' : `, and no address was available in pool ${earlier.join(' or ')}`;
+    earlierPoolNames.length === 0 ? '' : `, and no address was available in pool ${earlierPoolNames.join(' or ')}`;
   const mayAwaitStickyRelease = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
   return mayAwaitStickyRelease
     ? `${triedPoolsText} (a sticky address that another host has just released takes about 2 s to become available)`

@@ -28,16 +28,16 @@ const maxNamedPools = 8;
 /** Names the node's zone and the zones of these pools, none of which serves it. */
 export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outsideZone'>[]): string {
   const zone = pools[0]?.outsideZone?.node;
-  const named = pools
+  const poolZoneTexts = pools
     .slice(0, maxNamedPools)
     .map(
       ({ name, outsideZone }) => `pool ${name} serves only zone ${outsideZone?.pool.join(' and ')}`,
     );
-  const more =
+  const omittedPoolsText =
     pools.length > maxNamedPools
       ? `, and ${pools.length - maxNamedPools} more serve other zones`
       : '';
-  return `this host ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${named.join(', ')}${more}`;
+  return `this host ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${poolZoneTexts.join(', ')}${omittedPoolsText}`;
 }
 
 /**

@@ -108,14 +108,14 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (!isIntegerBetween(restMs, 0, maxCooldownMs)) return refuseField('restMs');
   if (stickyMs !== undefined && !isIntegerBetween(stickyMs, 0, maxStickyMs))
     return refuseField('stickyMs');
-  const sticky = stickyMs === undefined ? {} : { stickyMs };
+  const stickyMsField = stickyMs === undefined ? {} : { stickyMs };
   const { grownFrom } = object.value;
   const grownFromField = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
-  const layout = { name, prefix: parsed.value, blockLength, subnet } as const;
+  const baseFields = { name, prefix: parsed.value, blockLength, subnet } as const;
   const pool: OpenPool = {
-    ...layout,
+    ...baseFields,
     restMs,
-    ...sticky,
+    ...stickyMsField,
     ...grownFromField,
     ...readZones(object.value),
   };
@@ -124,10 +124,10 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (router === undefined) return refuseField('gateway');
   const excluded = readExclude(exclude, object.value);
   if (excluded === undefined) return refuseField('exclude');
-  const limits = object.value.withheld === undefined ? {} : readPoolRestrictions(object.value);
-  return limits === undefined
+  const restrictions = object.value.withheld === undefined ? {} : readPoolRestrictions(object.value);
+  return restrictions === undefined
     ? refuseField('range')
-    : ok({ ...pool, ...router, ...excluded, ...limits });
+    : ok({ ...pool, ...router, ...excluded, ...restrictions });
 }
 
 /**

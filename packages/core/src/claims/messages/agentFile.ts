@@ -213,13 +213,13 @@ function poolsOf(value: unknown): AgentFile['pools'] {
   const pools: Record<string, AgentFilePool> = {};
   if (typeof value !== 'object' || value === null) return pools;
   for (const [name, pool] of Object.entries(value)) {
-    const note = pool as Partial<Record<keyof AgentFilePool, unknown>> | null;
-    const reason = stringOrEmpty(note?.reason);
+    const rawPool = pool as Partial<Record<keyof AgentFilePool, unknown>> | null;
+    const reason = stringOrEmpty(rawPool?.reason);
     const flags = {
-      ...(note?.isBlocked === true ? { isBlocked: true } : {}),
-      ...(note?.isOnDemand === true ? { isOnDemand: true } : {}),
-      ...(note?.isDurableOnly === true ? { isDurableOnly: true } : {}),
-      ...shortageOf(note?.shortage),
+      ...(rawPool?.isBlocked === true ? { isBlocked: true } : {}),
+      ...(rawPool?.isOnDemand === true ? { isOnDemand: true } : {}),
+      ...(rawPool?.isDurableOnly === true ? { isDurableOnly: true } : {}),
+      ...shortageOf(rawPool?.shortage),
     };
     pools[name] = reason === '' ? flags : { reason, ...flags };
   }
@@ -260,10 +260,10 @@ export function shorten(text: string, max: number): string {
   // Even the first sentence is too long, as when it lists the answers of many donors, so truncate that list.
   const firstSentenceEnd = text.indexOf('. ');
   const rest = firstSentenceEnd < 0 ? '' : text.slice(firstSentenceEnd + 2);
-  const next = rest.includes('`') && rest.length <= max / 2 ? rest : statusAdvice;
-  const maxListLength = max - next.length - 4;
+  const closingAdvice = rest.includes('`') && rest.length <= max / 2 ? rest : statusAdvice;
+  const maxListLength = max - closingAdvice.length - 4;
   const lastClauseEnd = text.lastIndexOf('; ', maxListLength - 2);
   const list =
     lastClauseEnd > 0 ? `${text.slice(0, lastClauseEnd)}; ` : text.slice(0, maxListLength);
-  return `${list}... ${next}`;
+  return `${list}... ${closingAdvice}`;
 }

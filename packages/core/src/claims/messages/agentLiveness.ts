@@ -64,13 +64,13 @@ export function usableBlocksOf(
   clock: Clock,
   agent: AgentFile | undefined,
 ): Result<readonly Prefix[] | undefined, HostRefusal> {
-  const confirmed = checkHeard(clock, agent);
-  if (confirmed.ok || confirmed.error.code !== 'silent') return confirmed;
+  const livenessCheck = checkHeard(clock, agent);
+  if (livenessCheck.ok || livenessCheck.error.code !== 'silent') return livenessCheck;
   const pinned = (agent?.pinned ?? []).flatMap((text) => {
     const prefix = parsePrefix(text);
     return prefix.ok ? [prefix.value] : [];
   });
-  return pinned.length > 0 ? ok(pinned) : confirmed;
+  return pinned.length > 0 ? ok(pinned) : livenessCheck;
 }
 
 /** The refusal for a machine on which no agent has been ready since it booted. */

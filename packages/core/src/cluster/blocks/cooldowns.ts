@@ -30,20 +30,20 @@ export function beginCooldown(turn: Turn, { pool, prefix }: Piece, leftMs: numbe
 
 /** Tells the recipient of a grant of the cooldowns in it. Call it before sending the grant. */
 export function sendGrantCooldowns(turn: Turn, to: MemberId, granted: Piece): void {
-  const inGrant = listCooldowns(turn.state).filter(
+  const cooldownsInGrant = listCooldowns(turn.state).filter(
     ({ pool, prefix }) =>
       pool === granted.pool && overlaps(prefixOf(prefix), prefixOf(granted.prefix)),
   );
-  sendCooldowns(turn, to, inGrant);
+  sendCooldowns(turn, to, cooldownsInGrant);
 }
 
 /** Tells a peer that has sent `hello` of the cooldowns in its own space, because its agent may have restarted. */
 export function resendCooldowns(turn: Turn, to: MemberId): void {
   const { view } = turn.env.replica;
-  const owned = listCooldowns(turn.state).filter(
+  const recipientCooldowns = listCooldowns(turn.state).filter(
     ({ pool, prefix }) => view.lookup(pool, prefix)?.owner === to,
   );
-  sendCooldowns(turn, to, owned);
+  sendCooldowns(turn, to, recipientCooldowns);
 }
 
 /**
@@ -55,21 +55,21 @@ export function onCooldowns(
   { blocks }: Extract<Message, { type: 'cooldowns' }>,
 ): void {
   const { holdings } = estateOf(state);
-  const valid = blocks.flatMap(({ pool, prefix, leftMs }) => {
+  const validCooldowns = blocks.flatMap(({ pool, prefix, leftMs }) => {
     const { blockLength, restMs = defaultRestMs } = state.pools.get(pool) ?? {};
     if (prefixOf(prefix).length !== blockLength) return [];
     const isOwn = overlapping(holdings, pool, prefixOf(prefix)).length > 0;
     const untilMs = Math.min(env.nowMs + leftMs, (isOwn ? state.startedAtMs : env.nowMs) + restMs);
     return untilMs > env.nowMs ? [{ pool, prefix, untilMs }] : [];
   });
-  addCooldowns(state, valid);
+  addCooldowns(state, validCooldowns);
 }
 
 /** Drops the cooldowns that have ended. */
 export function expireCooldowns({ state, env }: Turn): void {
   if (cooldownsWakeMs(state) > env.nowMs) return;
-  const running = [...(state.cooldowns ?? [])].filter(([, { untilMs }]) => untilMs > env.nowMs);
-  sliceOf(state, 'blocks').cooldowns = new Map(running);
+  const unexpiredCooldowns = [...(state.cooldowns ?? [])].filter(([, { untilMs }]) => untilMs > env.nowMs);
+  sliceOf(state, 'blocks').cooldowns = new Map(unexpiredCooldowns);
 }
 
 /** When the next cooldown ends, in one pool or in all. */

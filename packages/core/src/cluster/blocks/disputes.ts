@@ -70,12 +70,12 @@ export function isContradictedByView(
 export function closeContradictedBlocks(turn: Turn): void {
   const { state, env } = turn;
   if (env.replica.checkpoint === undefined || !state.booted) return;
-  const contradicted = estateOf(state).holdings.filter(
+  const contradictedHoldings = estateOf(state).holdings.filter(
     (each) => each.use === 'committed' && isContradictedByView(state, env.replica.view, each),
   );
   // Skip withdrawn blocks, which have no containers. The guardians may have decided such a block's release, and then a
   // reclaim, without this node knowing.
-  const blocks = contradicted.filter(
+  const blocks = contradictedHoldings.filter(
     ({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.phase !== 'withdrawn',
   );
   for (const { pool, prefix } of blocks) closeBlock(turn, 'doubt', pool, prefix);

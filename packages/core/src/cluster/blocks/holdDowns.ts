@@ -155,8 +155,8 @@ export function holdDownLeftMs(
 ): number | undefined {
   let earliestMs: number | undefined;
   const keys = timedHoldDownKeys(state, name, area);
-  const unextended = keys.filter((key) => !internalState(state).holdDownExtensions.has(key));
-  for (const key of unextended.length > 0 ? unextended : keys) {
+  const unextendedKeys = keys.filter((key) => !internalState(state).holdDownExtensions.has(key));
+  for (const key of unextendedKeys.length > 0 ? unextendedKeys : keys) {
     const untilMs = state.rests.get(key);
     if (untilMs !== undefined) earliestMs = Math.min(earliestMs ?? untilMs, untilMs);
   }

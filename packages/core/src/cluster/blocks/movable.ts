@@ -26,10 +26,10 @@ export function isStaticBlock(
 export function isMovableOfflineBlock(state: NodeState, block: Piece): boolean {
   if (isStaticBlock(state, block)) return true;
   if (!state.offline?.isFitted) return false;
-  const first = recordedOfflineBlocks(state).find(
+  const firstNonStaticBlock = recordedOfflineBlocks(state).find(
     (each) => each.pool === block.pool && !isStaticBlock(state, each),
   );
-  return first?.prefix !== block.prefix;
+  return firstNonStaticBlock?.prefix !== block.prefix;
 }
 
 /** The offline blocks on disk, without the movable ones that have left the run directory. */

@@ -95,15 +95,15 @@ export function openOfflineBlockEarly(turn: Turn, { pool: name, prefix }: Piece)
   if (pool === undefined) return;
   const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(name, prefix);
-  const usable = usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, name));
+  const usableAddressCount = usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, name));
   const existing = blocks.get(key);
   if (existing !== undefined) {
-    existing.usable = usable;
+    existing.usable = usableAddressCount;
     return;
   }
   const emptyUsage = { used: 0, isCounted: true, emptySinceMs: env.nowMs };
   const openingFields = { openedAtMs: env.nowMs, isAwaited: true, isPublishing: true };
-  blocks.set(key, { pool: name, prefix, phase: 'found', usable, ...emptyUsage, ...openingFields });
+  blocks.set(key, { pool: name, prefix, phase: 'found', usable: usableAddressCount, ...emptyUsage, ...openingFields });
   sendBlockEffect(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
 }
 

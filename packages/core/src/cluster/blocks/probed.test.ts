@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { formatPrefix } from '../../address/index.ts';
-import type { Earmarked } from '../../estate/types.ts';
+import type { EarmarkFields } from '../../estate/types.ts';
 import { checkRequestedBlock } from '../exchange/specificBlock.ts';
 import { holdingsToProbe, waitingForHoldDowns } from '../reducer/report.ts';
 import { grantedHolding, grantRecord } from '../reducer/testEntries.ts';
@@ -17,7 +17,7 @@ const minute = 60_000;
 const whole = '10.0.1.0/24';
 
 /** The heir of four blocks whose hold-down has expired. */
-function heir(prefix = whole, promised: Earmarked = {}): TestNode {
+function heir(prefix = whole, promised: EarmarkFields = {}): TestNode {
   const holdings = [
     { ...grantedHolding(grantRecord(prefix, 'b')), ...promised, use: 'resting' as const },
   ];

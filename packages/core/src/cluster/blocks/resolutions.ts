@@ -52,14 +52,14 @@ function yieldAndSignResolution(turn: Turn, body: RulingBody): void {
     hasAllRecords &&= prefixes !== undefined;
     return (prefixes ?? []).map((prefix) => ({ pool, prefix }));
   };
-  const held = holdings.flatMap((holding) => lostPieces(holding.pool, holding));
+  const lostHeldPieces = holdings.flatMap((holding) => lostPieces(holding.pool, holding));
   const lostGrants = outbox.flatMap(({ record: { body: grant } }) => {
     if (body.stands.includes(recordId(grant))) return [];
     return grant.predecessors.flatMap((record) =>
       lostPieces(grant.pool, { prefix: grant.prefix, record }),
     );
   });
-  if (held.length > 0) return yieldPieces(turn, held);
+  if (lostHeldPieces.length > 0) return yieldPieces(turn, lostHeldPieces);
   if (!hasAllRecords) return;
   // Wait for the grants that this node is still accepting too, because they may bring space that this node must yield.
   if (lostGrants.length > 0 || isChangePending(state, 'accept')) return;
@@ -77,11 +77,11 @@ function yieldAndSignResolution(turn: Turn, body: RulingBody): void {
 function yieldPieces(turn: Turn, pieces: readonly Piece[]): void {
   if (pieces.length === 0) return;
   for (const { pool, prefix } of pieces) {
-    const inUse = [...turn.state.blocks.values()].filter(
+    const overlappingBlocks = [...turn.state.blocks.values()].filter(
       (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),
     );
-    for (const block of inUse) closeBlock(turn, 'foreign', pool, block.prefix);
-    if (inUse.length > 0 || isYielding(turn.state, pool, prefix)) continue;
+    for (const block of overlappingBlocks) closeBlock(turn, 'foreign', pool, block.prefix);
+    if (overlappingBlocks.length > 0 || isYielding(turn.state, pool, prefix)) continue;
     const isOffline = recordedOfflineBlocks(turn.state).some(
       (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),
     );

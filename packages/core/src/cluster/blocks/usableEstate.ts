@@ -100,10 +100,10 @@ function blocksFilledBy(pool: Pool, fencedPrefixes: readonly Prefix[]): readonly
       parts: [...(partsByBlock.get(block.value)?.parts ?? []), part],
     });
   }
-  const filled = [...partsByBlock.values()].filter(
+  const fullyFencedBlocks = [...partsByBlock.values()].filter(
     ({ block, parts }) => usableCount(poolLayout, block, parts) === 0,
   );
-  return [...wholeBlocks, ...filled.map(({ block }) => block)];
+  return [...wholeBlocks, ...fullyFencedBlocks.map(({ block }) => block)];
 }
 
 type SpacePurpose =

@@ -59,9 +59,9 @@ export function censusProblem(turn: Turn, owners: readonly MemberId[]): string |
       return forgetRefusalText('quorum-reachable', { member: owner });
     }
   }
-  const absent = censusParticipants(turn, owners).filter((each) => !mayBeReachable(turn, each));
-  if (absent.length === 0) return undefined;
-  return forgetRefusalText('census-incomplete', { members: absent });
+  const unreachableMembers = censusParticipants(turn, owners).filter((each) => !mayBeReachable(turn, each));
+  if (unreachableMembers.length === 0) return undefined;
+  return forgetRefusalText('census-incomplete', { members: unreachableMembers });
 }
 
 /** True if this node would be the only remaining member, so that no other could confirm its register. */
@@ -169,10 +169,10 @@ export function hasValidOrders(
   orders: readonly GiveUpOrder[],
 ): boolean {
   const trust = { authorities: env.replica.admissions.authorities.ever, verify: env.verify };
-  const named = new Set(orders.map(({ member }) => member));
+  const membersInOrders = new Set(orders.map(({ member }) => member));
   return (
     orders.length > 0 &&
-    owners.every((owner) => named.has(owner)) &&
+    owners.every((owner) => membersInOrders.has(owner)) &&
     orders.every((each) => each.heir === heir && isGiveUpOrdered(state.network, trust, each))
   );
 }

@@ -24,9 +24,9 @@ export function findContradiction(
       const problem = findConflictBetweenAnswers(member, ownAnswer, other, answer);
       if (problem !== undefined) return { member, problem };
     }
-    const lost = findUnreportedPiece(view, member, answers);
-    if (lost === undefined) continue;
-    const description = `${member} has accepted ${lost.prefix} of pool ${lost.pool}, which is missing from its own state`;
+    const unreportedPiece = findUnreportedPiece(view, member, answers);
+    if (unreportedPiece === undefined) continue;
+    const description = `${member} has accepted ${unreportedPiece.prefix} of pool ${unreportedPiece.pool}, which is missing from its own state`;
     return { member, problem: `${description}; ${recoveryAdvice(member)}` };
   }
   return undefined;
@@ -41,12 +41,12 @@ function findUnreportedPiece(
   member: MemberId,
   answers: ReadonlyMap<MemberId, CensusAnswer>,
 ): Piece | undefined {
-  const listed = [...answers.values()]
+  const reportedPieces = [...answers.values()]
     .flatMap(({ held, leaving: outgoingGrants }) => [...held, ...outgoingGrants])
     .map(({ pool, prefix }) => ({ pool, range: prefixOf(prefix) }));
   return [...view.ownedBy(member)].find(({ pool, prefix, disputed }) => {
     const range = prefixOf(prefix);
-    return !disputed && !listed.some((each) => each.pool === pool && overlaps(each.range, range));
+    return !disputed && !reportedPieces.some((each) => each.pool === pool && overlaps(each.range, range));
   });
 }
 

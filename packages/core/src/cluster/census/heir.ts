@@ -62,27 +62,27 @@ export function onForceForget(
   turn: Turn,
   { orders, now, allDestroyed, releaseDurable }: ForceForgetInput,
 ): void {
-  const named = [...new Set(orders.map(({ member }) => member))].sort();
+  const membersToForget = [...new Set(orders.map(({ member }) => member))].sort();
   // An operator may repeat the command after it timed out. The running census then continues.
   const { taken } = turn.state.censuses;
-  if (taken?.named.join() === named.join() && taken.now === now) return;
+  if (taken?.named.join() === membersToForget.join() && taken.now === now) return;
   const problem =
-    forceForgetProblem(turn, named, orders) ?? durableLossProblem(turn, named, releaseDurable);
+    forceForgetProblem(turn, membersToForget, orders) ?? durableLossProblem(turn, membersToForget, releaseDurable);
   if (problem !== undefined) {
-    for (const each of named)
+    for (const each of membersToForget)
       emitForgotten(turn, each, 'refused', `${problem}; nothing was changed`);
     return;
   }
-  for (const member of named) recordForgetConfirmation(turn, member, now);
-  if (isLastMember(turn, named)) waiveConfirmation(turn);
+  for (const member of membersToForget) recordForgetConfirmation(turn, member, now);
+  if (isLastMember(turn, membersToForget)) waiveConfirmation(turn);
   // The census need not reclaim from a member that departed without a force-forget and has no space left. An operator
   // may still name such a member, because the census also restores the registers that lost their quorum with it.
   const { registers } = turn.env.replica;
-  const owners = named.filter(
+  const owners = membersToForget.filter(
     (each) =>
       !registers.isGone(each) || registers.isOverridden(each) || hasLeftoverSpace(turn, each),
   );
-  startCensus(turn, { named, owners, orders, now, allDestroyed });
+  startCensus(turn, { named: membersToForget, owners, orders, now, allDestroyed });
 }
 
 function durableLossProblem(
@@ -155,8 +155,8 @@ export function advanceCensus(turn: Turn): void {
   if (isLargeCluster(state) && env.nowMs < censusWakeMs(state)) return;
   const participants = censusParticipants(turn, census.owners);
   if (env.nowMs >= census.deadlineMs) {
-    const silent = participants.filter((member) => !census.answers.has(member));
-    const memberNames = silent.length > 0 ? silent.join(', ') : 'some hosts';
+    const silentMembers = participants.filter((member) => !census.answers.has(member));
+    const memberNames = silentMembers.length > 0 ? silentMembers.join(', ') : 'some hosts';
     return failCensus(turn, census, `no complete answer from ${memberNames}`);
   }
   if (env.nowMs >= census.nextAtMs) {
@@ -233,11 +233,11 @@ function restoreRegisters(turn: Turn, census: Census): void {
   const { state, env } = turn;
   const isRestored = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
-  const missing = census.stuck.filter((each) => !isRestored(each));
-  const overrides = missing.flatMap((each) => buildSoleGuardianOverride(turn, census, each) ?? []);
+  const unrestoredRegisters = census.stuck.filter((each) => !isRestored(each));
+  const overrides = unrestoredRegisters.flatMap((each) => buildSoleGuardianOverride(turn, census, each) ?? []);
   // Restart the poll if a member that reported a lost quorum has not consented to becoming its own only guardian. It
   // may have moved to other guardians meanwhile, and would lose the writes that they decided.
-  if (overrides.length < missing.length) return startRound(census, []);
+  if (overrides.length < unrestoredRegisters.length) return startRound(census, []);
   const conflict = findContradiction(env.replica.view, census.stuck, census.answers);
   sliceOf(state, 'census').censuses.contradicted = conflict?.member;
   if (conflict !== undefined) return failCensus(turn, census, conflict.problem);
@@ -245,7 +245,7 @@ function restoreRegisters(turn: Turn, census: Census): void {
     if (isPublishingProof(state, override.owner)) continue;
     publishProof(turn, override.owner, encodeOverride(override));
   }
-  if (missing.length === 0) startRound(census, []);
+  if (unrestoredRegisters.length === 0) startRound(census, []);
 }
 
 /**

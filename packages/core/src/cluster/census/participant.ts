@@ -126,9 +126,9 @@ function lostQuorumFields(
   stuck: CensusScope['stuck'],
 ): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
-  const own = signLostQuorumStatement(turn);
-  const isListed = stuck.some(({ member, epoch }) => member === own.member && epoch === own.epoch);
-  return isListed ? { own, consent: signConsent(state.network, env.signer, own) } : { own };
+  const ownStatement = signLostQuorumStatement(turn);
+  const isListed = stuck.some(({ member, epoch }) => member === ownStatement.member && epoch === ownStatement.epoch);
+  return isListed ? { own: ownStatement, consent: signConsent(state.network, env.signer, ownStatement) } : { own: ownStatement };
 }
 
 /**
@@ -147,8 +147,8 @@ function stopVotingForCensus(turn: Turn, poll: CensusPoll): boolean {
     if (record.abstains !== undefined || record.frozen !== undefined) continue;
     areAllStopped = false;
     if (!isDue || flight?.record.abstains !== undefined) continue;
-    const fencesAtMs = env.nowMs + state.tuning.persistRetryMs;
-    sliceOf(state, 'census').censuses.answered = { ...poll, fencesAtMs };
+    const retryAtMs = env.nowMs + state.tuning.persistRetryMs;
+    sliceOf(state, 'census').censuses.answered = { ...poll, fencesAtMs: retryAtMs };
     stepAcceptor(turn, key, { type: 'suspect', reason: stopVotingReason });
   }
   return areAllStopped;
@@ -161,8 +161,8 @@ function stopVotingForCensus(turn: Turn, poll: CensusPoll): boolean {
 function barMembers(turn: Turn, owners: readonly MemberId[]): boolean {
   const { state } = turn;
   const estate = estateOf(state);
-  const missing = owners.filter((owner) => !isShut(estate, owner));
-  for (const member of missing) {
+  const unbarredOwners = owners.filter((owner) => !isShut(estate, owner));
+  for (const member of unbarredOwners) {
     const isPending = isChangePending(state, 'shut', (change) => change.member === member);
     if (isPending) continue;
     const reclaimsWithoutProof = unprovenReclaims(turn, estate, member);
@@ -173,7 +173,7 @@ function barMembers(turn: Turn, owners: readonly MemberId[]): boolean {
       queueIntent(turn, { kind: 'change', change });
     queueIntent(turn, { kind: 'change', change: { kind: 'shut', member } });
   }
-  if (missing.length > 0 || estate.unpublished !== undefined) return false;
+  if (unbarredOwners.length > 0 || estate.unpublished !== undefined) return false;
   return state.register.decided.length === 0 && state.register.writing === undefined;
 }
 
@@ -194,7 +194,7 @@ function buildAnswer(turn: Turn, scope: CensusScope, hasBarred: boolean): Census
       problem: `${state.member} has ${longestList} prefixes to report, and the limit of a census reply is ${maxCensusItems}`,
     };
   }
-  const owned = ownershipHash(turn, scope);
+  const ownershipViewHash = ownershipHash(turn, scope);
   const additions = unpublishedPoolAdditions(state, scope);
   return {
     ...scope,
@@ -203,7 +203,7 @@ function buildAnswer(turn: Turn, scope: CensusScope, hasBarred: boolean): Census
     leaving: outgoingGrants,
     additions,
     dealings: counters,
-    owned,
+    owned: ownershipViewHash,
   };
 }
 

@@ -11,7 +11,7 @@ import {
   adoptSuccessor,
   carryOverFor,
   prepareSuccessor,
-  strandedEntryIds,
+  lostRetiredEntryIds,
 } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { gossipUpdate } from '../replication/index.ts';
@@ -78,7 +78,7 @@ function republishLateEntries(turn: Turn): boolean {
   const { rescues = 0 } = taking;
   const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
   if (rescues > 0 && intents.some(({ kind }) => kind === 'republish')) return true;
-  const ids = rescues < maxRepublishWrites ? strandedEntryIds(env.replica, successor) : [];
+  const ids = rescues < maxRepublishWrites ? lostRetiredEntryIds(env.replica, successor) : [];
   if (ids.length === 0) return false;
   taking.rescues = rescues + 1;
   queueIntent(turn, { kind: 'republish', ids });

@@ -51,11 +51,11 @@ function isDownloadSource(
   peer: MemberId,
   { id, generation = 0 }: CheckpointReport,
 ): boolean {
-  const own = turn.env.replica.checkpoint;
+  const ownCheckpoint = turn.env.replica.checkpoint;
   const offered = checkpointState(turn).offered?.checkpoint;
-  if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
+  if (id === ownCheckpoint?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
   if (isForceForgotten(turn, peer) || checkpointState(turn).refusedIds.has(id)) return false;
-  return generation >= (own?.generation ?? 1);
+  return generation >= (ownCheckpoint?.generation ?? 1);
 }
 
 function requestPart(turn: Turn, download: CheckpointDownload): number {

@@ -83,17 +83,17 @@ function* verifyDownload(
   const checkpoint = read.value;
   const { generation = 0, id = '' } = replica.checkpoint ?? {};
   if (checkpoint.generation < generation || checkpoint.id === id) return undefined;
-  const verified = yield* verifiedVoters(replica, checkpoint, verify);
-  if (verified === undefined) return undefined;
+  const checkedVoters = yield* verifiedVoters(replica, checkpoint, verify);
+  if (checkedVoters === undefined) return undefined;
   const isComputed =
     checkpoint.base.parent === id && (yield* matchesLocalComputation(turn, checkpoint));
-  return { checkpoint, ...verified, isComputed };
+  return { checkpoint, ...checkedVoters, isComputed };
 }
 
 function* matchesLocalComputation(turn: Turn, { id, base }: Checkpoint): Work<boolean> {
   if (checkpointState(turn).computed.has(id)) return true;
-  const own = yield* computeBaseInSlices(turn.env.replica, cutOf(base));
-  return own !== undefined && baseId(own) === id;
+  const ownBase = yield* computeBaseInSlices(turn.env.replica, cutOf(base));
+  return ownBase !== undefined && baseId(ownBase) === id;
 }
 
 /**
@@ -104,13 +104,13 @@ function isBetterOffer(turn: Turn, one: OfferedCheckpoint, other: OfferedCheckpo
   const rank = (offered: OfferedCheckpoint): number =>
     ['unconfirmed', 'witnessed', 'confirmed'].indexOf(trustLevel(turn, offered));
   const reports = [...checkpointState(turn).reports.values()];
-  const peers = ({ checkpoint }: OfferedCheckpoint): number =>
+  const countReportingPeers = ({ checkpoint }: OfferedCheckpoint): number =>
     reports.filter(({ id }) => id === checkpoint.id).length;
   const generationLead = one.checkpoint.generation - other.checkpoint.generation;
   if (rank(one) !== rank(other)) return rank(one) > rank(other);
   // Do not replace a downloaded checkpoint while this node waits to see whether its guardians object to it. Frequent
   // checkpoints would otherwise restart that wait forever.
-  return other.unopposedSinceMs === undefined && (peers(one) - peers(other) || generationLead) > 0;
+  return other.unopposedSinceMs === undefined && (countReportingPeers(one) - countReportingPeers(other) || generationLead) > 0;
 }
 
 function trustLevel(turn: Turn, offered: OfferedCheckpoint): TrustLevel {
@@ -122,12 +122,12 @@ function trustLevel(turn: Turn, offered: OfferedCheckpoint): TrustLevel {
   if (epoch === 1) return isTrustedForJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
   const witnesses = knownWitnesses(turn, offered);
   const guardians = members.filter((member) => member !== state.member);
-  const needed = Math.max(minWitnesses, Math.min(quorum, guardians.length));
-  if (guardians.filter((member) => witnesses.includes(member)).length >= needed) return 'confirmed';
+  const neededWitnessCount = Math.max(minWitnesses, Math.min(quorum, guardians.length));
+  if (guardians.filter((member) => witnesses.includes(member)).length >= neededWitnessCount) return 'confirmed';
   const dissentingGuardians = guardians.filter((member) =>
     hasDifferentCheckpoint(turn, member, offered),
   );
-  return dissentingGuardians.length < needed && hasEnoughWitnesses(turn, offered)
+  return dissentingGuardians.length < neededWitnessCount && hasEnoughWitnesses(turn, offered)
     ? 'witnessed'
     : 'unconfirmed';
 }

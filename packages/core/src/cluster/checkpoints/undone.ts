@@ -33,11 +33,11 @@ function undoesCensus(turn: Turn, base: CheckpointBase): boolean {
   const isRemoved = (member: MemberId): boolean =>
     lacksCensus ? !living.has(member) : registers.isOverridden(member);
   // A member may really have granted its space, in entries that this node has missed.
-  const missed = publishersOfMissingEntries(turn, base);
+  const missedPublishers = publishersOfMissingEntries(turn, base);
   return base.records
     .filter(({ id, owner }) => isRemoved(owner) && view.kindOf(id) === undefined)
     .flatMap((record) => currentOwners(view, record))
-    .some((owner) => living.has(owner) && !missed.has(owner));
+    .some((owner) => living.has(owner) && !missedPublishers.has(owner));
 }
 
 /** The members that have published entries before the base's cut which this node lacks. */
@@ -45,8 +45,8 @@ function publishersOfMissingEntries(
   { env }: Turn,
   { logs }: CheckpointBase,
 ): ReadonlySet<MemberId> {
-  const own = currentCut(env.replica);
-  const missed = logs.filter(({ client, next }) => next > (own.get(client) ?? 0));
+  const ownCut = currentCut(env.replica);
+  const missed = logs.filter(({ client, next }) => next > (ownCut.get(client) ?? 0));
   return new Set(missed.map(({ publisher }) => publisher));
 }
 

@@ -79,10 +79,10 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
   if (!mayVote(turn)) return cancelProposalTurn(turn);
   const round = proposals.roundOf(state.member);
   const lastVote = proposals.latestOf(state.member);
-  const supported = all.find((each) => hasQuorumSupport(turn, each));
+  const supportedProposal = all.find((each) => hasQuorumSupport(turn, each));
   if (isComputing(turn)) return noDeadline;
   const newerProposal =
-    supported && supported.round > (lastVote?.round ?? 0) ? supported : undefined;
+    supportedProposal && supportedProposal.round > (lastVote?.round ?? 0) ? supportedProposal : undefined;
   if (newerProposal !== undefined && newerProposal.round >= round && isVoter(turn, newerProposal))
     return publish(turn, [signVote(env.signer, state.network, newerProposal)]);
   const lockedProposal =
@@ -90,11 +90,11 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
   if (env.nowMs < (slice.supported?.nextAtMs ?? 0)) return slice.supported?.nextAtMs ?? noDeadline;
   // Ignore implausibly high rounds. A faulty member could otherwise use up all round numbers with one proposal.
   const plausibleProposals = all.filter((each) => each.round <= proposals.size);
-  const choice = plausibleProposals.find(
+  const proposalToSupport = plausibleProposals.find(
     (each) => each.round > round && maySupportProposal(turn, each, lockedProposal),
   );
   if (isComputing(turn)) return noDeadline;
-  if (choice !== undefined) return publishSupport(turn, choice, []);
+  if (proposalToSupport !== undefined) return publishSupport(turn, proposalToSupport, []);
   return proposeIfDue(
     turn,
     proposals,
@@ -108,13 +108,13 @@ function verifyFeatureLevels(turn: Turn): void {
   const { checkpoint, levels } = turn.env.replica;
   const slice = checkpointState(turn);
   if (checkpoint !== undefined || slice.areLevelsVerified) return;
-  function* lookUp(members: readonly MemberId[]): Work<void> {
+  function* lookUpLevels(members: readonly MemberId[]): Work<void> {
     for (const member of members) {
       levels?.of(member);
       yield jobItemsPerSignature;
     }
   }
-  startJob(turn, lookUp(currentMembers(turn)), () => {
+  startJob(turn, lookUpLevels(currentMembers(turn)), () => {
     slice.areLevelsVerified = true;
   });
 }

@@ -140,12 +140,12 @@ function intentToChange(
   const { length, minLeft } = intent;
   const isEarmarked = (each: Holding): boolean =>
     each.prefix === intent.prefix && isSameTarget(each.promisedTo, intent.promisedTo);
-  const earmarked = intent.promisedTo && usable.holdings.find(isEarmarked)?.prefix;
-  const durable = intent.keepsDurable && withdrawnDurableBlock(state, usable, intent);
+  const earmarkedPrefix = intent.promisedTo && usable.holdings.find(isEarmarked)?.prefix;
+  const durableBlock = intent.keepsDurable && withdrawnDurableBlock(state, usable, intent);
   const prefix =
     intent.prefix === undefined
       ? pickGrant(grantableEstate(turn, estate, batch), pool, length, minLeft)
-      : (earmarked ?? durable?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
+      : (earmarkedPrefix ?? durableBlock?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
   const counter = (estate.out[intent.to] ?? 0) + 1;
@@ -157,7 +157,7 @@ function intentToChange(
     record,
     ...generationStamp(turn),
     ...earmarkOf(intent),
-    ...(durable && durableFieldsOf(durable)),
+    ...(durableBlock && durableFieldsOf(durableBlock)),
   };
 }
 
@@ -201,11 +201,11 @@ function withdrawnDurableBlock(
  * corrupted the estate since the last write, and in the second this change does.
  */
 export function assertInvariants(state: NodeState, next: Estate): void {
-  const before = findViolation(state, estateOf(state));
-  if (before !== undefined)
-    failInvariant({ ...before, message: `before a change: ${before.message}` });
-  const after = findViolation(state, next);
-  if (after !== undefined) failInvariant({ ...after, message: `after a change: ${after.message}` });
+  const violationBefore = findViolation(state, estateOf(state));
+  if (violationBefore !== undefined)
+    failInvariant({ ...violationBefore, message: `before a change: ${violationBefore.message}` });
+  const violationAfter = findViolation(state, next);
+  if (violationAfter !== undefined) failInvariant({ ...violationAfter, message: `after a change: ${violationAfter.message}` });
 }
 
 /**

@@ -83,8 +83,8 @@ export function startQueuedWrites(turn: Turn): void {
  * only entries of the replicated set.
  */
 function storableIntentFilter(state: Turn['state']): (intent: Intent) => boolean {
-  const storesAlone = state.register.self !== undefined && !awaitsConfirmation(state);
-  return ({ kind }) => storesAlone || kind === 'publish' || kind === 'republish';
+  const mayStoreWithoutGuardians = state.register.self !== undefined && !awaitsConfirmation(state);
+  return ({ kind }) => mayStoreWithoutGuardians || kind === 'publish' || kind === 'republish';
 }
 
 /** Proposes all queued changes of the estate to the guardians, in one write. */
@@ -126,8 +126,8 @@ function mayProposeNow(turn: Turn, intent: Intent): boolean {
 function storeDecidedValues(turn: Turn): void {
   const { state } = turn;
   const { register } = state;
-  const storable = state.queue.filter(storableIntentFilter(state));
-  const intents = withoutConflictingRepublish(turn, storable, register.decided.length > 0);
+  const storableIntents = state.queue.filter(storableIntentFilter(state));
+  const intents = withoutConflictingRepublish(turn, storableIntents, register.decided.length > 0);
   dequeueIntents(turn, intents);
   const decided = takeDecidedWrites(turn);
   const applied = [
@@ -152,10 +152,10 @@ function storeWithoutGuardians(turn: Turn, self: SelfState): void {
   const accepted = changes.flatMap((change) => (change.kind === 'accept' ? [change.record] : []));
   const entries = [...entriesOf(intents), ...accepted];
   const update = buildUpdate(turn, entries, intents);
-  const isSelf = changes.length > 0;
-  if (!isSelf && update === undefined) return;
-  const write = beginDiskWrite(turn, { applied, entries, decided: [], isSelf, update });
-  if (!isSelf) {
+  const hasRegisterChanges = changes.length > 0;
+  if (!hasRegisterChanges && update === undefined) return;
+  const write = beginDiskWrite(turn, { applied, entries, decided: [], isSelf: hasRegisterChanges, update });
+  if (!hasRegisterChanges) {
     turn.effects.push(persistEffect(write, undefined, update));
     return;
   }
@@ -207,9 +207,9 @@ function withoutConflictingRepublish(
   intents: readonly Intent[],
   hasNewContent: boolean,
 ): readonly Intent[] {
-  const publishes = (intent: Intent): boolean =>
+  const publishesEntries = (intent: Intent): boolean =>
     intent.kind === 'publish' || (intent.kind === 'change' && intent.change.kind === 'accept');
-  if (!hasNewContent && !intents.some(publishes)) return intents;
+  if (!hasNewContent && !intents.some(publishesEntries)) return intents;
   if (turn.state.register.self !== undefined) {
     for (const intent of intents) if (intent.kind === 'republish') queueIntent(turn, intent);
   }

@@ -83,8 +83,8 @@ function grantsDueMs(state: State, intents: readonly Intent[]): number {
     .filter((each) => isBatched(state, each))
     .map(({ to }) => {
       const { atMs = -Infinity, isComplete } = state.partners.get(to)?.batch ?? {};
-      const isClosing = [...state.promised.values()].some((each) => each.to === to);
-      return isComplete && !isClosing ? -Infinity : atMs + grantBatchWaitMs;
+      const isClosingBlockForMember = [...state.promised.values()].some((each) => each.to === to);
+      return isComplete && !isClosingBlockForMember ? -Infinity : atMs + grantBatchWaitMs;
     });
   return deadlines.length === 0 ? -Infinity : Math.min(...deadlines);
 }
@@ -97,15 +97,15 @@ function acceptsDueMs(state: State, intents: readonly Intent[]): number {
       : [],
   );
   const { holdings } = estateOf(state);
-  const batched = [...state.sought.values()].filter(({ isBatched }) => isBatched);
-  const areAllAnswered = batched.every(
+  const batchedRequests = [...state.sought.values()].filter(({ isBatched }) => isBatched);
+  const areAllAnswered = batchedRequests.every(
     ({ pool, block }) =>
       granted.some((prefix) => covers(prefix, prefixOf(block))) ||
       containing(holdings, pool.name, prefixOf(block)) !== undefined,
   );
   return areAllAnswered
     ? -Infinity
-    : Math.min(...batched.map(({ atMs }) => atMs)) + acceptBatchWaitMs;
+    : Math.min(...batchedRequests.map(({ atMs }) => atMs)) + acceptBatchWaitMs;
 }
 
 function awaitsBatchFrom({ sought }: State, member: MemberId): boolean {

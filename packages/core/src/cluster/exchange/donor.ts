@@ -106,8 +106,8 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, usage?: 
   const pool = state.pools.get(message.pool);
   if (pool === undefined)
     return refuse(grantRefusal('unknown-pool', 'name', { pool: message.pool }));
-  const notReady = whyNotReady(turn, from, pool.name);
-  if (notReady !== undefined) return refuse(notReady);
+  const notReadyRefusal = whyNotReady(turn, from, pool.name);
+  if (notReadyRefusal !== undefined) return refuse(notReadyRefusal);
   if ((generationStamp(turn).generation ?? 0) < (message.floor ?? 0))
     return refuse(grantRefusal('not-ready', 'donor', {}));
   if (
@@ -372,7 +372,7 @@ function freeSpaceHint(turn: Turn, pool: string, requester: MemberId): FreeHint 
   const { state, env } = turn;
   const poolConfig = state.pools.get(pool);
   if (poolConfig === undefined) return { left: 0, better: [] };
-  const left = reserveBlocks(usableEstate(turn, 'grant').holdings, pool, poolConfig.blockLength);
+  const reserveBlockCount = reserveBlocks(usableEstate(turn, 'grant').holdings, pool, poolConfig.blockLength);
   const shares = usableShares(env.replica.view, poolConfig);
   const ownShare = shares.get(state.member) ?? 0n;
   const suggestedDonors: MemberId[] = [];
@@ -380,7 +380,7 @@ function freeSpaceHint(turn: Turn, pool: string, requester: MemberId): FreeHint 
     if (share <= ownShare || suggestedDonors.length === maxHintedDonors) break;
     if (member !== requester && member !== state.member) suggestedDonors.push(member);
   }
-  return { left, better: suggestedDonors };
+  return { left: reserveBlockCount, better: suggestedDonors };
 }
 
 /**

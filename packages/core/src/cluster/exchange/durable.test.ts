@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { SignedRecord } from '../../entries/types.ts';
-import { applyDurableChange, durableKey, maxWeightWithNames } from '../../estate/durable.ts';
+import { applyDurableChange, durableKey, maxEstateWeightForNames } from '../../estate/durable.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { maxHoldings } from '../contract/index.ts';
@@ -32,7 +32,7 @@ function estateWith(others: number, other: Partial<Holding> = {}): Estate {
 
 it('as a register fills up, it stores durable bindings with their names, then without, and then refuses them', () => {
   expect(fitGrantToCapacity(estateWith(1), bound)).toEqual(bound);
-  expect(fitGrantToCapacity(estateWith(maxWeightWithNames), bound)).toEqual({
+  expect(fitGrantToCapacity(estateWith(maxEstateWeightForNames), bound)).toEqual({
     ...bound,
     durableNames: '',
   });
@@ -40,7 +40,7 @@ it('as a register fills up, it stores durable bindings with their names, then wi
 });
 
 it('a large register stores a durable binding by its key, without the name', () => {
-  const changed = applyDurableChange(estateWith(maxWeightWithNames), bind);
+  const changed = applyDurableChange(estateWith(maxEstateWeightForNames), bind);
   expect(changed.ok && changed.value.holdings[0]).toEqual({ ...open, durableKeys: `${key}:5` });
 });
 

@@ -6,7 +6,7 @@ import {
   estateWeight,
   holdingsWeight,
   maxDurableAddresses,
-  maxWeightWithNames,
+  maxEstateWeightForNames,
 } from '../../estate/durable.ts';
 import { durableFieldsOf } from '../../estate/durableTransfer.ts';
 import type { DurableFields, Estate, OutboxEntry } from '../../estate/types.ts';
@@ -30,7 +30,7 @@ export function fitGrantToCapacity<T extends DurableFields>(
 ): T | undefined {
   if (accept.durableKeys === undefined) return accept;
   if (!hasCapacityFor(estate, [accept])) return undefined;
-  return estateWeight(estate) + holdingsWeight([accept]) <= maxWeightWithNames
+  return estateWeight(estate) + holdingsWeight([accept]) <= maxEstateWeightForNames
     ? accept
     : { ...accept, durableNames: '' };
 }

@@ -134,10 +134,10 @@ function prefixLengthToRequest(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
   const memberCount = pool.zone ? countInZones(pool.zone, zones) : activeMembers(turn).length;
   const owners = ownersOf(turn, pool.name).filter((owner) => !isMemberDeleted(turn.state, owner));
-  const members = Math.max(2, memberCount, owners.length);
+  const shareCount = Math.max(2, memberCount, owners.length);
   const usableLength =
     pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
-  const fairLength = usableLength + Math.ceil(Math.log2(members));
+  const fairLength = usableLength + Math.ceil(Math.log2(shareCount));
   const backlog = backlogBlocks(turn.state, pool.name, turn.env.nowMs);
   const backlogLength = Math.max(usableLength, pool.blockLength - Math.ceil(Math.log2(backlog)));
   return isDraining(turn.state) ? backlogLength : Math.min(backlogLength, fairLength);

@@ -68,39 +68,39 @@ export function buildSurveyAnswer(
   const usable = usableEstate(turn, 'count');
   const grantableEstate = usableEstate(turn, 'grant');
   const area = usableBlocks(bookPool(pool), excluded);
-  const count = ({ holdings }: Estate, use: 'resting' | 'reserve' | 'committed'): bigint =>
+  const countAddresses = ({ holdings }: Estate, use: 'resting' | 'reserve' | 'committed'): bigint =>
     ofUse(holdings, pool.name, use).reduce(
       (sum, { prefix }) => sum + overlapSize(prefixOf(prefix), area),
       0n,
     );
-  const offered = mayGrant ? count(grantableEstate, 'reserve') : 0n;
-  const cooling = mayGrant ? count(usableEstate(turn, 'grantSoon'), 'reserve') - offered : 0n;
-  const unavailable = count(estate, 'resting') + count(usable, 'reserve') - offered - cooling;
+  const offeredCount = mayGrant ? countAddresses(grantableEstate, 'reserve') : 0n;
+  const inCooldownCount = mayGrant ? countAddresses(usableEstate(turn, 'grantSoon'), 'reserve') - offeredCount : 0n;
+  const unavailableCount = countAddresses(estate, 'resting') + countAddresses(usable, 'reserve') - offeredCount - inCooldownCount;
   // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
   // their records.
   const unstoredHoldings = estate.holdings.filter(
     ({ record }) => env.replica.view.status(record) === undefined,
   );
-  const incomingReserve = count({ ...estate, holdings: unstoredHoldings }, 'reserve');
+  const incomingReserve = countAddresses({ ...estate, holdings: unstoredHoldings }, 'reserve');
   // These holdings have no block in the run directory. A committed block opens only once this node has stored the
   // commit.
   const unopenedHoldings = usable.holdings.filter(
     (each) => !state.blocks.has(blockKey(each.pool, each.prefix)),
   );
   const unopenedCount = mayGrant
-    ? count({ ...estate, holdings: unopenedHoldings }, 'committed')
+    ? countAddresses({ ...estate, holdings: unopenedHoldings }, 'committed')
     : 0n;
-  const owned = estate.holdings
+  const ownedCount = estate.holdings
     .filter((holding) => holding.pool === pool.name)
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
   return {
     ...counts,
-    ...(cooling > 0n && withReserveInCooldown(turn, pool, counts, cooling)),
+    ...(inCooldownCount > 0n && withReserveInCooldown(turn, pool, counts, inCooldownCount)),
     moving: toSafeNumber(incomingReserve + unopenedCount + BigInt(counts.moving)),
     reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOfferedBlocks) : [],
     idle: idle.slice(0, maxOfferedBlocks),
-    held: toSafeNumber(unavailable + BigInt(counts.held)),
-    owned: toSafeNumber(owned),
+    held: toSafeNumber(unavailableCount + BigInt(counts.held)),
+    owned: toSafeNumber(ownedCount),
   };
 }
 
@@ -164,15 +164,15 @@ function countFreeInBlocks(
     const { prefix } = block;
     // A withdrawn block is empty, even if its last usage count says otherwise.
     const used = block.phase === 'withdrawn' ? 0 : block.used;
-    const withFree = (count: Omit<BlockStock, 'free'>): BlockStock => ({
+    const withFreeCount = (count: Omit<BlockStock, 'free'>): BlockStock => ({
       ...count,
       free:
         Math.min(block.usable, usableCount(poolLayout, prefixOf(prefix), excluded)) - count.used,
     });
-    const reported = byPrefix.get(prefix) ?? withFree({ prefix, used, cooldownMs: 0 });
+    const reported = byPrefix.get(prefix) ?? withFreeCount({ prefix, used, cooldownMs: 0 });
     // Compute the free addresses here if this node is outside the pool's zones. Its run directory then counts none as
     // free, although the pool is not full.
-    const usage = isOutsideZone(turn.state, pool.name) ? withFree(reported) : reported;
+    const usage = isOutsideZone(turn.state, pool.name) ? withFreeCount(reported) : reported;
     if (usage.free <= 0) continue;
     const availability = mayGrant ? classifyBlock(turn, block, usage) : 'held';
     if (availability === 'idle') idle.push(block);

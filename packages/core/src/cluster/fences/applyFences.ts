@@ -79,7 +79,7 @@ export function migrationState(
   if (replica.fences === undefined)
     throw new Error('a migration needs a replica with fences: make its ledger with createLedger');
   const { standings } = replica.fences;
-  const others = (): readonly string[] => [
+  const listMembersAndOwners = (): readonly string[] => [
     ...replica.present.keys(),
     ...(pool === undefined ? [] : replica.view.shares(name).keys()),
   ];
@@ -92,7 +92,7 @@ export function migrationState(
     hasAllocations: [...blocks.values()].some((block) => block.pool === name && block.used > 0),
     everyMember: () => [...replica.members.keys(), ...replica.admissions.members()],
     recipients: recipientsOf(state),
-    members: () => [...new Set([self, ...others()])].filter((each) => !standings.hasDeparted(each)),
+    members: () => [...new Set([self, ...listMembersAndOwners()])].filter((each) => !standings.hasDeparted(each)),
   };
 }
 

@@ -63,8 +63,8 @@ export function addAcceptor(state: NodeState, record: AcceptorRecord<Estate>): A
 export function dropUnusedAcceptor(state: NodeState): boolean {
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   const key = acceptorKey(state.member, 1);
-  const initial = acceptors.get(key);
-  if (initial?.record.promised.counter !== 0 || initial.flight !== undefined) return false;
+  const firstEpochAcceptor = acceptors.get(key);
+  if (firstEpochAcceptor?.record.promised.counter !== 0 || firstEpochAcceptor.flight !== undefined) return false;
   acceptors.delete(key);
   keptEpochs.delete(state.member);
   return true;
@@ -261,12 +261,12 @@ type EnlistRequest = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 function deferEnlist(turn: Turn, ask: EnlistRequest): void {
   const { state, env } = turn;
   const { early } = sliceOf(state, 'guarding');
-  const before = early.get(ask.owner);
-  const isWaiting = before !== undefined && env.nowMs < before.untilMs;
+  const previousEnlist = early.get(ask.owner);
+  const isWaiting = previousEnlist !== undefined && env.nowMs < previousEnlist.untilMs;
   // Sync only once, or an owner could trigger a sync with every repeated request.
   if (!isWaiting) requestDiff(turn, ask.owner, true);
   early.delete(ask.owner);
-  early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + enlistTimeoutMs });
+  early.set(ask.owner, { ask, untilMs: isWaiting ? previousEnlist.untilMs : env.nowMs + enlistTimeoutMs });
   if (early.size <= maxDeferredEnlists) return;
   const [oldest] = early.keys();
   if (oldest !== undefined) early.delete(oldest);
@@ -274,10 +274,10 @@ function deferEnlist(turn: Turn, ask: EnlistRequest): void {
 
 /** Removes and returns the owner's waiting `enlist` request, unless it has expired. */
 function takeDeferredEnlist({ state, env }: Turn, owner: MemberId): EnlistRequest | undefined {
-  const waiting = state.early.get(owner);
-  if (waiting === undefined) return undefined;
+  const deferredEnlist = state.early.get(owner);
+  if (deferredEnlist === undefined) return undefined;
   sliceOf(state, 'guarding').early.delete(owner);
-  return env.nowMs < waiting.untilMs ? waiting.ask : undefined;
+  return env.nowMs < deferredEnlist.untilMs ? deferredEnlist.ask : undefined;
 }
 
 // Limits how often one owner may enlist this node for a new epoch. Each may leave a permanent database row of up to a
@@ -311,8 +311,8 @@ const epochRefundFraction = 7 / 8;
  */
 export function refundEpochAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
   const { begun } = sliceOf(state, 'guarding');
-  const count = begun.get(owner);
-  if (count !== undefined) begun.set(owner, { ...count, left: count.left + epochRefundFraction });
+  const epochAllowance = begun.get(owner);
+  if (epochAllowance !== undefined) begun.set(owner, { ...epochAllowance, left: epochAllowance.left + epochRefundFraction });
 }
 
 /** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */

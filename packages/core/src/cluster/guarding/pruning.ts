@@ -71,11 +71,11 @@ function ownersOfExpiredRegisters(turn: Turn): ReadonlySet<MemberId> {
     else if (!endedAtMs.has(owner)) endedAtMs.set(owner, env.nowMs);
   }
   const sinceMs = env.nowMs - retentionInReclaimDelays * state.tuning.reclaimMs;
-  const old = [...endedAtMs]
+  const longDeparted = [...endedAtMs]
     .slice(0, -departedRegistersToKeep)
     .filter(([, atMs]) => atMs <= sinceMs);
   const retired = [...state.keptEpochs.keys()].filter((owner) => isRetired(env.replica, owner));
-  return new Set([...old.map(([owner]) => owner), ...retired]);
+  return new Set([...longDeparted.map(([owner]) => owner), ...retired]);
 }
 
 /** True for a departed member whose register needs no more work from this node. */

@@ -104,8 +104,8 @@ function handoverRefusal(
   target: HandoverTarget,
 ): HandoverRefusal | undefined {
   const { state } = turn;
-  const notReady = whyNoHandover(turn);
-  if (notReady !== undefined) return notReady;
+  const notReadyRefusal = whyNoHandover(turn);
+  if (notReadyRefusal !== undefined) return notReadyRefusal;
   const { family, length } = prefixOf(piece.prefix);
   const holding = holdingAt(usableEstate(turn, 'transfer'), piece);
   const { used = 0, phase = 'lost' } = state.blocks.get(blockKeyOf(piece)) ?? {};

@@ -30,20 +30,20 @@ export function applyDrains(turn: Turn): void {
   const living = new Set(currentMembers(turn));
   const isEffective = (member: MemberId): boolean => isInForce && living.has(member);
   const deleted = new Set(order.deleted.filter(isEffective));
-  const listed = new Set([...order.draining.filter(isEffective), ...deleted]);
+  const listedMembers = new Set([...order.draining.filter(isEffective), ...deleted]);
   const cordoned = new Set(
     cordonedMembers(order).filter((each) => isEffective(each) && !deleted.has(each)),
   );
-  const staying = living.size - listed.size;
+  const stayingCount = living.size - listedMembers.size;
   if (
-    staying === drains.staying &&
-    isSameSet(listed, drains.listed) &&
+    stayingCount === drains.staying &&
+    isSameSet(listedMembers, drains.listed) &&
     isSameSet(deleted, drains.deleted) &&
     isSameSet(cordoned, drains.cordoned)
   )
     return;
   const wasDraining = isDraining(state);
-  Object.assign(drains, { listed, deleted, cordoned, staying });
+  Object.assign(drains, { listed: listedMembers, deleted, cordoned, staying: stayingCount });
   scheduleDrainCheckNow(turn, drains);
   if (isDraining(state) && !wasDraining) drains.beganAtMs = env.nowMs;
   if (isDraining(state) !== wasDraining)
@@ -73,10 +73,10 @@ export function reviewDrainGuardians(turn: Turn): void {
   if (drains === undefined || env.nowMs < drains.checkAtMs) return;
   applyDrains(turn);
   // A machine that was switched off stays connected for many seconds.
-  const connected = [...drains.deleted].filter(
+  const reachableDeletedMembers = [...drains.deleted].filter(
     (each) => each !== state.member && isReachable(state, each),
   );
-  drains.unresponsive = new Set(connected.filter((each) => probeContact(turn, each) === 'absent'));
+  drains.unresponsive = new Set(reachableDeletedMembers.filter((each) => probeContact(turn, each) === 'absent'));
   confirmIfOthersDeleted(turn);
   markGuardiansStale(turn);
   markPeersStale(turn);

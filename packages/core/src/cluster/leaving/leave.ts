@@ -52,10 +52,10 @@ export function advanceLeave(turn: Turn): void {
   closeAllBlocks(turn, 'leaving');
   if (isIntentPending(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   if (estateOf(state).sealed) return finishAfterSeal(turn);
-  const recipients = (pool: string): readonly MemberId[] =>
+  const recipientsForPool = (pool: string): readonly MemberId[] =>
     recipientsOf(turn, pool, possibleHeirs(turn));
-  grantDurableBlocks(turn, recipients);
-  grantPinnedBlocks(turn, recipients);
+  grantDurableBlocks(turn, recipientsForPool);
+  grantPinnedBlocks(turn, recipientsForPool);
   if (grantReserve(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
   // Finish a running census before the seal, because members do not answer the census of a sealed node.

@@ -47,7 +47,7 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
   if (!env.replica.admissions.isAdmitted(state.member)) return;
   const published = env.replica.members.get(state.member);
   const newDurableCountField = durableCountToAnnounce(turn);
-  const durable = newDurableCountField ?? published?.durable;
+  const durableCountField = newDurableCountField ?? published?.durable;
   const isAnnounced =
     published !== undefined && isSameAnnouncement(published, announcement) && !newDurableCountField;
   const isLevelKnown = level === 0 || (env.replica.levels?.of(state.member) ?? level) >= level;
@@ -55,7 +55,7 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
   if (state.queue.some((intent) => intent.kind === 'publish')) return;
   const body: MemberBody = {
     ...announcement,
-    ...(durable && { durable }),
+    ...(durableCountField && { durable: durableCountField }),
     network: state.network,
     member: state.member,
     sequence: (published?.sequence ?? 0) + 1,

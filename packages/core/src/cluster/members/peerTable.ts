@@ -122,9 +122,9 @@ export function pruneStalePeers(turn: Turn): void {
   for (const [member, { lastMs }] of state.called) {
     if (lastMs < sinceMs) clearDial(turn, member);
   }
-  const running = new Set(turnedAway(turn));
+  const runningRemovedMembers = new Set(turnedAway(turn));
   for (const member of state.knocks.keys())
-    if (isRetired(env.replica, member) && !running.has(member))
+    if (isRetired(env.replica, member) && !runningRemovedMembers.has(member))
       sliceOf(state, 'members').knocks.delete(member);
   if (state.peers.size <= state.tuning.meshUpTo) return;
   for (const [member, { connected: isUp, lastHeardMs, lostAtMs }] of state.peers) {

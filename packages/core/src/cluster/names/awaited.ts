@@ -65,9 +65,9 @@ export function onStickyAddressWanted(turn: Turn, input: Extract<Input, { type: 
     return;
   }
   if (input.isFreeOnly) return;
-  const before = names.shortages.get(pool.name);
-  const current = before && env.nowMs - before.lastMs < requestLifetimeMs ? before : undefined;
-  const { sinceMs = env.nowMs, firstMs = env.nowMs } = current ?? {};
+  const previousShortage = names.shortages.get(pool.name);
+  const ongoingShortage = previousShortage && env.nowMs - previousShortage.lastMs < requestLifetimeMs ? previousShortage : undefined;
+  const { sinceMs = env.nowMs, firstMs = env.nowMs } = ongoingShortage ?? {};
   names.shortages.set(pool.name, { sinceMs, firstMs, lastMs: env.nowMs });
   const { excluded = [] } = input;
   const isDue =
@@ -180,13 +180,13 @@ function oldestReleasedBinding(
     if (owner === undefined || unusable.some((each) => overlaps(each, block))) return false;
     return seemsAlive(turn, owner) && usableCount(bookPool(pool), block, []) > 0;
   };
-  const refusedMs = (each: Piece): number =>
+  const lastRefusalMs = (each: Piece): number =>
     names.refusedAtMs?.get(keyOf(each)) ?? Number.MIN_SAFE_INTEGER;
   return [...names.kept.values()]
     .filter((each) => each.pool === pool.name && each.releasedAtMs !== undefined)
     .filter((each) => !names.awaited.has(keyOf(each)))
     .sort((one, other) => (one.releasedAtMs ?? 0) - (other.releasedAtMs ?? 0))
-    .sort((one, other) => refusedMs(one) - refusedMs(other))
+    .sort((one, other) => lastRefusalMs(one) - lastRefusalMs(other))
     .find(isUsable);
 }
 

@@ -50,8 +50,8 @@ export function onVmQuestions(
 ): void {
   const { nowMs } = turn.env;
   const lookups = questions.map((question): [string, VmLookup] => {
-    const fresh = { question, sinceMs: nowMs, askAtMs: nowMs, rounds: 0, answers: new Map() };
-    return [question.id, names.lookups?.get(question.id) ?? fresh];
+    const newLookup = { question, sinceMs: nowMs, askAtMs: nowMs, rounds: 0, answers: new Map() };
+    return [question.id, names.lookups?.get(question.id) ?? newLookup];
   });
   names.lookups = new Map(lookups);
 }
@@ -142,17 +142,17 @@ function isInStartupGrace({ state, env }: Turn): boolean {
  */
 function peersToAsk(turn: Turn, names: NameState): readonly MemberId[] {
   const { state, env } = turn;
-  const regular = stayConnectedPeers(turn).filter(
+  const regularPeers = stayConnectedPeers(turn).filter(
     (each) => isInStartupGrace(turn) || isReachable(state, each),
   );
-  if (state.stayConnectedTo === undefined) return regular;
+  if (state.stayConnectedTo === undefined) return regularPeers;
   const owners = [...names.kept.values()]
     .filter(({ releasedAtMs }) => releasedAtMs === undefined)
     .flatMap(({ pool, prefix }) => env.replica.view.lookup(pool, prefix)?.owner ?? []);
   const extraPeers = [...new Set(owners)].filter(
     (each) => each !== state.member && !state.stayConnectedTo?.has(each) && seemsAlive(turn, each),
   );
-  return [...regular, ...extraPeers.slice(0, maxExtraPeersDialled)];
+  return [...regularPeers, ...extraPeers.slice(0, maxExtraPeersDialled)];
 }
 
 function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {

@@ -54,10 +54,10 @@ export function updatePeers(turn: Turn): void {
     if (!isLarge) return stayConnectedToAll(turn);
     slice.neighbours = pickNeighbours(turn, living, needed, retained);
   }
-  const before = state.stayConnectedTo;
+  const previousPeers = state.stayConnectedTo;
   const all = [...new Set([...needed, ...slice.neighbours])];
-  if (all.length === before?.size && all.every((member) => before.has(member))) return;
-  slice.stayConnectedTo = new Map(all.map((member) => [member, before?.get(member) ?? env.nowMs]));
+  if (all.length === previousPeers?.size && all.every((member) => previousPeers.has(member))) return;
+  slice.stayConnectedTo = new Map(all.map((member) => [member, previousPeers?.get(member) ?? env.nowMs]));
   turn.effects.push({ type: 'peers', stayConnectedTo: all });
 }
 
@@ -119,8 +119,8 @@ function pickNeighbours(
     sliceOf(state, 'peering').renewAtMs =
       env.nowMs + neighbourRenewalHeartbeats * heartbeatMs * (0.5 + env.random());
   }
-  const wanted = isRenewalDue ? count + 1 : count;
-  for (let tries = 8 * count; picked.length < wanted && tries > 0; tries -= 1) {
+  const wantedCount = isRenewalDue ? count + 1 : count;
+  for (let tries = 8 * count; picked.length < wantedCount && tries > 0; tries -= 1) {
     const member = living[Math.floor(env.random() * living.length)] as MemberId;
     const isNew = member !== state.member && !needed.has(member) && !picked.includes(member);
     if (isNew) picked.push(member);

@@ -58,8 +58,8 @@ export function createProposingState(
     highestBallot,
     seen,
   );
-  const unseeded = { epoch: 0, guardians: new Set<string>() };
-  return { proposer, timeoutAtMs: undefined, pauseMs: state.tuning.registerMs, unseeded };
+  const unseededGuardians = { epoch: 0, guardians: new Set<string>() };
+  return { proposer, timeoutAtMs: undefined, pauseMs: state.tuning.registerMs, unseeded: unseededGuardians };
 }
 
 /** True while the proposer works on a read, a write or a change of guardians. */

@@ -90,8 +90,8 @@ function needsOtherHeir(turn: Turn, owner: MemberId, set: GuardianSet): boolean 
 function createRecoveryProposer(turn: Turn, owner: MemberId, set: GuardianSet): ProposerWithTimer {
   const nonce = `${turn.state.bootNonce}.${sliceOf(turn.state, 'recovery').nextRecovery++}`;
   const existing = turn.state.seen.get(owner);
-  const seen = existing?.epoch === set.epoch ? existing.seen : undefined;
-  return createProposingState(turn, owner, nonce, set, 0, seen);
+  const seenInThisEpoch = existing?.epoch === set.epoch ? existing.seen : undefined;
+  return createProposingState(turn, owner, nonce, set, 0, seenInThisEpoch);
 }
 
 /** Restarts the recovery of a register with a fresh proposer, as after a crash, among the latest known guardians. */

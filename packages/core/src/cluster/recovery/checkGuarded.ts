@@ -77,11 +77,11 @@ export function settleGrantsWhileLeaving(turn: Turn): void {
     state.register.writing !== undefined
   )
     return;
-  const isEarly = env.nowMs < state.gathersUntilMs;
-  const entries = estateOf(state).outbox.filter(
-    ({ to }) => env.replica.registers.isGone(to) && (isEarly || state.endedRegisters.has(to)),
+  const isWaitingForEmptyBlocks = env.nowMs < state.gathersUntilMs;
+  const grantsToDeparted = estateOf(state).outbox.filter(
+    ({ to }) => env.replica.registers.isGone(to) && (isWaitingForEmptyBlocks || state.endedRegisters.has(to)),
   );
-  settleOwnGrants(turn, entries);
+  settleOwnGrants(turn, grantsToDeparted);
 }
 
 function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
@@ -91,13 +91,13 @@ function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
   // A seal counts even without a published proof, since the heir may have died first. Silence cannot be relied on here:
   // the owner may still run in quarantine, and send occasional messages.
   const hasDeparted = registers.isGone(owner) || estate.sealed === true;
-  const isLost =
+  const isOwnerLost =
     hasDeparted ||
     isLongSilent(turn, owner) ||
     isDeadOwnerCheckDue(turn, owner) ||
     isMemberDeleted(state, owner);
   const hasMissedHeartbeats = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
-  if (!isLost && !hasMissedHeartbeats) return;
+  if (!isOwnerLost && !hasMissedHeartbeats) return;
   dialGuardians(turn, owner);
   if (!hasDeparted) forwardHoldDownReport(turn, owner);
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
@@ -107,20 +107,20 @@ function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
   }
   scheduleSubstitution(turn, owner);
-  if (!isLost) return;
+  if (!isOwnerLost) return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
   for (const { to } of estate.outbox) lookUpSilentMember(turn, to);
   // Read the register if its owner has departed but this guardian missed the seal. The other guardians may all be
   // quarantined or dead, and then only this one can deliver the transfers that the seal left in the outbox.
-  const isBehind = hasDeparted && estate.sealed !== true && isRecheckDue(turn, owner);
+  const mustReadMissedSeal = hasDeparted && estate.sealed !== true && isRecheckDue(turn, owner);
   const hasGrantsToSettle =
-    isBehind || estate.outbox.some((entry) => canSettleGrant(turn, estate, entry));
+    mustReadMissedSeal || estate.outbox.some((entry) => canSettleGrant(turn, estate, entry));
   // Wait until this node itself has tried to reach the owner for the reclaim delay. A guardian that was added after the
   // owner fell silent may never have had contact with it.
-  const hasWaited = isReachable(state, owner) || mayBeDead(turn, unreachableMs(turn, owner));
+  const hasWaitedForOwner = isReachable(state, owner) || mayBeDead(turn, unreachableMs(turn, owner));
   const mayReclaim =
-    !hasDeparted && isLongSilent(turn, owner) && hasWaited && !isOwnRegisterSealed(turn);
+    !hasDeparted && isLongSilent(turn, owner) && hasWaitedForOwner && !isOwnRegisterSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
   else if (hasGrantsToSettle || hasLostGuardian(turn, owner))
     startRecovery(turn, owner, 'settle', { delayMs });
@@ -227,10 +227,10 @@ function lookUpSilentMember(turn: Turn, member: MemberId): void {
   if (turn.env.replica.registers.isGone(member)) return;
   const absentMs = unreachableMs(turn, member);
   const elapsedIntervals = Math.floor(absentMs / turn.state.tuning.reclaimMs);
-  const isDue =
+  const isLookupDue =
     Number.isInteger(Math.log2(elapsedIntervals)) ||
     elapsedIntervals % maxIntervalsBetweenReads === 0;
-  if (turn.state.accepted.has(member) && !isDue) return;
+  if (turn.state.accepted.has(member) && !isLookupDue) return;
   if (mayBeDead(turn, absentMs) && isAtReclaimDelayMultiple(turn, absentMs))
     startRecovery(turn, member, 'lookUp');
 }

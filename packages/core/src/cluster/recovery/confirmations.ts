@@ -46,15 +46,15 @@ export function publishForgetConfirmations(turn: Turn): void {
     if (!isForgotten || !env.replica.registers.isGone(member)) continue;
     pendingConfirmations.delete(member);
     const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
-    const waivers = hadDeparted
+    const holdDownWaivers = hadDeparted
       ? [...pinWaivers(turn, pins), ...waiversForReclaimedSpace(turn, member)]
       : [];
-    const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / maxPins));
-    const entries = Array.from({ length: count }, (_, index) => {
-      const batch = waivers.slice(index * maxPins, (index + 1) * maxPins);
+    const entryCount = Math.max(Math.sign(pins.length), Math.ceil(holdDownWaivers.length / maxPins));
+    const entries = Array.from({ length: entryCount }, (_, index) => {
+      const batch = holdDownWaivers.slice(index * maxPins, (index + 1) * maxPins);
       return signPinsEnded(env.signer, state.network, { member, order, waivers: batch });
     });
-    if (count > 0) queueIntent(turn, { kind: 'publish', entries });
+    if (entryCount > 0) queueIntent(turn, { kind: 'publish', entries });
   }
 }
 
@@ -105,12 +105,12 @@ export function formerOwnersOfHoldDowns(
   env: Pick<Env, 'replica'>,
   pool: string,
 ): readonly MemberId[] {
-  const inHoldDown = estateOf(state).holdings.filter(
+  const holdingsInHoldDown = estateOf(state).holdings.filter(
     (each) => each.pool === pool && each.use === 'resting',
   );
-  if (inHoldDown.length === 0) return [];
+  if (holdingsInHoldDown.length === 0) return [];
   const reclaims = reclaimsBy(env, state.member).filter(({ record }) =>
-    inHoldDown.some((each) => each.record.startsWith(record)),
+    holdingsInHoldDown.some((each) => each.record.startsWith(record)),
   );
   return [...new Set(reclaims.map(({ from }) => from))].sort();
 }

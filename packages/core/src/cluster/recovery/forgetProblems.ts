@@ -39,7 +39,7 @@ const unforceableCauses: ReadonlySet<string> = new Set<keyof ForgetRefusalArgume
  * True if a force-forget would not help with this refusal of a `forget`. The member still runs or has durable
  * addresses, the order is not an operator's, or the asked node is starting or quarantined.
  */
-export function isUnforceable({ cause }: ForgetRefusal): boolean {
+export function isForceForgetUseless({ cause }: ForgetRefusal): boolean {
   return cause !== undefined && unforceableCauses.has(cause);
 }
 

@@ -100,10 +100,10 @@ function pickGuardian(turn: Turn, request: ForwardedRequest): MemberId | undefin
     tried.add(asked);
   }
   const { members = [] } = knownGuardians(turn, owner) ?? {};
-  const untried = members
+  const untriedGuardians = members
     .map(({ member }) => member)
     .filter((each) => each !== state.member && mayBeReachable(turn, each) && !tried.has(each));
-  return untried[Math.floor(env.random() * untried.length)];
+  return untriedGuardians[Math.floor(env.random() * untriedGuardians.length)];
 }
 
 function noGuardianMessage(turn: Turn, owner: MemberId): string {

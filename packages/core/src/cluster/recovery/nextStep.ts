@@ -132,12 +132,12 @@ function sealOrReclaim(
   if (awaitReportsStep !== undefined) return awaitReportsStep;
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: missingOrderRefusal(turn, recovery.owner) };
-  const count = isForget ? durableAddressCount(estate) : 0;
-  const keepsDurable = count > 0 && !recovery.releaseDurable && canInheritDurableAddresses(env);
-  if (!keepsDurable && !isReleaseConfirmed(count, recovery.releaseDurable))
+  const durableCount = isForget ? durableAddressCount(estate) : 0;
+  const keepsDurable = durableCount > 0 && !recovery.releaseDurable && canInheritDurableAddresses(env);
+  if (!keepsDurable && !isReleaseConfirmed(durableCount, recovery.releaseDurable))
     return {
       kind: 'refused',
-      reason: forgetRefusal('durable', { members: [recovery.owner], count }),
+      reason: forgetRefusal('durable', { members: [recovery.owner], count: durableCount }),
     };
   const kind = isForget ? 'seal' : 'reclaim';
   const bodies = reclaimBodies(estate, state.network, state.member, kind);
@@ -149,12 +149,12 @@ function sealOrReclaim(
     counter: (estate.out[state.member] ?? 0) + 1,
     records: bodies.map((body) => signRecord(env.signer, body)),
     ...generationStamp(turn),
-    ...(count > 0 && (keepsDurable ? { keepsDurable } : { releaseDurable: count })),
+    ...(durableCount > 0 && (keepsDurable ? { keepsDurable } : { releaseDurable: durableCount })),
     ...(recovery.now ? { now: true } : {}),
     ...(recovery.order === undefined ? {} : { order: recovery.order }),
   };
   if (keepsDurable && !durableAddressesFit(turn, estate, change)) {
-    const args = { member: recovery.owner, heir: state.member, count };
+    const args = { member: recovery.owner, heir: state.member, count: durableCount };
     return { kind: 'refused', reason: forgetRefusal('heir-full', args) };
   }
   return { kind: 'write', changes: [change] };

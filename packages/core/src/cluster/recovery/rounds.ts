@@ -139,8 +139,8 @@ function onRecoveryOutcome(turn: Turn, recovery: RecoveryCase, outcome: GoalOutc
   // has.
   if (seen !== undefined) cacheLastValue(turn, recovery.owner, { epoch: set.epoch, seen });
   if (seed !== undefined) publishSeedProof(turn, recovery.owner, seed);
-  const isMoved = !isSelfGuardian(turn.state, recovery.proposing.proposer.set);
-  if (isMoved && (recovery.kind !== 'forget' || wasReadAsSealed(recovery))) {
+  const hasRegisterMoved = !isSelfGuardian(turn.state, recovery.proposing.proposer.set);
+  if (hasRegisterMoved && (recovery.kind !== 'forget' || wasReadAsSealed(recovery))) {
     // The register has moved to other guardians, which do the remaining work.
     const { heir } = recovery.lastRead ? heirOf(turn, recovery, recovery.lastRead) : {};
     return closeRecoveryCase(turn, recovery, undefined, heir);

@@ -15,7 +15,7 @@ import {
   type ForgetRefusal,
   forgetProblem,
   hasValidOrder,
-  isUnforceable,
+  isForceForgetUseless,
   stillRunningRefusal,
   whyNoHeir,
 } from './forgetProblems.ts';
@@ -166,7 +166,7 @@ export function reportForgetResult(
   problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {
-  if (problem !== undefined && isUnforceable(problem))
+  if (problem !== undefined && isForceForgetUseless(problem))
     sliceOf(turn.state, 'recovery').failedForgets.delete(member);
   const outcome = problem === undefined ? 'done' : 'refused';
   const heirName = heir === turn.state.member ? 'this host' : heir;

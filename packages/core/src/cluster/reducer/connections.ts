@@ -91,9 +91,9 @@ export function sendHelloToAll(turn: Turn): void {
 function sendHello(turn: Turn, member: MemberId, extraFields: Pick<Hello, 'asks'> = {}): void {
   const { state, env } = turn;
   const { registers } = env.replica;
-  const proof = env.replica.proof();
-  const durable = env.replica.members.get(member)?.durable;
-  const disowned = disownedStarts(turn, member, state.member);
+  const membershipProof = env.replica.proof();
+  const durableSummary = env.replica.members.get(member)?.durable;
+  const disownedStartList = disownedStarts(turn, member, state.member);
   send(turn, member, {
     type: 'hello',
     network: state.network,
@@ -111,13 +111,13 @@ function sendHello(turn: Turn, member: MemberId, extraFields: Pick<Hello, 'asks'
       // Report 0 to a departed member. This node's counter includes grants that were taken back, which the member never
       // accepted.
       given: registers.isGone(member) ? 0 : acknowledgedCounter(estateOf(state), member),
-      ...(durable && { durableSerial: durable.serial }),
+      ...(durableSummary && { durableSerial: durableSummary.serial }),
     },
-    ...(proof === undefined ? {} : { proof }),
+    ...(membershipProof === undefined ? {} : { proof: membershipProof }),
     ...(isLargeCluster(state) ? {} : { isSmall: true }),
     ...(isUnconfirmedCopy(state) && !state.isInDoubt && { isCopied: true }),
     ...(needsOperator(state) && { awaitsOperator: true }),
-    ...(disowned.length > 0 && { disowned }),
+    ...(disownedStartList.length > 0 && { disowned: disownedStartList }),
     ...extraFields,
   });
 }

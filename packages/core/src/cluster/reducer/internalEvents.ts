@@ -20,7 +20,7 @@ import { reclassifyPeers, sendHelloToAll } from './connections.ts';
  * True if the event may change which members this node stays connected to. In a large cluster a new member alone does
  * not; the choice is reviewed at every heartbeat anyway.
  */
-function mayChangePeers({ state }: Turn, event: InternalEvent): boolean {
+function affectsPeerChoice({ state }: Turn, event: InternalEvent): boolean {
   const { stayConnectedTo, keptEpochs, member } = state;
   if (event.type === 'guardians') return true;
   if (event.type === 'members') return stayConnectedTo === undefined;
@@ -48,7 +48,7 @@ function onCheckpoint(turn: Turn, isComputedLocally: boolean): void {
 
 /** Runs the handlers of an internal event, synchronously. */
 export function dispatchEvent(turn: Turn, event: InternalEvent): void {
-  if (mayChangePeers(turn, event)) markPeersStale(turn);
+  if (affectsPeerChoice(turn, event)) markPeersStale(turn);
   switch (event.type) {
     case 'proof':
       onRegisterProof(turn, event.owner);

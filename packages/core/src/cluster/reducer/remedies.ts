@@ -67,23 +67,23 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
   const { state } = node;
   const { heartbeatMs, reclaimMs } = state.tuning;
   const { absent, isBlocked } = assessLoss(node);
-  const absentFor = (ms: number) => absent.filter((member) => unreachableMs(node, member) >= ms);
-  const silent = absentFor(silentHeartbeats * heartbeatMs);
+  const membersAbsentFor = (ms: number) => absent.filter((member) => unreachableMs(node, member) >= ms);
+  const silentMembers = membersAbsentFor(silentHeartbeats * heartbeatMs);
   // Joining again would lead to the same offered checkpoint. The alarm `checkpoint` says how to take it.
   if (!hasSynchronized(node) && hasUnadoptedCheckpoint(internalState(state))) return [];
-  if (!hasSynchronized(node)) return remedyStep('synchronize', silent);
-  const isWaiting =
+  if (!hasSynchronized(node)) return remedyStep('synchronize', silentMembers);
+  const isStalledByAbsence =
     isBlocked ||
     state.isLeaving ||
     missingGuardians(node).length > 0 ||
-    absenceDelaysLeftGuardian(node, silent);
-  const overdueMembers = isWaiting ? silent : absentFor(reclaimMs);
+    departedStillGuardsAbsent(node, silentMembers);
+  const overdueMembers = isStalledByAbsence ? silentMembers : membersAbsentFor(reclaimMs);
   const checkSteps = [...remedyStep('check-others', absent), ...remedyStep('reconnect', absent)];
-  const reconnect = isBlocked ? checkSteps : remedyStep('reconnect', overdueMembers);
+  const reconnectSteps = isBlocked ? checkSteps : remedyStep('reconnect', overdueMembers);
   const { steps, unknown } = planRemoval(node, { live, lost: overdueMembers });
   if (unknown.length > 0) return remedyStep('catch-up', unknown);
   if (!state.booted && !isBlocked)
-    return isContradictedForTooLong(node) ? [{ action: 'replace', members: [] }] : reconnect;
+    return isContradictedForTooLong(node) ? [{ action: 'replace', members: [] }] : reconnectSteps;
 
   const membersForAction = (action: Removal['action']): readonly MemberId[] =>
     steps.flatMap((each) => (each.action === action && !each.hasFailed ? each.members : []));
@@ -95,9 +95,9 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
   const needsCensus = isBlocked || toForceForget.length > 0;
   // Propose no force-forget while a member has only just stopped answering, because a census must name every
   // unreachable member.
-  if (!needsCensus || silent.length < absent.length || hasUnadoptedCheckpoint(state)) {
-    const overdue = toForget.filter((each) => overdueMembers.includes(each));
-    return [...reconnect, ...removalStep('forget', overdue)];
+  if (!needsCensus || silentMembers.length < absent.length || hasUnadoptedCheckpoint(state)) {
+    const overdueToForget = toForget.filter((each) => overdueMembers.includes(each));
+    return [...reconnectSteps, ...removalStep('forget', overdueToForget)];
   }
   // A force-forget must name other members, and cannot name this node. If that is impossible, advise replacing this
   // node.
@@ -112,7 +112,7 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
 }
 
 /** True if a member that has left still runs as a guardian of one of `absent`. It cannot advise their removal itself. */
-function absenceDelaysLeftGuardian({ state, env }: Node, absent: readonly MemberId[]): boolean {
+function departedStillGuardsAbsent({ state, env }: Node, absent: readonly MemberId[]): boolean {
   const { registers } = env.replica;
   return absent
     .flatMap((owner) => registers.latest(owner)?.members ?? [])

@@ -79,9 +79,9 @@ export function planRemoval(node: Node, facts: RemovalFacts = {}): RemovalPlan {
   if (unknown.length > 0 || !canRemoveMembers(node))
     return { steps: [], withoutQuorum: [], unknown };
   const loss = assessLoss(node, facts.lost);
-  const answering = new Set(facts.answering);
+  const answeringMembers = new Set(facts.answering);
   const steps = removalSteps(node, loss).filter(
-    ({ members }) => !members.some((each) => answering.has(each)),
+    ({ members }) => !members.some((each) => answeringMembers.has(each)),
   );
   const withoutQuorum = knownMembers(node).filter(
     (each) => !loss.isAbsent(each) && absentGuardians(node, each, loss).length > 0,
@@ -137,10 +137,10 @@ export function assessLoss(node: Node, lost?: readonly MemberId[]): LossAssessme
     lost?.filter((each) => isReachable(state, each) || registers.isGone(each)),
   );
   const isAbsent = (each: MemberId): boolean => presumedAbsent.has(each) || !seemsAlive(node, each);
-  const absent = involvedMembers(node).filter(isAbsent);
+  const absentMembers = involvedMembers(node).filter(isAbsent);
   const isBlocked =
-    lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absent);
-  return { lost: lost ?? absent, absent, isAbsent, isBlocked };
+    lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absentMembers);
+  return { lost: lost ?? absentMembers, absent: absentMembers, isAbsent, isBlocked };
 }
 
 function removalSteps(node: Node, loss: LossAssessment): readonly Removal[] {
@@ -148,24 +148,24 @@ function removalSteps(node: Node, loss: LossAssessment): readonly Removal[] {
   const { lost, absent, isAbsent, isBlocked } = loss;
   if (!state.booted && !isBlocked) return [];
   const { registers, members, admissions } = env.replica;
-  const current = lost.filter((each) => !registers.isGone(each));
-  const started = current.filter((each) => members.has(each) || absent.includes(each));
-  const neverStarted = current.filter(
-    (each) => !started.includes(each) && admissions.isAdmitted(each),
+  const lostCurrentMembers = lost.filter((each) => !registers.isGone(each));
+  const startedMembers = lostCurrentMembers.filter((each) => members.has(each) || absent.includes(each));
+  const neverStartedMembers = lostCurrentMembers.filter(
+    (each) => !startedMembers.includes(each) && admissions.isAdmitted(each),
   );
   const pinStatements = departedPins(env).filter(({ member }) => lost.includes(member));
   const hasQuorum = (each: MemberId): boolean =>
     !isBlocked && seemsToHaveQuorum(node, each, isAbsent);
-  const needingCensus = started.filter((each) => !hasQuorum(each) || !canBeForgotten(node, each));
+  const needingCensus = startedMembers.filter((each) => !hasQuorum(each) || !canBeForgotten(node, each));
   const toForceForget = hasUnadoptedCheckpoint(state)
     ? []
     : membersToForceForget(node, loss, needingCensus);
   // A force-forget is refused while a plain `forget` can remove one of its members.
-  const toForget = [...new Set([...started, ...(toForceForget.length > 0 ? absent : [])])].filter(
+  const toForget = [...new Set([...startedMembers, ...(toForceForget.length > 0 ? absent : [])])].filter(
     hasQuorum,
   );
   return [
-    ...neverStarted.map((each) => buildRemoval(node, 'revoke', [each])),
+    ...neverStartedMembers.map((each) => buildRemoval(node, 'revoke', [each])),
     ...toForget.sort().map((each) => buildRemoval(node, 'forget', [each])),
     ...pinStatements.map(({ member }) => buildRemoval(node, 'end-pins', [member])),
     ...(toForceForget.length > 0 ? [buildRemoval(node, 'force-forget', toForceForget)] : []),
@@ -179,21 +179,21 @@ function membersToForceForget(
   needingCensus: readonly MemberId[],
 ): readonly MemberId[] {
   const hasDeparted = (each: MemberId): boolean => node.env.replica.registers.isGone(each);
-  const stranded = membersWithLeftoverSpace(node);
+  const leftoverSpaceOwners = membersWithLeftoverSpace(node);
   // A census that restores a quorum must also name the departed guardians of that register.
   const ownGuardians = lostGuardians(node, loss.isAbsent).filter(hasDeparted);
   const otherGuardians = knownMembers(node)
     .flatMap((each) => absentGuardians(node, each, loss))
     .filter((each) => hasDeparted(each) && loss.lost.includes(each));
-  const causes = [
+  const membersCausingCensus = [
     ...needingCensus,
     ...barredMembers(node),
-    ...stranded,
+    ...leftoverSpaceOwners,
     ...ownGuardians,
     ...otherGuardians,
   ];
-  if (causes.length === 0 && !loss.isBlocked) return [];
-  return [...new Set([...loss.absent, ...causes])].sort();
+  if (membersCausingCensus.length === 0 && !loss.isBlocked) return [];
+  return [...new Set([...loss.absent, ...membersCausingCensus])].sort();
 }
 
 function buildRemoval(

@@ -131,32 +131,32 @@ export function waitingOf(
   state: NodeState,
   env?: Pick<Env, 'replica' | 'nowMs'>,
 ): readonly Waiting[] {
-  const all: Waiting[] = [];
+  const waitingCodes: Waiting[] = [];
   if (state.retryAtMs !== undefined) {
-    all.push(waiting('storage', 'retrying', {}));
+    waitingCodes.push(waiting('storage', 'retrying', {}));
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
     const members =
       env === undefined || isSetOutdated(state) ? [] : membersAwaitedToConfirmCopy({ state, env });
-    if (members.length > 0) all.push(waiting('start', 'copied', { members }));
-    else all.push(waitingForStart(state, env && currentMembers({ state, env })));
+    if (members.length > 0) waitingCodes.push(waiting('start', 'copied', { members }));
+    else waitingCodes.push(waitingForStart(state, env && currentMembers({ state, env })));
   }
   if (state.register.doubt !== undefined && !isIsolated(state))
-    all.push(waiting('start', 'suspended', {}));
-  all.push(...waitingForRegister(state, env));
+    waitingCodes.push(waiting('start', 'suspended', {}));
+  waitingCodes.push(...waitingForRegister(state, env));
   if (env !== undefined && !isSetOutdated(state))
-    all.push(...waitingForGuardians({ state, env }), ...waitingForAnnouncements(state, env));
+    waitingCodes.push(...waitingForGuardians({ state, env }), ...waitingForAnnouncements(state, env));
   for (const { to: member, counter, record } of estateOf(state).outbox) {
     const { pool, prefix } = record.body;
     const isConnected = state.peers.get(member)?.connected === true;
     const args = { member, pool, prefix, counter, isConnected };
     const pluralMessage = `grants to ${member} are not acknowledged`;
-    all.push({ ...waiting('acknowledgement', 'grant', args), many: pluralMessage });
+    waitingCodes.push({ ...waiting('acknowledgement', 'grant', args), many: pluralMessage });
   }
-  all.push(...waitingForHandovers(state));
-  for (const pool of state.pools.values()) all.push(...fragmentationWaitingCodes(state, pool));
+  waitingCodes.push(...waitingForHandovers(state));
+  for (const pool of state.pools.values()) waitingCodes.push(...fragmentationWaitingCodes(state, pool));
   for (const [pool, demand] of state.demands)
-    all.push(...waitingForSpace(state, env, pool, demand));
-  return all;
+    waitingCodes.push(...waitingForSpace(state, env, pool, demand));
+  return waitingCodes;
 }
 
 /** Whether and for how long this node keeps allocating without a quorum. */
@@ -183,14 +183,14 @@ function waitingForRegister(
     isSetOutdated(state) || (env !== undefined && isRetired(env.replica, state.member));
   if (reachable < quorum && !areGuardiansOutdated) {
     const counts = { quorum, guardians: members.length, reachable };
-    const allocation = {
+    const allocationArgs = {
       allocation: allocationMode(state),
       limitMs: state.tuning.forgetRestMs / 2,
     };
-    const unconfirmed = members.filter((member) => awaitsOperator(state, member));
-    if (unconfirmed.length > 0)
-      all.push(waiting('quorum', 'unconfirmed', { members: unconfirmed }));
-    else all.push(waiting('quorum', 'unreachable', { ...counts, ...allocation }));
+    const unconfirmedGuardians = members.filter((member) => awaitsOperator(state, member));
+    if (unconfirmedGuardians.length > 0)
+      all.push(waiting('quorum', 'unconfirmed', { members: unconfirmedGuardians }));
+    else all.push(waiting('quorum', 'unreachable', { ...counts, ...allocationArgs }));
   }
   for (const recovery of state.recoveries.values()) {
     if (recovery.kind === 'forget') all.push(waitingToForget(state, recovery));
@@ -280,41 +280,41 @@ function waitingForSpace(
   const { round } = demand;
   const free = countFreeAddresses(state, pool);
   const searches = [...(state.searches?.values() ?? [])].filter((each) => each.pool === name);
-  const latest = searches.sort((a, b) => a.wishedAtMs - b.wishedAtMs).at(-1);
-  const isLow =
-    state.wanted.has(name) || latest !== undefined || free < watermarksOf(state, pool).lowFree;
-  const isShort =
+  const latestSearch = searches.sort((a, b) => a.wishedAtMs - b.wishedAtMs).at(-1);
+  const isLowOnAddresses =
+    state.wanted.has(name) || latestSearch !== undefined || free < watermarksOf(state, pool).lowFree;
+  const hasShortage =
     capacityOf(pool).blocks > 0 &&
-    (isOnDemandPool(state, name) || isDraining(state) ? isContainerBlocked(state, latest) : isLow);
+    (isOnDemandPool(state, name) || isDraining(state) ? isContainerBlocked(state, latestSearch) : isLowOnAddresses);
   // Report nothing while enough addresses are free. An empty reserve alone is harmless, and normal in a small pool.
-  if (!isShort) return [];
+  if (!hasShortage) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
   if (!hasOwnQuorum(state)) return [waiting('space', 'no-quorum', { pool: name, free })];
   if (state.fences?.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
-  const connected = [...state.peers.values()].some((peer) => peer.connected);
+  const hasConnectedPeer = [...state.peers.values()].some((peer) => peer.connected);
   const owners = env?.replica.view.shares(name);
   const ownsAll = owners?.size === 1 && owners.has(state.member);
-  const hasNoDonor = latest?.shortage?.kind === 'stranded' || (ownsAll && free === 0);
-  const pinned = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
-  if (pinned) return [pinned];
-  if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
-    return [shortageWaitingCode(state, pool, latest, latest.shortage, env)];
+  const hasNoDonor = latestSearch?.shortage?.kind === 'stranded' || (ownsAll && free === 0);
+  const pinsWaitingCode = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
+  if (pinsWaitingCode) return [pinsWaitingCode];
+  if (latestSearch?.shortage !== undefined && (hasConnectedPeer || latestSearch.shortage.kind !== 'unreachable'))
+    return [shortageWaitingCode(state, pool, latestSearch, latestSearch.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
   if (ownsAll && free > 0 && isOpeningBlock(internalState(state), name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
-  const holdDown =
-    isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs, env);
-  if (holdDown) return [holdDown];
-  const donorState = connected ? 'reachable' : 'unreachable';
+  const holdDownWaitingCode =
+    isUsedUp && waitingForHoldDown(state, pool, latestSearch?.excluded ?? [], env.nowMs, env);
+  if (holdDownWaitingCode) return [holdDownWaitingCode];
+  const donorState = hasConnectedPeer ? 'reachable' : 'unreachable';
   return [
     waiting('space', 'requesting', {
       ...shortageArgs(state, pool),
       donors: ownsAll ? 'none' : donorState,
       ...(round?.asked === undefined ? {} : { asking: round.asked }),
       ...(isTradedOut(estateOf(state)) ? { partnerLimit: mostTraded } : {}),
-      answers: donorRefusals(demand, latest),
+      answers: donorRefusals(demand, latestSearch),
     }),
   ];
 }
@@ -391,11 +391,11 @@ function waitingForHoldDown(
   const leftMs = holdDownLeftMs(state, pool.name, nowMs, area);
   if (leftMs === undefined) return undefined;
   const args = { ...shortageArgs(state, pool), isRestricted: excluded.length > 0 };
-  const extended = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
+  const extendedField = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
   const formerOwner = env && formerOwnersOfHoldDowns(state, env, pool.name)[0];
   return waiting('space', 'hold-down', {
     ...args,
-    ...extended,
+    ...extendedField,
     ...(formerOwner && { heldFor: formerOwner }),
     minutes: Math.ceil(leftMs / 60_000),
   });
@@ -415,9 +415,9 @@ function shortageWaitingCode(
   if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...args, members });
   if (kind === 'stranded') {
     // Report this node's hold-down only if no other node has free addresses, since the container could start there.
-    const localHoldDown =
+    const ownHoldDownCode =
       stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs, env);
-    return localHoldDown ?? waiting('space', 'stranded', { ...args, members, stranded, held });
+    return ownHoldDownCode ?? waiting('space', 'stranded', { ...args, members, stranded, held });
   }
   const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));
   return waiting('space', 'cooldown', { ...args, members, cooling, seconds });
@@ -457,13 +457,13 @@ export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
     const all = [...holdDownExtensions].flatMap(([key, each]) =>
       key.startsWith(`${pool} `) ? [each] : [],
     );
-    const live = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];
-    const answers = { pool, addresses: live.slice(0, maxListedAddresses), count: live.length };
+    const liveAddresses = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];
+    const liveAddressArgs = { pool, addresses: liveAddresses.slice(0, maxListedAddresses), count: liveAddresses.length };
     const detail = all.find((each) => each.cause === 'probe-failed')?.detail;
     const isInContact = all.some(({ cause }) => cause === 'contact');
     return [
       ...(isInContact ? [waiting('hold-down', 'contact', { pool })] : []),
-      ...(live.length === 0 ? [] : [waiting('hold-down', 'answers', answers)]),
+      ...(liveAddresses.length === 0 ? [] : [waiting('hold-down', 'answers', liveAddressArgs)]),
       ...(detail === undefined ? [] : [waiting('hold-down', 'probe-failed', { pool, detail })]),
     ];
   });

@@ -290,7 +290,7 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
     default:
-      return onOtherMessage(turn, from, message);
+      return onPinDrainOrCooldown(turn, from, message);
   }
 }
 
@@ -299,7 +299,7 @@ type PinDrainOrCooldownMessage = Extract<
   { type: 'pins' | 'pinsStored' | 'drains' | 'cooldowns' }
 >;
 
-function onOtherMessage(
+function onPinDrainOrCooldown(
   turn: Turn,
   from: MemberId,
   message: PinDrainOrCooldownMessage | NameMessage,

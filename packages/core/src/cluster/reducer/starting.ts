@@ -20,9 +20,9 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
         quorum,
         guardians: members.length,
       });
-    const voting = members.filter((each) => isReachable(state, each) && !nonVoting.includes(each));
-    const unconfirmed = voting.filter((each) => awaitsOperator(state, each));
-    if (voting.length - unconfirmed.length < quorum)
+    const votingGuardians = members.filter((each) => isReachable(state, each) && !nonVoting.includes(each));
+    const unconfirmedGuardians = votingGuardians.filter((each) => awaitsOperator(state, each));
+    if (votingGuardians.length - unconfirmedGuardians.length < quorum)
       return waiting('start', isServingOffline(state) ? 'offline' : 'no-quorum', {});
     // Report a wait for guardians only if they include another member. In a cluster that shrank below three members, a
     // node is its own only guardian.

@@ -112,9 +112,9 @@ function registersWakeMs(state: State, nowMs: number): number {
 export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const earliestMs = env.nowMs + 1;
-  const registersMs = registersWakeMs(state, env.nowMs);
-  if (!state.booted) return Math.max(earliestMs, Math.min(registersMs, startingWakeMs(state, env)));
-  let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
+  const registersWakeAtMs = registersWakeMs(state, env.nowMs);
+  if (!state.booted) return Math.max(earliestMs, Math.min(registersWakeAtMs, startingWakeMs(state, env)));
+  let atMs = Math.min(state.syncAtMs, registersWakeAtMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, unsentGossipAtMs(state));
@@ -140,8 +140,8 @@ export function nextWakeMs(state: State, env: Env): number {
 
 /** The next tick of a node that has not booted. It boots as soon as it has finished listening for peers. */
 function startingWakeMs({ listensUntilMs, tuning }: State, { nowMs }: Env): number {
-  const retryMs = nowMs + tuning.persistRetryMs;
-  return listensUntilMs > nowMs ? Math.min(listensUntilMs, retryMs) : retryMs;
+  const nextRetryAtMs = nowMs + tuning.persistRetryMs;
+  return listensUntilMs > nowMs ? Math.min(listensUntilMs, nextRetryAtMs) : nextRetryAtMs;
 }
 
 /**

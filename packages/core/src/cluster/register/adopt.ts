@@ -74,14 +74,14 @@ function stopVotingIfNonceUnknown(turn: Turn, { bootNonce }: Estate): void {
 /** Adopts this node's decided proposal and queues it for storage. Its consequences wait until it is stored. */
 export function adoptDecidedProposal(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
-  const applied = register.writing;
+  const writtenIntents = register.writing;
   register.writing = undefined;
-  if (applied === undefined) return adoptReadValue(turn, decided);
-  const entries = applied.flatMap(({ change }) =>
+  if (writtenIntents === undefined) return adoptReadValue(turn, decided);
+  const entries = writtenIntents.flatMap(({ change }) =>
     change?.kind === 'accept' ? [change.record] : [],
   );
   adoptEstate(turn, decided);
-  register.decided.push({ applied, entries });
+  register.decided.push({ applied: writtenIntents, entries });
 }
 
 /**
@@ -89,16 +89,16 @@ export function adoptDecidedProposal(turn: Turn, decided: DecidedCell<Estate>): 
  */
 export function adoptReadValue(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
-  const isFirst = !register.isRead;
+  const isFirstRead = !register.isRead;
   register.isRead = true;
   // Only other guardians can confirm that this node was not forgotten while it was suspended. Its own disk cannot.
   if (register.doubt === 'read' && !storesRegisterAlone(turn.state)) register.doubt = undefined;
-  if (isFirst) stopVotingIfNonceUnknown(turn, decided.cell.value);
-  const isKnown = !isFirst && isSameValue(register.value, decided);
-  register.mayHoldUnknownCommits ||= !isKnown;
+  if (isFirstRead) stopVotingIfNonceUnknown(turn, decided.cell.value);
+  const isValueKnown = !isFirstRead && isSameValue(register.value, decided);
+  register.mayHoldUnknownCommits ||= !isValueKnown;
   adoptEstate(turn, decided);
   // Store the value only if it is new. A peer that triggers reads must not be able to trigger a disk write each time.
-  if (!isKnown) register.decided.push({ applied: [], entries: [] });
+  if (!isValueKnown) register.decided.push({ applied: [], entries: [] });
 }
 
 /** True when a read found the value that is known already, under the ballot under which it is known. */

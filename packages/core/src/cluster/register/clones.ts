@@ -128,8 +128,8 @@ function onDisowned(turn: Turn, from: MemberId, statement: DisownedStart): void 
   const { state } = turn;
   const { member, start } = statement;
   const isOwn = member === state.member && state.clones.ownStarts.includes(start);
-  const isNew = member === from && !isDisowned(turn, member, start);
-  if (isClone(state) || !(isOwn || isNew) || !isSigned(turn, statement)) return;
+  const isNewlyDisowned = member === from && !isDisowned(turn, member, start);
+  if (isClone(state) || !(isOwn || isNewlyDisowned) || !isSigned(turn, statement)) return;
   if (isOwn) {
     storeCloneRecord(turn, { ...state.clones.record, isClone: true });
     return awaitOperator(turn, alarm('clone', 'disowned', {}));

@@ -49,11 +49,11 @@ function silentPeers(node: NodeContext): readonly MemberId[] {
   const all = storesRegisterAlone(node.state) ? currentMembers(node) : members;
   const peers = all.filter((each) => each !== member && !hasDeparted(node, each));
   const silent = peers.filter((each) => !copied?.isCopyBySender.has(each));
-  const needed = Math.max(
+  const neededHelloCount = Math.max(
     fragileQuorumGuardianCount - 1,
     members.includes(member) ? quorum - 1 : quorum,
   );
-  return peers.length - silent.length >= needed ? [] : silent;
+  return peers.length - silent.length >= neededHelloCount ? [] : silent;
 }
 
 /** The other guardians of a register, if this node's acceptor may be outdated and they cannot outvote it. */

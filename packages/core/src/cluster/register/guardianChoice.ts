@@ -68,9 +68,9 @@ export function wantedGuardians(
   const isOwnerUnguarded = isUnguarded(owner, current);
   const isOwn = owner === state.member;
   // This node is still dialing the members that it drew last, so it prefers them to a new draw.
-  const preferred = [...(isOwnerUnguarded ? [] : current), ...(isOwn ? state.register.drawn : [])];
-  const alwaysSampled = [
-    ...preferred.map(({ member }) => member),
+  const preferredGuardians = [...(isOwnerUnguarded ? [] : current), ...(isOwn ? state.register.drawn : [])];
+  const alwaysSampledMembers = [
+    ...preferredGuardians.map(({ member }) => member),
     ...(isConnectedOnly ? connectedPeers(turn) : []),
   ];
   const mayConnect = (member: MemberId): boolean =>
@@ -78,7 +78,7 @@ export function wantedGuardians(
     (isWorthDialling(turn, member) ||
       (isOwnerUnguarded && silentMs(turn, member) < connectTimeoutMs));
   const candidates: Candidate[] = [];
-  for (const member of isOwn ? sampleMembers(turn, alwaysSampled) : activeMembers(turn)) {
+  for (const member of isOwn ? sampleMembers(turn, alwaysSampledMembers) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnRegisterSealed(turn)) continue;
     const isCurrent = current.some((each) => each.member === member);
@@ -89,22 +89,22 @@ export function wantedGuardians(
     const candidate = isAvailable && !lost.includes(member) ? candidateOf(turn, member) : undefined;
     if (candidate) candidates.push(candidate);
   }
-  const staying = candidates.filter(({ member }) => !isDraining(state, member));
+  const stayingCandidates = candidates.filter(({ member }) => !isDraining(state, member));
   // A joining node accepts overloaded members too: it has no space until it has guardians.
-  const underloaded = isOwnerUnguarded ? staying : withoutOverloaded(turn, staying, current);
-  const eligible = isOwn
+  const candidatesWithCapacity = isOwnerUnguarded ? stayingCandidates : withoutOverloaded(turn, stayingCandidates, current);
+  const eligibleCandidates = isOwn
     ? filterOwnCandidates(
         turn,
-        underloaded,
+        candidatesWithCapacity,
         lost.length > 0 ? smallGuardianSetSize : minMembersForGuardians,
       )
-    : underloaded;
-  if (hasActiveDrainOrder(state) && eligible.length < minMembersForGuardians) {
-    const draining = candidates.filter(({ member }) => isDraining(state, member));
-    return chooseDrainGuardians(turn, owner, { staying: eligible, draining }, current);
+    : candidatesWithCapacity;
+  if (hasActiveDrainOrder(state) && eligibleCandidates.length < minMembersForGuardians) {
+    const drainingCandidates = candidates.filter(({ member }) => isDraining(state, member));
+    return chooseDrainGuardians(turn, owner, { staying: eligibleCandidates, draining: drainingCandidates }, current);
   }
   // Prefer the current guardians, because the random choice differs from node to node and after every join.
-  return chooseGuardians(eligible, owner, seedForGuardianDraw(turn, owner), preferred);
+  return chooseGuardians(eligibleCandidates, owner, seedForGuardianDraw(turn, owner), preferredGuardians);
 }
 
 /**

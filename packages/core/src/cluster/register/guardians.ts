@@ -100,15 +100,15 @@ function changedGuardians(
   lost: readonly MemberId[],
   awaited: readonly Guardian[] | undefined,
 ): readonly Guardian[] | undefined {
-  const isIntact =
+  const isLargeSetHealthy =
     isLargeCluster(turn.state) && lost.length === 0 && areGuardiansHealthy(turn, current);
-  if (isIntact && !mayImproveGuardians(turn, current)) return undefined;
+  if (isLargeSetHealthy && !mayImproveGuardians(turn, current)) return undefined;
   const members = awaited ?? nextGuardians(turn, current, lost);
   const isSetUnchanged = sameSet({ ...current, members }, current) && !hasNonVoter(turn, current);
   if (members.length === 0 || isSetUnchanged) return undefined;
-  const shrinks =
+  const wouldShrinkSet =
     members.length < minMembersForGuardians && current.members.length >= minMembersForGuardians;
-  return shrinks && needsGuardians(turn) && !isOnlyOneMemberStaying(turn.state)
+  return wouldShrinkSet && needsGuardians(turn) && !isOnlyOneMemberStaying(turn.state)
     ? undefined
     : members;
 }
@@ -131,11 +131,11 @@ function nextGuardians(
     }
     return wantedGuardians(turn, member, current, { isConnectedOnly });
   };
-  const connected = register.drawn.length > 0 ? drawGuardians(true) : [];
+  const connectedGuardians = register.drawn.length > 0 ? drawGuardians(true) : [];
   const areEnoughConnected =
-    connected.length >= Math.max(smallGuardianSetSize, current.length) &&
-    !connected.some((each) => lost.includes(each.member));
-  return areEnoughConnected ? connected : drawGuardians(false);
+    connectedGuardians.length >= Math.max(smallGuardianSetSize, current.length) &&
+    !connectedGuardians.some((each) => lost.includes(each.member));
+  return areEnoughConnected ? connectedGuardians : drawGuardians(false);
 }
 
 /**
@@ -163,8 +163,8 @@ function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
  */
 function mayImproveGuardians({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;
-  const isSmall = members.length < largeGuardianSetSize;
-  if (isSmall && replica.present.size >= minMembersForLargeSet) return true;
+  const isSmallSet = members.length < largeGuardianSetSize;
+  if (isSmallSet && replica.present.size >= minMembersForLargeSet) return true;
   const ownZone = replica.members.get(state.member)?.zone;
   // Assume that if this node has no zone, the other members have none either, and skip counting them.
   if (!ownZone) return false;
@@ -172,7 +172,7 @@ function mayImproveGuardians({ state, env }: Turn, { members }: GuardianSet): bo
   const isZoneCrowded = zones.some(
     (zone) => zone && zones.filter((each) => each === zone).length > 2,
   );
-  if (!isSmall && !isZoneCrowded) return false;
+  if (!isSmallSet && !isZoneCrowded) return false;
   let largeZoneCount = 0;
   for (const [zone, count] of replica.zones) {
     if (count - (zone === ownZone ? 1 : 0) >= 2) largeZoneCount += 1;

@@ -63,10 +63,10 @@ export function withoutDecliningCandidates<G extends Guardian>(
   minCount: number,
 ): readonly G[] {
   const { declined } = state.register;
-  const eligibleAt = (ms: number): readonly G[] =>
+  const candidatesEligibleAt = (ms: number): readonly G[] =>
     candidates.filter((each) => (declined.get(guardianKey(each)) ?? 0) <= ms);
-  const all = eligibleAt(env.nowMs);
-  return all.length < minCount ? eligibleAt(Number.MAX_VALUE) : all;
+  const eligibleCandidates = candidatesEligibleAt(env.nowMs);
+  return eligibleCandidates.length < minCount ? candidatesEligibleAt(Number.MAX_VALUE) : eligibleCandidates;
 }
 
 /**

@@ -59,8 +59,8 @@ export function hasLostQuorum({ state, env }: Turn, owners: readonly MemberId[])
 export function signLostQuorumStatement({ state, env }: Turn): Stuck {
   const { network, member, register, keptEpochs, store } = state;
   const knownEpoch = register.proposing?.proposer.set.epoch ?? 1;
-  const proven = env.replica.registers.latest(member)?.epoch ?? 1;
-  const epoch = Math.max(knownEpoch, proven, keptEpochs.get(member)?.[0] ?? 0);
+  const provenEpoch = env.replica.registers.latest(member)?.epoch ?? 1;
+  const epoch = Math.max(knownEpoch, provenEpoch, keptEpochs.get(member)?.[0] ?? 0);
   return signStuck(network, env.signer, { epoch, store });
 }
 
@@ -115,8 +115,8 @@ function stillOwnedEstate(view: OwnershipView, estate: Estate): Estate {
     if (!hasTakenEffect(view, each)) return true;
     return view.lookup(each.pool, each.prefix)?.owner === estate.member;
   });
-  const current = holdings.map((each) => withCoalescedRecord(view, estate.member, each));
-  return { ...estate, holdings: normalise(current) };
+  const updatedHoldings = holdings.map((each) => withCoalescedRecord(view, estate.member, each));
+  return { ...estate, holdings: normalise(updatedHoldings) };
 }
 
 /** True if the view has applied the holding's record. A checkpoint removes a record once others have replaced it. */

@@ -131,8 +131,8 @@ export function checkHelloCounters(
   const { register } = slice;
   if (!register.isRead) return;
   // With only two members, stop listening early: there can be no guardians that this peer does not know of.
-  const isListening = env.nowMs < state.listensUntilMs;
-  if (isListening && hash === env.replica.mark() && otherMembers(turn).length < 2)
+  const isWaitingForHellos = env.nowMs < state.listensUntilMs;
+  if (isWaitingForHellos && hash === env.replica.mark() && otherMembers(turn).length < 2)
     slice.listensUntilMs = 0;
   const knownEpoch = register.proposing?.proposer.set.epoch ?? 0;
   if (storesRegisterAlone(state) && about.epoch > knownEpoch) {

@@ -192,12 +192,12 @@ function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): BlockObsta
 function remoteObstacle(turn: Turn, request: AddressRequest): BlockObstacle {
   const { env } = turn;
   const { owner = '', ofOwner, ofGuardian, isUnanswered } = request;
-  const isRecent = ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < refusalLifetimeMs;
-  const isAbsent =
+  const isGuardianRefusalRecent = ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < refusalLifetimeMs;
+  const isOwnerAbsent =
     !seemsAlive(turn, owner) ||
     (isUnanswered === true && env.nowMs - (ofOwner?.atMs ?? 0) >= refusalLifetimeMs);
-  if (isAbsent) {
-    if (!isRecent) return { kind: 'unreachable' };
+  if (isOwnerAbsent) {
+    if (!isGuardianRefusalRecent) return { kind: 'unreachable' };
     if (ofGuardian.cause === 'hold-down') return { kind: 'hold-down' };
     if (ofGuardian.cause === 'owner-reachable')
       return {

@@ -38,7 +38,7 @@ export {
   type GrantPartner,
   type InFlightWrite,
   type Intent,
-  idleRate,
+  zeroAllocationRate,
   type OfflineState,
   type Peer,
   type PeerCounters,

@@ -372,4 +372,4 @@ export interface AllocationRate {
 }
 
 /** The rate before any allocation. */
-export const idleRate: AllocationRate = { level: 0, headroom: 0, atMs: 0 };
+export const zeroAllocationRate: AllocationRate = { level: 0, headroom: 0, atMs: 0 };

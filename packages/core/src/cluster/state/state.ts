@@ -265,10 +265,10 @@ export function watermarksOf(
   { said, tuning, small }: Pick<NodeState, 'said' | 'tuning' | 'small'>,
   pool: Pool,
 ): Pick<Tuning, 'lowFree' | 'highFree' | 'reserveBlocks'> {
-  const spares = small?.get(pool.name) ?? Number.POSITIVE_INFINITY;
+  const spareAddressLimit = small?.get(pool.name) ?? Number.POSITIVE_INFINITY;
   return {
-    lowFree: said.lowFree ?? pool.lowFree ?? Math.min(spares, tuning.lowFree),
-    highFree: said.highFree ?? pool.highFree ?? Math.min(2 * spares, tuning.highFree),
+    lowFree: said.lowFree ?? pool.lowFree ?? Math.min(spareAddressLimit, tuning.lowFree),
+    highFree: said.highFree ?? pool.highFree ?? Math.min(2 * spareAddressLimit, tuning.highFree),
     reserveBlocks: said.reserveBlocks ?? pool.reserveBlocks ?? tuning.reserveBlocks,
   };
 }

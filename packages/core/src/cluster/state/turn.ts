@@ -72,13 +72,13 @@ export function send(turn: Turn, to: string, message: Message): void {
     const triedMs = isExpired || isRedialDue(turn, to) ? lastMs : previous.triedMs;
     sliceOf(state, 'state').called.set(to, { sinceMs, triedMs, lastMs });
   }
-  const checkpoint = env.replica.checkpoint?.id;
-  const needsCheckpointId = checkpoint !== undefined && carriesCheckpointId(message);
+  const checkpointId = env.replica.checkpoint?.id;
+  const needsCheckpointId = checkpointId !== undefined && carriesCheckpointId(message);
   turn.effects.push({
     type: 'send',
     to,
     message: needsCheckpointId
-      ? { ...message, checkpoint: message.checkpoint ?? checkpoint }
+      ? { ...message, checkpoint: message.checkpoint ?? checkpointId }
       : message,
   });
 }

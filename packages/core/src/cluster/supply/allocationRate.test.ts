@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultTuning } from '../contract/index.ts';
-import { idleRate } from '../state/index.ts';
+import { zeroAllocationRate } from '../state/index.ts';
 import {
   addAllocations,
   headroomHalfLifeMs,
@@ -19,25 +19,25 @@ it('the lead time for opening blocks covers an agent restart, or a grant from sl
 
 describe('the estimated demand for addresses', () => {
   it('equals the size of a single burst', () => {
-    expect(addAllocations(idleRate, 40, 0, lead)).toEqual({ level: 40, headroom: 40, atMs: 0 });
+    expect(addAllocations(zeroAllocationRate, 40, 0, lead)).toEqual({ level: 40, headroom: 40, atMs: 0 });
   });
 
   it('adds up allocations within the lead time, and lets older ones decay', () => {
-    const burst = addAllocations(idleRate, 40, 0, lead);
+    const burst = addAllocations(zeroAllocationRate, 40, 0, lead);
     expect(addAllocations(burst, 40, 0, lead).level).toBe(80);
     expect(addAllocations(burst, 40, lead, lead).level).toBeCloseTo(40 + 40 / Math.E);
     expect(addAllocations(burst, 40, 100 * lead, lead).level).toBeCloseTo(40);
   });
 
   it('is not changed by a clock that goes back', () => {
-    const burst = addAllocations(idleRate, 40, 1_000, lead);
+    const burst = addAllocations(zeroAllocationRate, 40, 1_000, lead);
     expect(addAllocations(burst, 0, 0, lead)).toMatchObject({ level: 40, headroom: 40 });
   });
 });
 
 describe('the low watermark', () => {
   const markAfter = (taken: number, passedMs = 0): number =>
-    lowWatermark(addAllocations(idleRate, taken, 0, lead), marks, passedMs);
+    lowWatermark(addAllocations(zeroAllocationRate, taken, 0, lead), marks, passedMs);
 
   it('is lowFree while few addresses are allocated', () => {
     expect([markAfter(0), markAfter(16)]).toEqual([16, 16]);
@@ -58,7 +58,7 @@ describe('the low watermark with default settings', () => {
   const lead = supplyLeadTimeMs(defaultTuning);
 
   it('is a steady allocation rate times the lead time, and decays once allocations stop', () => {
-    let pace = idleRate;
+    let pace = zeroAllocationRate;
     const end = 10 * lead;
     for (let nowMs = 0; nowMs <= end; nowMs += 500) pace = addAllocations(pace, 1, nowMs, lead);
     const mark = lowWatermark(pace, defaultTuning, end);
@@ -77,7 +77,7 @@ describe('the low watermark with default settings', () => {
     const tuning = fc.record({ lowFree: fc.nat(300), highFree: fc.nat(300) });
     fc.assert(
       fc.property(fc.array(event), tuning, fc.integer(), (events, marks, atMs) => {
-        let pace = idleRate;
+        let pace = zeroAllocationRate;
         for (const { taken, nowMs } of events) pace = addAllocations(pace, taken, nowMs, lead);
         const mark = lowWatermark(pace, marks, atMs);
         expect(mark).toBeGreaterThanOrEqual(marks.lowFree);

@@ -36,8 +36,8 @@ export function addAllocations(
   decayMs: number,
 ): AllocationRate {
   const elapsedMs = Math.max(0, nowMs - rate.atMs);
-  const level = rate.level * Math.exp(-elapsedMs / decayMs) + allocations;
-  return { level, headroom: Math.max(headroomAt(rate, nowMs), level), atMs: nowMs };
+  const decayedAllocations = rate.level * Math.exp(-elapsedMs / decayMs) + allocations;
+  return { level: decayedAllocations, headroom: Math.max(headroomAt(rate, nowMs), decayedAllocations), atMs: nowMs };
 }
 
 /** Returns how many free addresses the recent allocation rate calls for. */

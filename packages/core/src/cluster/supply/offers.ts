@@ -21,19 +21,19 @@ export function sortOffers(
   const cost = ({ donor, rank }: Offer): number => rank + (slowDonors.has(donor) ? 2 : 0);
   offers.sort((a, b) => cost(b) - cost(a));
   if (count < minBatchSize) return;
-  const reserve = offers.filter((each) => cost(each) < 1);
-  const preferred = reserve.length >= count ? reserve : offers.filter((each) => cost(each) < 2);
+  const reserveOffers = offers.filter((each) => cost(each) < 1);
+  const preferredOffers = reserveOffers.length >= count ? reserveOffers : offers.filter((each) => cost(each) < 2);
   // Weigh the donors by their offers. The ranks of offers have a random fraction, so nodes that search at the same time
   // choose different donors.
   const weights = new Map<MemberId, number>();
-  for (const { donor, rank } of preferred)
+  for (const { donor, rank } of preferredOffers)
     weights.set(donor, (weights.get(donor) ?? 0) + 1 + (rank % 1));
   const weightOf = ({ donor }: Offer): number => weights.get(donor) ?? 0;
-  preferred.sort(
+  preferredOffers.sort(
     (a, b) =>
       weightOf(a) - weightOf(b) ||
       Math.floor(b.rank) - Math.floor(a.rank) ||
       comparePrefix(prefixOf(b.block), prefixOf(a.block)),
   );
-  offers.splice(offers.length - preferred.length, preferred.length, ...preferred);
+  offers.splice(offers.length - preferredOffers.length, preferredOffers.length, ...preferredOffers);
 }

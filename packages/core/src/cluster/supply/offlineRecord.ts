@@ -61,9 +61,9 @@ export function initOfflineState(
   // Allow some slack, because after a reboot the hardware clock may lag behind the previous boot's system clock.
   const earliestMs = (stored?.seenAtMs ?? 0) - renewIntervalMs(state);
   const clockFields = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
-  const fittedField = input.fitsOfflineBlocks ? { isFitted: true } : {};
-  const chosen = input.chosenBlocks && { chosen: input.chosenBlocks };
-  const options = { ...fittedField, ...chosen, ...(input.pinsBlocks && { pins: true }) };
+  const isFittedField = input.fitsOfflineBlocks ? { isFitted: true } : {};
+  const chosenBlocksField = input.chosenBlocks && { chosen: input.chosenBlocks };
+  const options = { ...isFittedField, ...chosenBlocksField, ...(input.pinsBlocks && { pins: true }) };
   sliceOf(state, 'supply').offline = {
     count,
     stored,
@@ -152,10 +152,10 @@ function nextOfflineRecord(turn: Turn, { stored }: OfflineState): OfflineMarks |
   }
   if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
   const blocks = state.isLeaving ? [] : chooseOfflineBlocks(turn, retainedOfflineBlocks(state));
-  const confirmed = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
+  const confirmedAtField = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
   const pinned = pinnableBlocks(turn, blocks);
-  const pins = pinned.length === 0 ? {} : { pinned };
-  return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed, ...pins };
+  const pinnedField = pinned.length === 0 ? {} : { pinned };
+  return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmedAtField, ...pinnedField };
 }
 
 function mustStoreOfflineRecord(
@@ -194,7 +194,7 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
       (block) => block.pool === name && !isStaticBlock(state, block),
     );
     if (poolBlocks.length >= count || isDraining(state)) return poolBlocks.slice(0, count);
-    const others = [...state.blocks.values()]
+    const otherOpenBlocks = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
       .filter(
         (block) =>
@@ -204,7 +204,7 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
         (a, b) => Math.sign(b.used) - Math.sign(a.used) || (b.previous ?? 0) - (a.previous ?? 0),
       )
       .map(({ pool, prefix }) => ({ pool, prefix }));
-    return [...poolBlocks, ...others].slice(0, count);
+    return [...poolBlocks, ...otherOpenBlocks].slice(0, count);
   });
   const chosen = [...nonStaticBlocks, ...chooseStaticOfflineBlocks(turn, recorded)];
   if (!isDraining(state)) return chosen;

@@ -55,8 +55,8 @@ function membersWithoutPinSupport(node: NodeContext): readonly MemberId[] {
 /** The blocks that this node's statement should list: first those that its disk pins, then its other offline blocks. */
 function blocksToPin({ offline }: NodeState): readonly Piece[] {
   const { stored, writing, pins } = offline ?? {};
-  const wanted = pins ? (stored?.blocks ?? []) : [];
-  const all = [...(stored?.pinned ?? []), ...(writing?.pinned ?? []), ...wanted];
+  const wantedPins = pins ? (stored?.blocks ?? []) : [];
+  const all = [...(stored?.pinned ?? []), ...(writing?.pinned ?? []), ...wantedPins];
   return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, maxPins);
 }
 
@@ -111,14 +111,14 @@ function pollPinsIfDue(turn: Turn): void {
   poll.isComplete = awaited.length === 0;
   poll.askAtMs = env.nowMs + poll.pauseMs;
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
-  const question = {
+  const pinPollMessage = {
     type: 'pins',
     id: poll.id,
     members: memberListHash(possibleHeirs(turn)),
   } as const;
   const reachable = awaited.filter((member) => mayBeReachable(turn, member));
   for (const member of isLargeCluster(state) ? reachable.slice(0, maxConcurrentPolls) : reachable)
-    send(turn, member, question);
+    send(turn, member, pinPollMessage);
 }
 
 /** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */

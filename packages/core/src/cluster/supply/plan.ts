@@ -21,7 +21,7 @@ import type { Pool } from '../../pool/types.ts';
 import { countFreeAddresses, hasOpenOrOpeningBlock } from '../blocks/index.ts';
 import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { fencedPrefixes, idleRate, type State, watermarksOf } from '../state/index.ts';
+import { fencedPrefixes, zeroAllocationRate, type State, watermarksOf } from '../state/index.ts';
 import { lowWatermark } from './allocationRate.ts';
 import {
   blockBatchSize,
@@ -75,24 +75,24 @@ interface BlockNeed {
 export function planSupply(supply: SupplyContext): SupplyPlan {
   const { state, pool, spare, excluded } = supply;
   const need = assessBlockNeed(supply);
-  const first = nextBlockToOpen(supply, need);
-  const open = first === undefined ? [] : blocksToOpen(supply, need, first);
-  if (state.quarantined) return { open, request: 'wait' };
+  const firstBlockToOpen = nextBlockToOpen(supply, need);
+  const blocksOpenedNow = firstBlockToOpen === undefined ? [] : blocksToOpen(supply, need, firstBlockToOpen);
+  if (state.quarantined) return { open: blocksOpenedNow, request: 'wait' };
 
-  const reserve = reserveBlocks(spare.holdings, pool.name, pool.blockLength);
-  const request = needsRefill(supply, need, reserve, open.length) ? 'refill' : 'none';
-  if (!need.isShort || open.length > 0) return { open, request };
+  const reserveBlockCount = reserveBlocks(spare.holdings, pool.name, pool.blockLength);
+  const refillRequest = needsRefill(supply, need, reserveBlockCount, blocksOpenedNow.length) ? 'refill' : 'none';
+  if (!need.isShort || blocksOpenedNow.length > 0) return { open: blocksOpenedNow, request: refillRequest };
 
   const fence = state.fences.get(pool.name);
   if (fence?.state === 'open' && hasOpenOrOpeningBlock(state, pool))
-    return { open, specificRequest: { kind: 'unfenced', fence }, request };
+    return { open: blocksOpenedNow, specificRequest: { kind: 'unfenced', fence }, request: refillRequest };
 
-  const hasReserve = reserve > 0;
-  if (reliesOnSurvey(supply, hasReserve)) return { open, request };
-  if (excluded.length === 0) return { open, request: 'urgent' };
+  const hasReserve = reserveBlockCount > 0;
+  if (reliesOnSurvey(supply, hasReserve)) return { open: blocksOpenedNow, request: refillRequest };
+  if (excluded.length === 0) return { open: blocksOpenedNow, request: 'urgent' };
 
   const specificRequest = { kind: 'confined', hasReserve } as const;
-  return { open, specificRequest, request: hasHalfPoolInReserve(spare, pool) ? request : 'urgent' };
+  return { open: blocksOpenedNow, specificRequest, request: hasHalfPoolInReserve(spare, pool) ? refillRequest : 'urgent' };
 }
 
 /**
@@ -106,7 +106,7 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
   const hasFewFree = free < watermarks.lowFree;
   const needsBlockNow = state.wanted.has(pool.name) || !hasOpenOrOpeningBlock(state, pool);
   const isShortOfAddresses = needsBlockNow || (mayOpenAhead && hasFewFree);
-  const threshold = lowWatermark(state.paces.get(pool.name) ?? idleRate, watermarks, nowMs);
+  const threshold = lowWatermark(state.paces.get(pool.name) ?? zeroAllocationRate, watermarks, nowMs);
   const shortfall = mayOpenAhead ? threshold - free : 0;
   const needsOfflineBlock = mayOpenAhead && lacksOfflineBlocks(state, pool);
   return {

@@ -19,13 +19,13 @@ const maxSpareShareOfPool = 1 / 4;
 export function updateSmallPools({ state, env }: Turn): void {
   const { present, zones } = env.replica;
   const { small } = sliceOf(state, 'supply');
-  const active = present.size - (state.drains?.deleted.size ?? 0);
+  const activeMemberCount = present.size - (state.drains?.deleted.size ?? 0);
   for (const pool of state.pools.values()) {
-    const members = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : active);
+    const memberCount = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : activeMemberCount);
     const { blocks, addresses } = capacityOf(pool);
-    const sparePerMember = Math.max(1, Math.floor((addresses * maxSpareShareOfPool) / members));
+    const sparePerMember = Math.max(1, Math.floor((addresses * maxSpareShareOfPool) / memberCount));
     const isLowFreeDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
-    if (blocks < members || (isLowFreeDefault && sparePerMember < state.tuning.lowFree))
+    if (blocks < memberCount || (isLowFreeDefault && sparePerMember < state.tuning.lowFree))
       small.set(pool.name, sparePerMember);
     else small.delete(pool.name);
   }

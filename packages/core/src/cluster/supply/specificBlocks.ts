@@ -112,12 +112,12 @@ export function acquireUnfencedBlock(
     ...(pool.exclude ?? []).map(prefixOf),
     ...capacityOf(pool).unusable,
   ];
-  const isWanted = state.wanted.has(pool.name);
+  const isAddWaiting = state.wanted.has(pool.name);
   const ownRanges = clipToPool(poolPrefix, fence.own).filter(
-    ({ length }) => isWanted || length <= pool.blockLength,
+    ({ length }) => isAddWaiting || length <= pool.blockLength,
   );
-  const areas = [ownRanges, isWanted ? subtractPrefixes([poolPrefix], fence.range) : []];
-  for (const area of areas) {
+  const rangesToDrawFrom = [ownRanges, isAddWaiting ? subtractPrefixes([poolPrefix], fence.range) : []];
+  for (const area of rangesToDrawFrom) {
     const block = drawBlock(turn, pool, subtractPrefixes(area, unusable), [
       ...fence.fenced,
       ...excluded,
@@ -168,8 +168,8 @@ function drawBlock(
     const { family, value, length } = area[pick(area.length)] as Prefix;
     const shift = BigInt(bitsOf(family) - pool.blockLength);
     const index = pick(Math.min(drawWindowBlocks, 2 ** Math.max(0, pool.blockLength - length)));
-    const first = ((value >> shift) + BigInt(index)) << shift;
-    const block = formatPrefix({ family, value: first, length: pool.blockLength });
+    const blockStartAddress = ((value >> shift) + BigInt(index)) << shift;
+    const block = formatPrefix({ family, value: blockStartAddress, length: pool.blockLength });
     const owner = env.replica.view.lookup(pool.name, block)?.owner;
     if (owner !== undefined && owner !== state.member && hasUsableAddress(pool, block, unusable))
       return block;

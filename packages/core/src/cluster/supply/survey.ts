@@ -79,14 +79,14 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
     existing.isRepeated = true;
     return;
   }
-  const startsAtOnce =
+  const surveysImmediately =
     state.small.has(pool.name) || excludesMostBlocks(pool, excluded.map(prefixOf));
   searches.set(key, {
     pool: pool.name,
     excluded,
     wishedAtMs: env.nowMs,
     isRepeated: true,
-    nextAtMs: env.nowMs + (startsAtOnce ? 0 : offerWaitMs),
+    nextAtMs: env.nowMs + (surveysImmediately ? 0 : offerWaitMs),
     hasSilent: false,
     slow: new Map(),
   });
@@ -152,9 +152,9 @@ export function advanceSearches(turn: Turn): void {
 export function searchesWakeMs({ searches }: State, nowMs: number): number {
   let atMs = Number.POSITIVE_INFINITY;
   for (const { survey, wishedAtMs, nextAtMs } of searches.values()) {
-    const isLive = nextAtMs > nowMs && nextAtMs - wishedAtMs < requestRepeatMs;
+    const isNextSurveyScheduled = nextAtMs > nowMs && nextAtMs - wishedAtMs < requestRepeatMs;
     if (survey !== undefined) atMs = Math.min(atMs, nowMs + offerWaitMs / 2);
-    else atMs = Math.min(atMs, isLive ? nextAtMs : wishedAtMs + resultRetentionMs);
+    else atMs = Math.min(atMs, isNextSurveyScheduled ? nextAtMs : wishedAtMs + resultRetentionMs);
   }
   return atMs;
 }
@@ -180,11 +180,11 @@ function advanceSearch(
   search.survey ??= newSurvey(turn, pool, search, excluded);
   const { survey } = search;
   if (survey.offers.length > 0) search.shortage = undefined;
-  const unanswered = trackPendingOwners(turn, search, survey);
-  const areOffersIn = unanswered === 0 || env.nowMs - survey.startedMs >= offerWaitMs;
-  const isRequesting = areOffersIn && requestOfferedBlocks(turn, pool, search, survey, excluded);
+  const unansweredCount = trackPendingOwners(turn, search, survey);
+  const isOfferWaitOver = unansweredCount === 0 || env.nowMs - survey.startedMs >= offerWaitMs;
+  const isRequesting = isOfferWaitOver && requestOfferedBlocks(turn, pool, search, survey, excluded);
   if (isRequesting || survey.offers.length > 0) return;
-  if (queryMoreOwners(turn, pool, survey, maxUnansweredQueries - unanswered) || unanswered > 0)
+  if (queryMoreOwners(turn, pool, survey, maxUnansweredQueries - unansweredCount) || unansweredCount > 0)
     return;
   search.survey = undefined;
   search.shortage = explainShortage(turn, pool, survey, excluded);
@@ -254,12 +254,12 @@ function trackPendingOwners(turn: Turn, search: AddressSearch, { asked, answers 
 }
 
 function queryMoreOwners(turn: Turn, { name: pool }: Pool, survey: Survey, limit: number): boolean {
-  const next = survey.unasked.splice(0, limit);
-  for (const member of next) {
+  const ownersToQuery = survey.unasked.splice(0, limit);
+  for (const member of ownersToQuery) {
     survey.asked.set(member, turn.env.nowMs);
     send(turn, member, { type: 'survey', pool, id: survey.id, excluded: survey.excluded });
   }
-  return next.length > 0;
+  return ownersToQuery.length > 0;
 }
 
 /**
@@ -333,8 +333,8 @@ export function onSurveyAnswer(
  * of other members' blocks.
  */
 function isOwner({ state, env }: Turn, member: MemberId, pool: string, block: Cidr): boolean {
-  const isBlock = prefixOf(block).length === state.pools.get(pool)?.blockLength;
-  return isBlock && env.replica.view.lookup(pool, block)?.owner === member;
+  const hasBlockLength = prefixOf(block).length === state.pools.get(pool)?.blockLength;
+  return hasBlockLength && env.replica.view.lookup(pool, block)?.owner === member;
 }
 
 /**
@@ -399,9 +399,9 @@ function explainShortage(
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...cooldownsMs), members };
   }
   const owners = [...sharesWithin(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
-  const missing = owners.filter((member) => !answers.has(member)).sort();
-  if (missing.some((member) => mayBeReachable(turn, member))) return undefined;
-  if (missing.length > 0) return { ...facts, kind: 'unreachable', members: missing };
+  const unansweredOwners = owners.filter((member) => !answers.has(member)).sort();
+  if (unansweredOwners.some((member) => mayBeReachable(turn, member))) return undefined;
+  if (unansweredOwners.length > 0) return { ...facts, kind: 'unreachable', members: unansweredOwners };
   const shares = view.shares(pool.name);
   if ([...answers].some(([member, { owned }]) => owned !== toSafeNumber(shares.get(member) ?? 0n)))
     return undefined;

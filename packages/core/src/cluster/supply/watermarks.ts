@@ -41,7 +41,7 @@ import {
   type AllocationRate,
   backlogBlocks,
   blockKey,
-  idleRate,
+  zeroAllocationRate,
   isOfflineBlock,
   isOutsideZone,
   isSticky,
@@ -106,8 +106,8 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
     acquireAllowedBlock(turn, pool, excluded, specificRequest.hasReserve);
   if (request === 'wait') return;
   if (request === 'none') return clearDonorAnswers(turn, pool.name);
-  const needed = request === 'urgent';
-  requestSpace(turn, pool, { needed, isChoosy: needed && excluded.length > 0 });
+  const isUrgent = request === 'urgent';
+  requestSpace(turn, pool, { needed: isUrgent, isChoosy: isUrgent && excluded.length > 0 });
 }
 
 /**
@@ -155,7 +155,7 @@ export function onBlockUsage(turn: Turn, input: Extract<Input, { type: 'usage' }
 }
 
 function allocationRate(state: NodeState, pool: string): AllocationRate {
-  return state.paces.get(pool) ?? idleRate;
+  return state.paces.get(pool) ?? zeroAllocationRate;
 }
 
 /**

@@ -81,36 +81,36 @@ function buildRecord(
   pools: Readonly<Record<string, Cidr>>,
   earlierRecords: readonly RecordBody[],
 ): SignedRecord {
-  const first = earlierRecords[(recipe.parents[0] as number) % earlierRecords.length] as RecordBody;
+  const firstParent = earlierRecords[(recipe.parents[0] as number) % earlierRecords.length] as RecordBody;
   const sameOwnerRecords = earlierRecords.filter(
-    ({ owner, pool }) => owner === first.owner && pool === first.pool,
+    ({ owner, pool }) => owner === firstParent.owner && pool === firstParent.pool,
   );
   const parents = [
-    first,
+    firstParent,
     ...recipe.parents
       .slice(1)
-      .map((pick) => sameOwnerRecords[pick % sameOwnerRecords.length] ?? first),
+      .map((pick) => sameOwnerRecords[pick % sameOwnerRecords.length] ?? firstParent),
   ];
   const body: RecordBody = {
     network,
-    pool: first.pool,
+    pool: firstParent.pool,
     prefix: formatPrefix(
-      selectPrefix(prefixOf(pools[first.pool] as Cidr), prefixOf(first.prefix), recipe),
+      selectPrefix(prefixOf(pools[firstParent.pool] as Cidr), prefixOf(firstParent.prefix), recipe),
     ),
     version: Math.max(...parents.map(({ version }) => version)) + 1,
-    owner: recipe.kind === 'coalesce' ? first.owner : recipe.owner,
+    owner: recipe.kind === 'coalesce' ? firstParent.owner : recipe.owner,
     predecessors: [...new Set(parents.map(recordId))].sort(),
     kind: recipe.kind,
   };
-  return signRecord(fakeSigner(recipe.isForged ? 'eve' : first.owner), body);
+  return signRecord(fakeSigner(recipe.isForged ? 'eve' : firstParent.owner), body);
 }
 
 /**
  * Selects a prefix inside `whole` or, if `extraBits` is negative, its enclosing prefix. The result stays within the pool.
  */
 function selectPrefix(pool: Prefix, whole: Prefix, { extraBits, partIndex }: RecordRecipe): Prefix {
-  const wider = extraBits < 0 ? (supernet(whole) ?? whole) : whole;
-  const outerPrefix = covers(pool, wider) ? wider : pool;
+  const widenedPrefix = extraBits < 0 ? (supernet(whole) ?? whole) : whole;
+  const outerPrefix = covers(pool, widenedPrefix) ? widenedPrefix : pool;
   const bits = outerPrefix.family === 4 ? 32 : 128;
   const parts = [
     ...splitInto(outerPrefix, Math.min(bits, outerPrefix.length + Math.max(0, extraBits))),

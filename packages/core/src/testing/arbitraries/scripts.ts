@@ -76,10 +76,10 @@ export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
 function actionList(options: ScriptOptions): fc.Arbitrary<readonly Action[]> {
   const { actions = 60, workload = true } = options;
   const maxLength = workload ? Math.floor(actions / 2) : 0;
-  const containers = action({ ...options, faultEvents: workloadEvents.map(withSmallCount) });
+  const containerAction = action({ ...options, faultEvents: workloadEvents.map(withSmallCount) });
   return fc
     .tuple(
-      fc.array(containers, { maxLength, size: 'max' }),
+      fc.array(containerAction, { maxLength, size: 'max' }),
       fc.array(action(options), { maxLength: actions - maxLength }),
     )
     .map((lists) => lists.flat().sort((a, b) => a.atMs - b.atMs));

@@ -36,8 +36,8 @@ export function randomFates(seed: number, faults: Faults): Fates {
       const draw = mixed(seed, from, to, n);
       if (draw >= sum) return undefined;
       const kind = kinds[cumulativeRates.findIndex((bound) => draw < bound)] as NetFaultKind;
-      const size = mixed(seed + 1, from, to, n) / 0x1_0000_0000;
-      return { from, to, n, kind, byMs: Math.ceil(maxDelayMs[kind] ** size) };
+      const delayExponent = mixed(seed + 1, from, to, n) / 0x1_0000_0000;
+      return { from, to, n, kind, byMs: Math.ceil(maxDelayMs[kind] ** delayExponent) };
     },
   };
 }

@@ -13,21 +13,21 @@ import { spaceCoalesced } from './coalesced.ts';
 import { convergence, sameViews } from './convergence.ts';
 import { durableKept } from './durableKept.ts';
 import { grantedByOwner } from './grantedByOwner.ts';
-import { grownSafely } from './grownSafely.ts';
+import { poolGrowthChecker } from './grownSafely.ts';
 import { deadGuardiansReplaced } from './guardiansReplaced.ts';
 import { vmKeepsAddress } from './guestAddress.ts';
 import { safeHandover } from './handedOver.ts';
 import { liveInOpenBlocks } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
-import { namesKnown } from './namesKnown.ts';
+import { stickyNameChecker } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
-import { notCirculating } from './notCirculating.ts';
-import { donorNotDrained } from './notDrained.ts';
+import { noEndlessRegranting } from './notCirculating.ts';
+import { unacceptedGrantsBounded } from './notDrained.ts';
 import { noFencedAllocation } from './notFenced.ts';
-import { notStarved } from './notStarved.ts';
+import { noStarvedNode } from './notStarved.ts';
 import { offlineBlocksExpire, offlineBlocksRetained, offlineBlocksServed } from './offline.ts';
 import { offlineServedWithPeers } from './offlineWithPeers.ts';
-import { ownedOnce } from './ownerCounts.ts';
+import { oneOwnerPerBlock } from './ownerCounts.ts';
 import { onlyPinsOpened, pinsRespected } from './pins.ts';
 import { noExcludedAllocation, withinRanges } from './poolRules.ts';
 import { idleTrafficBounded, noWriteStorm } from './quiet.ts';
@@ -36,7 +36,7 @@ import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
 import { spaceRequestsServed } from './served.ts';
 import { stopsAfterRemoval } from './stopsAfterRemoval.ts';
-import { unconfirmedDisk } from './unconfirmedDisk.ts';
+import { unconfirmedDiskChecker } from './unconfirmedDisk.ts';
 import { unionLaws } from './unionLaws.ts';
 import { movedToZone, withinZone } from './zones.ts';
 
@@ -45,9 +45,9 @@ export function allCheckers(): readonly Checker[] {
   return [
     liveOnce(),
     stopsAfterRemoval(),
-    unconfirmedDisk(),
+    unconfirmedDiskChecker(),
     risingVersions(),
-    ownedOnce(),
+    oneOwnerPerBlock(),
     grantedByOwner(),
     liveInOpenBlocks(),
     safeHandover(),
@@ -67,18 +67,18 @@ export function allCheckers(): readonly Checker[] {
     withinRanges(),
     withinZone(),
     noFencedAllocation(),
-    grownSafely(),
+    poolGrowthChecker(),
     durableKept(),
     noFalseAlarm(),
     convergence(),
     spaceRequestsServed(),
-    notStarved(),
-    donorNotDrained(),
-    notCirculating(),
+    noStarvedNode(),
+    unacceptedGrantsBounded(),
+    noEndlessRegranting(),
     requestServed(),
     offlineBlocksServed(),
     offlineServedWithPeers(),
-    namesKnown(),
+    stickyNameChecker(),
     deadSpaceReclaimed(),
     movedToZone(),
     spaceCoalesced(),

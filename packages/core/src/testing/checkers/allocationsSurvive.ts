@@ -8,12 +8,12 @@ export function allocationsSurvive(): Checker {
     invariant: 'S5',
     says: 'an acknowledged allocation survives a crash of the agent or the plugin',
     answered(node, container, addresses) {
-      const running = node.containers.find(container);
-      if (running === undefined || node.containers.isWiped) return undefined;
-      if (equalNumbers(running.addresses, addresses)) return undefined;
-      const text = (list: readonly number[]): string =>
+      const runningContainer = node.containers.find(container);
+      if (runningContainer === undefined || node.containers.isWiped) return undefined;
+      if (equalNumbers(runningContainer.addresses, addresses)) return undefined;
+      const formatAddresses = (list: readonly number[]): string =>
         list.map((address) => node.cluster.space.textOf(address)).join(' ') || 'nothing';
-      return `${container} was allocated ${text(running.addresses)} and now holds ${text(addresses)}`;
+      return `${container} was allocated ${formatAddresses(runningContainer.addresses)} and now holds ${formatAddresses(addresses)}`;
     },
   };
 }

@@ -101,10 +101,10 @@ function checkCheckpointSize(
   );
   const founders = admissions.roots.founders.map(({ member }) => member);
   const listedMembers = new Set([...founders, ...admittedMembers]);
-  const retired = [...listedMembers, ...base.guardians.keys()].find((each) =>
+  const retiredMember = [...listedMembers, ...base.guardians.keys()].find((each) =>
     base.tombstones.has(each),
   );
-  if (retired !== undefined) return `still lists ${retired}, which is retired`;
+  if (retiredMember !== undefined) return `still lists ${retiredMember}, which is retired`;
   const { length } = all.filter(
     (entry) => ['member', 'admission', 'register'].includes(entry.type) && !isFenceStatement(entry),
   );
@@ -125,13 +125,13 @@ function checkCheckpointSize(
  */
 function checkCompaction(node: Machine): string | undefined {
   const { state, replica, disk, cluster } = node;
-  const entries = state?.tuning.checkpointEntries;
-  if (entries === undefined || replica === undefined || !canDecideCheckpoint(cluster, replica))
+  const checkpointThreshold = state?.tuning.checkpointEntries;
+  if (checkpointThreshold === undefined || replica === undefined || !canDecideCheckpoint(cluster, replica))
     return undefined;
   // Exempt a retired node: members send it only their checkpoint, and accept none of its entries.
   if (isRetired(replica, node.member)) return undefined;
   const members = replica.present.size;
-  const maxEntries = Math.max(entries + members, 4 * members);
+  const maxEntries = Math.max(checkpointThreshold + members, 4 * members);
   const entryCount = entriesAfterCut(replica);
   if (entryCount >= maxEntries && awaitsDeadVoters(node))
     return void cluster.excuse('L11', 'a base with votes waits for dead voters');
@@ -155,17 +155,17 @@ function canDecideCheckpoint(
 ): boolean {
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const machines = living.map((member) => cluster.nodesOf(member));
-  const voting = machines.filter((nodes) => nodes.some(isVoting));
+  const votingMachines = machines.filter((nodes) => nodes.some(isVoting));
   const previousVoters = checkpoint?.base.voters ?? [];
-  const nonVoting = machines.filter((nodes) => !voting.includes(nodes));
-  const missingVoters = nonVoting.filter(([node]) => previousVoters.includes(node?.member ?? ''));
-  const remaining = previousVoters.filter((member) => living.includes(member)).length;
+  const nonVotingMachines = machines.filter((nodes) => !votingMachines.includes(nodes));
+  const missingVoters = nonVotingMachines.filter(([node]) => previousVoters.includes(node?.member ?? ''));
+  const livingVoterCount = previousVoters.filter((member) => living.includes(member)).length;
   return (
-    (2 * remaining <= previousVoters.length ||
-      2 * (remaining - missingVoters.length) > previousVoters.length) &&
+    (2 * livingVoterCount <= previousVoters.length ||
+      2 * (livingVoterCount - missingVoters.length) > previousVoters.length) &&
     (missingVoters.length === 0 || 2 * missingVoters.length < previousVoters.length) &&
     living.length >= minVoters &&
-    voting.length >= checkpointQuorum(living.length) &&
+    votingMachines.length >= checkpointQuorum(living.length) &&
     machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&
     view.disputes().length === 0
   );

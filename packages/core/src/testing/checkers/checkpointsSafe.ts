@@ -43,10 +43,10 @@ export function checkpointPreservesState(): Checker {
       const { replica, cluster, name } = node;
       const before = tracker.before.get(node);
       if (!isChecked || cluster.liars.size > 0 || !before || !replica) return undefined;
-      const changed = describeDifference(before, replica);
-      if (changed === 'the pools' && isRetired(replica, node.member))
+      const difference = describeDifference(before, replica);
+      if (difference === 'the pools' && isRetired(replica, node.member))
         return void cluster.excuse('S15', 'a retired node drops its own log');
-      return changed && `checkpoint ${generation} changes ${changed} on ${name}`;
+      return difference && `checkpoint ${generation} changes ${difference} on ${name}`;
     },
   };
 }
@@ -75,7 +75,7 @@ function guardiansOf({ registers }: DerivedState, member: string): string | unde
 /** Checks that a node which knows of a member's removal keeps that knowledge, unless its disk loses writes (S16). */
 export function removalsArePermanent(): Checker {
   const tracker = new DerivedStateTracker();
-  const nodes = new Map<Machine, { readonly diskLosses: number; readonly ended: Set<string> }>();
+  const removalsByNode = new Map<Machine, { readonly diskLosses: number; readonly ended: Set<string> }>();
   return {
     invariant: 'S16',
     says: 'no node counts a key as living that it once knew as ended or revoked',
@@ -83,18 +83,18 @@ export function removalsArePermanent(): Checker {
       const { replica, cluster, memory, name } = node;
       if (replica === undefined) return undefined;
       const isReplaced = tracker.isReplaced(node);
-      const tracked = nodes.get(node);
-      if (tracked?.diskLosses !== memory.losses) {
-        nodes.set(node, { diskLosses: memory.losses, ended: new Set() });
+      const knownRemovals = removalsByNode.get(node);
+      if (knownRemovals?.diskLosses !== memory.losses) {
+        removalsByNode.set(node, { diskLosses: memory.losses, ended: new Set() });
         return undefined;
       }
       if (replica.checkpoint === undefined) return undefined;
       const before = isReplaced ? tracker.before.get(node) : undefined;
       if (before !== undefined) {
         for (const { member } of cluster.nodes)
-          if (isDepartedOrRevoked(before, member)) tracked.ended.add(member);
+          if (isDepartedOrRevoked(before, member)) knownRemovals.ended.add(member);
       }
-      for (const member of tracked.ended) {
+      for (const member of knownRemovals.ended) {
         if (replica.admissions.isAdmitted(member) && !replica.registers.isGone(member))
           return `${name} counts ${member} as living, although it knew of its end`;
       }
@@ -118,11 +118,11 @@ export function noCheckpointFork(): Checker {
     says: 'honest nodes never take two checkpoints of one generation',
     checkpoint({ cluster, member, name, replica }, { generation, id }) {
       if (cluster.liars.has(member)) return undefined;
-      const all = adoptedByGeneration.get(generation) ?? [];
-      adoptedByGeneration.set(generation, all);
-      all.push({ id, member, name });
+      const adoptions = adoptedByGeneration.get(generation) ?? [];
+      adoptedByGeneration.set(generation, adoptions);
+      adoptions.push({ id, member, name });
       // A force-forget undoes a checkpoint that only the named members took.
-      const other = all.find(
+      const other = adoptions.find(
         (each) => each.id !== id && !replica?.registers.isOverridden(each.member),
       );
       if (other === undefined) return undefined;

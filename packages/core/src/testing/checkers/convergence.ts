@@ -47,17 +47,17 @@ function hasAbandonedCheckpoint(node: Machine, running: readonly Machine[]): boo
 }
 
 function checkSetsEqual(cluster: World): string | undefined {
-  const sets = new Map<string, string[]>();
+  const nodeNamesBySet = new Map<string, string[]>();
   for (const { replica, name } of replicatingNodes(cluster)) {
     if (replica === undefined) continue;
     const { generation, id } = replica.checkpoint ?? {};
     const checkpointSuffix =
       id === undefined ? '' : ` upon checkpoint ${generation}, ${id.slice(0, 8)}`;
     const key = `${replica.hash().slice(0, 8)} (${replica.size} entries${checkpointSuffix})`;
-    sets.set(key, [...(sets.get(key) ?? []), name]);
+    nodeNamesBySet.set(key, [...(nodeNamesBySet.get(key) ?? []), name]);
   }
-  if (sets.size <= 1) return undefined;
-  return `nodes have different sets: ${[...sets].map(([set, names]) => `${names.join(' ')}: ${set}`).join('; ')}`;
+  if (nodeNamesBySet.size <= 1) return undefined;
+  return `nodes have different sets: ${[...nodeNamesBySet].map(([set, names]) => `${names.join(' ')}: ${set}`).join('; ')}`;
 }
 
 function checkGrantsDelivered(cluster: World): string | undefined {
@@ -145,7 +145,7 @@ function mayBeUnpublished(cluster: World, member: string, pool: string, prefix: 
  */
 export function sameViews(): Checker {
   let steps = 0;
-  const differs = (one: Replica, other: Replica): boolean =>
+  const derivedStatesDiffer = (one: Replica, other: Replica): boolean =>
     // Skip replicas that share one view object. `unionLaws` compares that object with a freshly built view.
     one.view !== other.view &&
     one.checkpoint?.id === other.checkpoint?.id &&
@@ -161,7 +161,7 @@ export function sameViews(): Checker {
       if (steps % 4096 !== 0) return undefined;
       const { nodes } = node.cluster;
       const other = nodes[(steps / 4096) % nodes.length]?.replica;
-      if (other === undefined || node.replica === undefined || !differs(node.replica, other)) {
+      if (other === undefined || node.replica === undefined || !derivedStatesDiffer(node.replica, other)) {
         return undefined;
       }
       return `${node.name} has another view of the same records than another node`;
@@ -169,7 +169,7 @@ export function sameViews(): Checker {
     settled(cluster) {
       const replicas = cluster.nodes.flatMap(({ replica }) => replica ?? []);
       const [first, ...others] = replicas;
-      if (first === undefined || !others.some((other) => differs(first, other))) return undefined;
+      if (first === undefined || !others.some((other) => derivedStatesDiffer(first, other))) return undefined;
       return 'nodes with equal hashes have different views';
     },
   };
@@ -184,8 +184,8 @@ function membersFingerprint({ members, registers }: Replica): string {
   return [...members]
     .map(([member, { sequence, nodeAddresses }]) => {
       const set = registers.latest(member);
-      const register = `${set && guardianSetText(set)} ${registers.isGone(member)}`;
-      return `${member} ${sequence} ${nodeAddresses.join()} ${register}`;
+      const registerText = `${set && guardianSetText(set)} ${registers.isGone(member)}`;
+      return `${member} ${sequence} ${nodeAddresses.join()} ${registerText}`;
     })
     .sort()
     .join();

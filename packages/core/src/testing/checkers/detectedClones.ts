@@ -15,8 +15,8 @@ export class DetectedClones {
   stepped(node: Machine, input: Input): void {
     const starts = this.#starts.get(node) ?? [];
     if (input.type === 'start') {
-      const earlier = input.isAdopted ? [] : starts.filter((each) => input.nonces?.includes(each));
-      this.#starts.set(node, [...earlier, input.bootNonce]);
+      const earlierStarts = input.isAdopted ? [] : starts.filter((each) => input.nonces?.includes(each));
+      this.#starts.set(node, [...earlierStarts, input.bootNonce]);
       if (input.isAdopted) this.#detected.delete(node);
     }
     if (input.type !== 'message' || !('disowned' in input.message)) return;

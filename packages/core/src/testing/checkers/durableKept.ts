@@ -99,8 +99,8 @@ function describeConflict(allocation: DurableAllocation, user: Machine): string 
   );
   // Excuse the duplicate if the allocating node was rolled back and its disk lists the block as an offline block. That
   // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
-  const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
-  if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block))
+  const isRestoredOfflineBlock = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
+  if (!isCloned && !isRestoredOfflineBlock && !isRemoved(user) && !cluster.isTainted(pool, block))
     return violation;
   cluster.excuse(invariantId, violation);
   return undefined;
@@ -138,15 +138,15 @@ function trackBinding(
     node.cluster.injected('durableInherited');
   }
   if (allocation.node.member !== node.member) return undefined;
-  const found =
+  const bindingLocation =
     inHoldings ??
     findBinding(
       outbox.map((entry) => ({ ...entry, ...entry.record.body })),
       allocation,
     );
-  if (found === undefined) return 'a durable address';
-  if (allocation.name && found.name !== allocation.name) return 'the name of a durable address';
-  Object.assign(allocation, found);
+  if (bindingLocation === undefined) return 'a durable address';
+  if (allocation.name && bindingLocation.name !== allocation.name) return 'the name of a durable address';
+  Object.assign(allocation, bindingLocation);
   return undefined;
 }
 

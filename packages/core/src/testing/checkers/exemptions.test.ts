@@ -17,8 +17,8 @@ import { grantedByOwner } from './grantedByOwner.ts';
 import { safeHandover } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { noFencedAllocation } from './notFenced.ts';
-import { blockTimeoutMs, notStarved, recoveryGraceMs } from './notStarved.ts';
-import { ownedOnce } from './ownerCounts.ts';
+import { blockTimeoutMs, noStarvedNode, recoveryGraceMs } from './notStarved.ts';
+import { oneOwnerPerBlock } from './ownerCounts.ts';
 import { ReclaimedBlocks } from './reclaimedBlocks.ts';
 import { spaceRequestsServed } from './served.ts';
 
@@ -43,7 +43,7 @@ function store(node: SimNode, change: Partial<Estate>): void {
 }
 
 describe.each([
-  ['S3', ownedOnce],
+  ['S3', oneOwnerPerBlock],
   ['S8', grantedByOwner],
 ] as const)(
   'the ownership checker %s, when a node takes over the space of a member that a force-forget named,',
@@ -364,7 +364,7 @@ describe('the starvation checker (L8), when a container waits and another member
     Object.assign(one.run, { stock: () => [] });
     Object.assign(one.state ?? {}, { names: { kept: { has: () => isKept } } });
     cluster.healedAtMs = cluster.nowMs - recoveryGraceMs;
-    const checker = notStarved();
+    const checker = noStarvedNode();
     let report: string | undefined;
     for (let waitedMs = 0; waitedMs <= blockTimeoutMs; waitedMs += 500) {
       report = checker.stepped?.(one, { type: 'wanted', pool });

@@ -14,7 +14,7 @@ import { must } from '../../result.ts';
 import type { Checker } from '../contract/index.ts';
 
 /** Checks each address when a container gets it, and each node's pools at the end of the run. */
-export function grownSafely(): Checker {
+export function poolGrowthChecker(): Checker {
   return {
     invariant: 'S13',
     says: 'a pool grows only into unused addresses, keeps its gateway, and allocates nothing that an earlier subnet reserved',

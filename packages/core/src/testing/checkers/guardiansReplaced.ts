@@ -74,8 +74,8 @@ function replaceableGuardians(
       .filter(({ disk }) => disk.acceptors.get(`${member} ${epoch + 1}`)?.abstains === undefined)
       .map((node) => node.member),
   );
-  const staying = guardians.filter((each) => eligibleMembers.has(each));
-  if (staying.length + dead.length < guardians.length || eligibleMembers.size < guardians.length)
+  const eligibleGuardians = guardians.filter((each) => eligibleMembers.has(each));
+  if (eligibleGuardians.length + dead.length < guardians.length || eligibleMembers.size < guardians.length)
     return [];
   return isFenced(cluster, member) ? [] : dead;
 }

@@ -34,7 +34,7 @@ interface LookupConditions {
  */
 export function vmKeepsAddress(): Checker {
   let pods: readonly Pod[] = [];
-  const searches = new Map<VmLookup, LookupConditions>();
+  const conditionsByLookup = new Map<VmLookup, LookupConditions>();
   /** Each address that each VM has had. */
   const formerAddresses = new Set<string>();
   return {
@@ -43,12 +43,12 @@ export function vmKeepsAddress(): Checker {
     stepped(node, { type }) {
       const { nowMs } = node.cluster;
       for (const lookup of node.state?.names?.lookups?.values() ?? []) {
-        const search = searches.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
-        search.isCutOff &&= type !== 'message' && lacksRequiredContact(node, lookup);
+        const lookupConditions = conditionsByLookup.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
+        lookupConditions.isCutOff &&= type !== 'message' && lacksRequiredContact(node, lookup);
         if (lookup.report)
-          search.expectedResponders ??=
-            nowMs - search.sinceMs < answerTimeoutMs ? connectedMembers(node) : [];
-        searches.set(lookup, search);
+          lookupConditions.expectedResponders ??=
+            nowMs - lookupConditions.sinceMs < answerTimeoutMs ? connectedMembers(node) : [];
+        conditionsByLookup.set(lookup, lookupConditions);
       }
       return undefined;
     },
@@ -63,7 +63,7 @@ export function vmKeepsAddress(): Checker {
       pods = [...pods, { node, name, pool: pool.name, address, sinceMs: nowMs }];
       if (others.some((pod) => pod.address === address) || isWipedByzantineOrCloned(node))
         return undefined;
-      const recentLookups = [...searches].filter(
+      const recentLookups = [...conditionsByLookup].filter(
         ([{ question }, search]) =>
           search.node === node &&
           nowMs - search.sinceMs < maxAddDurationMs &&

@@ -45,10 +45,10 @@ export function safeHandover(): Checker {
       if (!isVmPodName(name)) return undefined;
       pods = [...pods, { node, address }];
       const { cluster } = node;
-      const live = pods.filter(
+      const podsWithAddress = pods.filter(
         (pod) => pod.address === address && !isForceForgottenOrCloned(pod.node),
       );
-      return live.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : checkPods();
+      return podsWithAddress.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : checkPods();
     },
     freed(node, address) {
       pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
@@ -72,7 +72,7 @@ function isForceForgottenOrCloned({ cluster, member }: Machine): boolean {
 function checkPodProtected({ node, address }: Pod): string | undefined {
   const { cluster, member, name } = node;
   const block = cluster.space.prefixOf(address >> 8);
-  const covers = ({ member: owner, holdings, outbox }: Estate): boolean =>
+  const protectsAddress = ({ member: owner, holdings, outbox }: Estate): boolean =>
     holdings.some(
       ({ prefix, use, promisedTo }) =>
         prefix === block &&
@@ -84,7 +84,7 @@ function checkPodProtected({ node, address }: Pod): string | undefined {
         promisedTo?.member === member &&
         !isGrantAccepted(cluster, owner, to, counter),
     );
-  if (isForceForgottenOrCloned(node) || cluster.registers.all().some(covers)) return undefined;
+  if (isForceForgottenOrCloned(node) || cluster.registers.all().some(protectsAddress)) return undefined;
   return `a VM on ${name} has ${block}, which is neither committed there nor promised to it`;
 }
 

@@ -11,7 +11,7 @@ import { hasNoQuorum, isLost, isRetiredIn } from '../truth/index.ts';
  */
 export function outOfService(cluster: World): string | undefined {
   for (const node of cluster.nodes) {
-    const problem = serviceProblem(node) ?? strandedSpace(node) ?? unfinishedLeave(node);
+    const problem = serviceProblem(node) ?? checkDeadMemberSpace(node) ?? checkLeaveFinished(node);
     if (problem !== undefined) return `${node.name} ${problem}`;
   }
   return undefined;
@@ -29,7 +29,7 @@ function serviceProblem({ cluster, member, state, replica }: Machine): string | 
 }
 
 /** Reports a leaving node whose register is sealed, and that still waits although another member stays. */
-function unfinishedLeave({ cluster, member, state, replica }: Machine): string | undefined {
+function checkLeaveFinished({ cluster, member, state, replica }: Machine): string | undefined {
   if (!state?.isLeaving || state.hasLeft || !replica?.registers.isGone(member)) return undefined;
   // A Byzantine member can keep its guardians, and a double grant can keep an outbox from emptying.
   if (cluster.liars.size > 0) return undefined;
@@ -38,7 +38,7 @@ function unfinishedLeave({ cluster, member, state, replica }: Machine): string |
 }
 
 /** Describes space that, in this node's view, belongs or is being granted to a member that has stopped permanently. */
-function strandedSpace({ cluster, member, state, replica }: Machine): string | undefined {
+function checkDeadMemberSpace({ cluster, member, state, replica }: Machine): string | undefined {
   if (state === undefined || replica === undefined || replica.registers.isGone(member))
     return undefined;
   for (const pool of replica.view.pools) {
@@ -52,14 +52,14 @@ function strandedSpace({ cluster, member, state, replica }: Machine): string | u
         return `lists ${prefix} as owned by ${owner}, which is off`;
     }
   }
-  const pending = state.register.value.estate.outbox.find(
+  const undeliverableGrant = state.register.value.estate.outbox.find(
     ({ to, record: { body } }) =>
       (isLost(cluster, to) || isRetiredIn(cluster, to)) &&
       !cluster.isTainted(body.pool, body.prefix),
   );
   return (
-    pending &&
-    `has a pending grant of ${pending.record.body.prefix} to ${pending.to}, which is off or retired`
+    undeliverableGrant &&
+    `has a pending grant of ${undeliverableGrant.record.body.prefix} to ${undeliverableGrant.to}, which is off or retired`
   );
 }
 

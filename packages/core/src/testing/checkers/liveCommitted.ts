@@ -19,16 +19,16 @@ interface BlockCounts {
  * no blocks for its containers.
  */
 export function liveInOpenBlocks(): Checker {
-  const members = new Map<string, BlockCounts>();
+  const countsByMember = new Map<string, BlockCounts>();
   const blocksOf = ({ member }: Machine): BlockCounts => {
-    let blocks = members.get(member);
+    let blocks = countsByMember.get(member);
     if (blocks === undefined) {
       blocks = { committed: new Map(), live: new Map() };
-      members.set(member, blocks);
+      countsByMember.set(member, blocks);
     }
     return blocks;
   };
-  const add = (counts: Map<number, number>, block: number, delta: number): void => {
+  const adjustCount = (counts: Map<number, number>, block: number, delta: number): void => {
     counts.set(block, (counts.get(block) ?? 0) + delta);
   };
   return {
@@ -37,23 +37,23 @@ export function liveInOpenBlocks(): Checker {
     claimed(node, address, name) {
       const { committed, live } = blocksOf(node);
       const block = address >> 8;
-      add(live, block, 1);
+      adjustCount(live, block, 1);
       if (committed.get(block) || isVmPodName(name)) return undefined;
       const violation = `${node.name} has ${node.cluster.space.textOf(address)} on a container, and its block is not committed there`;
       return violationUnlessExcused(node, violation);
     },
     freed(node, address) {
-      add(blocksOf(node).live, address >> 8, -1);
+      adjustCount(blocksOf(node).live, address >> 8, -1);
     },
     register(node, before, after) {
       const { committed, live } = blocksOf(node);
       const { space } = node.cluster;
       const { gone, come } = changedHoldings(before, after);
       for (const { pool, prefix, use } of gone) {
-        if (use === 'committed') add(committed, space.range(pool, prefix).from, -1);
+        if (use === 'committed') adjustCount(committed, space.range(pool, prefix).from, -1);
       }
       for (const { pool, prefix, use } of come) {
-        if (use === 'committed') add(committed, space.range(pool, prefix).from, 1);
+        if (use === 'committed') adjustCount(committed, space.range(pool, prefix).from, 1);
       }
       for (const { pool, prefix, use } of gone) {
         const block = space.range(pool, prefix).from;

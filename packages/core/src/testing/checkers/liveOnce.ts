@@ -31,18 +31,18 @@ export function liveOnce(): Checker {
   const clones = new DetectedClones();
   const pins = new ActivePins();
   /** For each machine, the blocks that a clone has closed since the machine itself last wrote its register. */
-  const closedByCopy = new Map<Machine, ReadonlySet<number>>();
+  const blocksClosedByClone = new Map<Machine, ReadonlySet<number>>();
 
   function trackCloneClosures({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const copies = cluster.nodesOf(member);
     if (copies.length < 2 || after.sealed) return;
     const closed = closedBlocks(cluster, before, after);
     for (const copy of copies) {
-      if (after.bootNonce.startsWith(`${copy.name}-`)) closedByCopy.delete(copy);
-      else closedByCopy.set(copy, new Set([...(closedByCopy.get(copy) ?? []), ...closed]));
+      if (after.bootNonce.startsWith(`${copy.name}-`)) blocksClosedByClone.delete(copy);
+      else blocksClosedByClone.set(copy, new Set([...(blocksClosedByClone.get(copy) ?? []), ...closed]));
     }
     for (const use of closed.length > 0 ? [...usesByAddress.values()].flat() : [])
-      use.isClosedByCopy ||= closedByCopy.get(use.node)?.has(use.block) === true;
+      use.isClosedByCopy ||= blocksClosedByClone.get(use.node)?.has(use.block) === true;
   }
 
   return {
@@ -60,7 +60,7 @@ export function liveOnce(): Checker {
     claimed(node, address, name) {
       const { cluster, member } = node;
       const block = address >> 8;
-      const isClosedByCopy = closedByCopy.get(node)?.has(block) === true;
+      const isClosedByCopy = blocksClosedByClone.get(node)?.has(block) === true;
       const use = {
         node,
         name,
@@ -76,9 +76,9 @@ export function liveOnce(): Checker {
         if (other.node === node) return `${node.name} allocates ${text} to two containers`;
         if (name === other.name && isVmPodName(name)) continue;
         const violation = `${text} is live on ${other.node.name} and on ${node.name}`;
-        const limit = findDocumentedExcuse(use, other, reclaimedBlocks, pins);
-        if (limit === undefined) return violation;
-        excuseViolation(cluster, limit, violation);
+        const documentedExcuse = findDocumentedExcuse(use, other, reclaimedBlocks, pins);
+        if (documentedExcuse === undefined) return violation;
+        excuseViolation(cluster, documentedExcuse, violation);
       }
       return undefined;
     },
@@ -96,10 +96,10 @@ function excuseViolation(cluster: World, limit: string, violation: string): void
 }
 
 function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readonly number[] {
-  const committed = ({ holdings }: Estate): readonly number[] =>
+  const openBlocksOf = ({ holdings }: Estate): readonly number[] =>
     givenUp.blocksOf(holdings.filter(({ use }) => use === 'committed'));
-  const open = new Set(committed(after));
-  return committed(before).filter((block) => !open.has(block));
+  const stillOpenBlocks = new Set(openBlocksOf(after));
+  return openBlocksOf(before).filter((block) => !stillOpenBlocks.has(block));
 }
 
 /** The limit in safety.md that allows a new use of an address beside an earlier one. */
@@ -134,16 +134,16 @@ function forgottenNodeExcuse(
 ): string | undefined {
   const { cluster, member } = node;
   if (!isAfterRemoval && !wasGivenUp(cluster, member)) return undefined;
-  const ownLosses = reclaimedBlocks.forBlock(block).filter((each) => each.member === member);
+  const reclaimsFromMember = reclaimedBlocks.forBlock(block).filter((each) => each.member === member);
   // The census may have taken the block from another member, because force-forgotten machines that return can complete
   // a grant among themselves.
-  const censusLosses = isNamedInCensus(cluster, member) ? reclaimedBlocks.forBlock(block) : [];
-  const loss = ownLosses[0] ?? censusLosses.findLast(({ cause }) => cause === 'census');
-  const holdDownEnd = loss && reclaimedBlocks.holdDownEndReason(cluster, loss);
-  if (holdDownEnd === undefined) return undefined;
-  if (loss?.cause === 'census') return `a force-forgotten machine runs, ${holdDownEnd}`;
-  if (cluster.wronglyForgotten.has(member)) return `a running node was forgotten, ${holdDownEnd}`;
-  return `a forgotten node starts with offline blocks, ${holdDownEnd}`;
+  const possibleCensusReclaims = isNamedInCensus(cluster, member) ? reclaimedBlocks.forBlock(block) : [];
+  const blockReclaim = reclaimsFromMember[0] ?? possibleCensusReclaims.findLast(({ cause }) => cause === 'census');
+  const holdDownEndText = blockReclaim && reclaimedBlocks.holdDownEndReason(cluster, blockReclaim);
+  if (holdDownEndText === undefined) return undefined;
+  if (blockReclaim?.cause === 'census') return `a force-forgotten machine runs, ${holdDownEndText}`;
+  if (cluster.wronglyForgotten.has(member)) return `a running node was forgotten, ${holdDownEndText}`;
+  return `a forgotten node starts with offline blocks, ${holdDownEndText}`;
 }
 
 /** True for a block that was granted twice, unless this node has it by a record that a resolution upholds. */
@@ -152,8 +152,8 @@ function isGrantedTwice(node: Machine, block: number): boolean {
   if (!cluster.tainted.has(block)) return false;
   // The fault `equivocate` marks a whole holding as `tainted`, and lists the blocks that it granted in `keptBack`. A
   // custom fault may list none, and then every tainted block counts.
-  const granted = [...cluster.keptBack];
-  if (granted.length > 0 && !granted.some((key) => key.endsWith(` ${block}`))) return false;
+  const doubleGrantKeys = [...cluster.keptBack];
+  if (doubleGrantKeys.length > 0 && !doubleGrantKeys.some((key) => key.endsWith(` ${block}`))) return false;
   const { pool = '' } = holdingOf(node, block) ?? {};
   const record = replica?.view.lookup(pool, cluster.space.prefixOf(block))?.record ?? '';
   return replica?.rulings.standing.includes(record) !== true;
@@ -172,11 +172,11 @@ function holdsGrantedBlock(
   const holding = holdingOf(byzantineNode, block);
   if (!holding || !cluster.keptBack.has(`${byzantineNode.member} ${holding.record} ${block}`))
     return false;
-  const lost = { prefix: cluster.space.prefixOf(block), record: holding.record };
+  const heldPiece = { prefix: cluster.space.prefixOf(block), record: holding.record };
   return !replica?.ids().some((id) => {
     const entry = replica.get(id);
     if (entry?.type !== 'ruling' || entry.writer !== byzantineNode.member) return false;
-    return (replica.view.lostTo(entry.body.stands, lost) ?? []).length > 0;
+    return (replica.view.lostTo(entry.body.stands, heldPiece) ?? []).length > 0;
   });
 }
 

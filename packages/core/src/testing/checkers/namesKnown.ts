@@ -6,7 +6,7 @@ import { knownPool } from './poolRules.ts';
 /**
  * Compares the nodes' tables of sticky names with each other and with the running containers, at the end of the run.
  */
-export function namesKnown(): Checker {
+export function stickyNameChecker(): Checker {
   return {
     invariant: 'L9',
     says: 'all nodes know the addresses of sticky names, and which of them are in use',
@@ -39,14 +39,14 @@ function checkNamesInUse(node: Machine): string | undefined {
   const { state, replica, containers, cluster, name, member } = node;
   if (state === undefined) return undefined;
   const { space } = cluster;
-  const running = containers.running
+  const liveStickyAddresses = containers.running
     .flatMap((each) => (each.name === undefined ? [] : each.addresses))
     .filter((address) => isClusterSticky(knownPool(node, address)))
     .map((address) => space.prefixOf(address >> 8));
-  const used = bindingsOf(state)
+  const boundAddresses = bindingsOf(state)
     .filter(({ releasedAtMs, isHeldDown }) => releasedAtMs === undefined && !isHeldDown)
     .filter(({ pool, prefix }) => replica?.view.lookup(pool, prefix)?.owner === member)
     .map(({ prefix }) => prefix);
-  if (running.sort().join() === used.sort().join()) return undefined;
-  return `named containers on ${name} have [${running}], but its table has [${used}] in use`;
+  if (liveStickyAddresses.sort().join() === boundAddresses.sort().join()) return undefined;
+  return `named containers on ${name} have [${liveStickyAddresses}], but its table has [${boundAddresses}] in use`;
 }

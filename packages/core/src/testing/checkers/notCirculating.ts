@@ -6,20 +6,20 @@ import { newEntries } from '../truth/index.ts';
 const maxIdleGrantsPerPrefix = 16;
 
 /** Counts the grants of each prefix since the last allocation, once faults have stopped. */
-export function notCirculating(): Checker {
-  const grants = new Map<string, number>();
+export function noEndlessRegranting(): Checker {
+  const grantCounts = new Map<string, number>();
   return {
     invariant: 'L14',
     says: 'space that no container gets does not circulate among members',
-    claimed: () => void grants.clear(),
+    claimed: () => void grantCounts.clear(),
     register({ cluster }, before, after) {
       if (cluster.healedAtMs === undefined) return undefined;
       for (const { record } of newEntries(before, after)) {
         const { prefix } = record.body;
-        const count = (grants.get(prefix) ?? 0) + 1;
+        const count = (grantCounts.get(prefix) ?? 0) + 1;
         if (count > maxIdleGrantsPerPrefix)
           return `${prefix} was granted ${count} times, and no container started`;
-        grants.set(prefix, count);
+        grantCounts.set(prefix, count);
       }
       return undefined;
     },

@@ -14,7 +14,7 @@ const maxUnacceptedBatches = 3;
  * Counts how many batches of grants a donor sends after an unaccepted one, once faults have stopped. Grants that answer
  * no request do not count.
  */
-export function donorNotDrained(): Checker {
+export function unacceptedGrantsBounded(): Checker {
   const unacceptedBatches = new Map<string, { readonly batches: number; readonly atMs: number }>();
   return {
     invariant: 'L13',
@@ -25,13 +25,13 @@ export function donorNotDrained(): Checker {
       for (const { to, counter, record, promisedTo } of outbox) {
         const isNew = counter > (before?.out[to] ?? 0) && record.body.kind === 'grant';
         if (!isNew || promisedTo !== undefined || isOutsideZone(node, record.body.pool)) continue;
-        const oldest = outbox.find((entry) => entry.to === to)?.counter;
-        if (oldest === counter) continue;
-        const key = `${member} ${to} ${oldest}`;
+        const oldestCounter = outbox.find((entry) => entry.to === to)?.counter;
+        if (oldestCounter === counter) continue;
+        const key = `${member} ${to} ${oldestCounter}`;
         const { batches = 0, atMs = Number.NEGATIVE_INFINITY } = unacceptedBatches.get(key) ?? {};
         if (cluster.nowMs - atMs < batchWindowMs) continue;
         if (batches === maxUnacceptedBatches)
-          return `${name} makes grant ${counter} to ${to}, which has not accepted grant ${oldest}`;
+          return `${name} makes grant ${counter} to ${to}, which has not accepted grant ${oldestCounter}`;
         unacceptedBatches.set(key, { batches: batches + 1, atMs: cluster.nowMs });
       }
       return undefined;

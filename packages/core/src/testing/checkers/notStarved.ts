@@ -36,7 +36,7 @@ interface SpareSpace {
  * cooldown, in a partly used block or in an offline block is not available. Nor is one that is kept for a name, while
  * an unused block is in cooldown.
  */
-export function notStarved(): Checker {
+export function noStarvedNode(): Checker {
   const waits = new Map<Machine, Map<string, UnservedWait>>();
   const checkedShortages = new WeakSet<object>();
   let lastReleaseMs = Number.NEGATIVE_INFINITY;
@@ -59,14 +59,14 @@ export function notStarved(): Checker {
       const waitsByPool = waits.get(node) ?? new Map<string, UnservedWait>();
       waits.set(node, waitsByPool);
       const availableNow = grantableBlocks(node, input.pool, input.excluded ?? []);
-      const before = waitsByPool.get(input.pool);
-      const stillAvailable = before?.available.filter((each) => availableNow.includes(each)) ?? [];
+      const previousWait = waitsByPool.get(input.pool);
+      const stillAvailable = previousWait?.available.filter((each) => availableNow.includes(each)) ?? [];
       const isSameWait =
-        before !== undefined &&
-        nowMs - before.lastMs <= maxRequestGapMs &&
+        previousWait !== undefined &&
+        nowMs - previousWait.lastMs <= maxRequestGapMs &&
         stillAvailable.length > 0;
       const wait = isSameWait
-        ? { ...before, available: stillAvailable }
+        ? { ...previousWait, available: stillAvailable }
         : { sinceMs: nowMs, available: availableNow };
       waitsByPool.set(input.pool, { ...wait, lastMs: nowMs });
       if (nowMs - wait.sinceMs < blockTimeoutMs) return undefined;
@@ -94,13 +94,13 @@ function grantableBlocks(
   const donors = cluster.nodes.filter(
     (other) => isHealthy(other) && !givesWhatIsThere(cluster, other.member, member),
   );
-  const isCooling = donors.some((other) => hasCoolingBlock(other, pool, excluded));
+  const isAnyBlockInCooldown = donors.some((other) => hasCoolingBlock(other, pool, excluded));
   return donors
     .flatMap((other) => [
       ...spareReserve(other, pool, excluded),
       ...idleBlocks(other, pool, excluded),
     ])
-    .filter(({ prefix }) => !(isCooling && isSticky(state, name, prefix)))
+    .filter(({ prefix }) => !(isAnyBlockInCooldown && isSticky(state, name, prefix)))
     .map(({ description }) => description);
 }
 
@@ -127,9 +127,9 @@ function spareReserve(
   excluded: readonly Cidr[],
 ): readonly SpareSpace[] {
   if (state === undefined) return [];
-  const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
+  const usablePrefixes = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   return ofUse(allowedEstate('requested', state, estateOf(state)).holdings, pool.name, 'reserve')
-    .filter(({ prefix }) => overlapSize(prefixOf(prefix), area) > 0n)
+    .filter(({ prefix }) => overlapSize(prefixOf(prefix), usablePrefixes) > 0n)
     .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} in reserve` }));
 }

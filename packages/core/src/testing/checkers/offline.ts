@@ -27,13 +27,13 @@ export function offlineBlocksRetained(): Checker {
       if (offlineBlocks.length === 0 || copies.length > 0 || after.sealed) return undefined;
       if (cluster.liars.has(member) || isNamedInCensus(cluster, member)) return undefined;
       const { gone, come } = changedHoldings(before, after);
-      const lost = offlineBlocks.find(({ pool, prefix }) => {
+      const closedOfflineBlock = offlineBlocks.find(({ pool, prefix }) => {
         const isSameOpenBlock = (each: (typeof gone)[number]): boolean =>
           each.use === 'committed' && each.pool === pool && each.prefix === prefix;
         return gone.some(isSameOpenBlock) && !come.some(isSameOpenBlock);
       });
       return (
-        lost && `${node?.name} gave up ${lost.prefix}, which its disk marks as an offline block`
+        closedOfflineBlock && `${node?.name} gave up ${closedOfflineBlock.prefix}, which its disk marks as an offline block`
       );
     },
   };
@@ -43,20 +43,20 @@ export function offlineBlocksRetained(): Checker {
 export function offlineBlocksExpire(): Checker {
   /** When the offline blocks expire. The key is the member, because a clone shares the original's confirmation. */
   const expiryMsByMember = new Map<string, number>();
-  const unconfirmed = new Set<Machine>();
+  const unconfirmedNodes = new Set<Machine>();
   /** The pins as of each agent's last step, which is when it last told the plugin. */
-  const pinned = new Map<Machine, readonly number[]>();
+  const pinsByMachine = new Map<Machine, readonly number[]>();
   return {
     invariant: 'S11',
     says: 'offline blocks serve for half the hold-down after the last confirmation at most',
     stepped(node) {
       const { state, cluster, member, wallErrorMs = 0 } = node;
       if (state?.offline?.untilMs !== undefined || state?.offline?.hasOpenedPins)
-        unconfirmed.add(node);
+        unconfirmedNodes.add(node);
       if (state?.offline?.pins && state.offline.writing === undefined)
-        pinned.set(node, pinsOnDisk(node));
+        pinsByMachine.set(node, pinsOnDisk(node));
       if (state?.booted !== true || !areBlocksConfirmed(state)) return undefined;
-      unconfirmed.delete(node);
+      unconfirmedNodes.delete(node);
       if (state.offline === undefined) return undefined;
       // Allow extra time if the wall clock is ahead at the confirmation. Correcting that clock later extends the use of
       // the blocks, which is a documented limit.
@@ -67,8 +67,8 @@ export function offlineBlocksExpire(): Checker {
     claimed(node, address) {
       const { cluster, member, name } = node;
       const overdueMs = cluster.nowMs - (expiryMsByMember.get(member) ?? 0);
-      if (!unconfirmed.has(node) || overdueMs <= 1) return undefined;
-      if (pinned.get(node)?.includes(address >> 8)) return undefined;
+      if (!unconfirmedNodes.has(node) || overdueMs <= 1) return undefined;
+      if (pinsByMachine.get(node)?.includes(address >> 8)) return undefined;
       return `${name} allocates ${cluster.space.textOf(address)} ${Math.round(overdueMs)} ms after its offline blocks expired`;
     },
   };
@@ -121,8 +121,8 @@ export function mayOpenOfflineBlocks(node: Machine, state: NodeState): boolean {
   if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0) return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
-  const opened = pinned.length > 0 ? pinned : blocks;
-  if (opened.every(({ pool }) => isOutsideZone(node, pool))) return false;
+  const blocksToOpen = pinned.length > 0 ? pinned : blocks;
+  if (blocksToOpen.every(({ pool }) => isOutsideZone(node, pool))) return false;
   if (state.offline?.pins && pinned.length > 0) return true;
   if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
@@ -149,14 +149,14 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     const count = blocks.filter(
       (block) => block.pool === pool && !isStaticBlock(state, block),
     ).length;
-    const configured = state.offline.isFitted
+    const configuredCount = state.offline.isFitted
       ? wantedOfflineBlockCount(state, pool)
       : offlineBlocks;
-    const wanted = isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
-    const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
-    if (count > wanted) return violation;
+    const wantedCount = isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configuredCount;
+    const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wantedCount}`;
+    if (count > wantedCount) return violation;
     const isOutOfReserve = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
-    if (count === wanted || isOutOfReserve || state.fences?.get(pool)?.fenced.length) continue;
+    if (count === wantedCount || isOutOfReserve || state.fences?.get(pool)?.fenced.length) continue;
     const reserve = ofUse(holdings, pool, 'reserve');
     if (reserve.some(({ prefix }) => !cluster.isTainted(pool, prefix)))
       return hasNoQuorum(cluster, member) ? undefined : violation;

@@ -96,15 +96,15 @@ class BlockOwnerCounts {
     const counters = this.acceptedCounters.get(node.member) ?? new Map<string, number>();
     this.acceptedCounters.set(node.member, counters);
     for (const from of new Set([...counters.keys(), ...Object.keys(after.in)])) {
-      const pair = `${node.member} ${from}`;
-      if (isCounterDropped(before, after, from)) this.droppedCounterPairs.add(pair);
-      if (after.in[from] === undefined && this.droppedCounterPairs.has(pair)) continue;
+      const memberPairKey = `${node.member} ${from}`;
+      if (isCounterDropped(before, after, from)) this.droppedCounterPairs.add(memberPairKey);
+      if (after.in[from] === undefined && this.droppedCounterPairs.has(memberPairKey)) continue;
       const counter = after.in[from] ?? 0;
-      const last = counters.get(from) ?? 0;
-      if (counter === last) continue;
+      const lastCounter = counters.get(from) ?? 0;
+      if (counter === lastCounter) continue;
       for (const donorEstate of node.cluster.registers.of(from)) {
         for (const entry of donorEstate.outbox) {
-          const [lowCounter, highCounter] = counter > last ? [last, counter] : [counter, last];
+          const [lowCounter, highCounter] = counter > lastCounter ? [lastCounter, counter] : [counter, lastCounter];
           if (
             entry.to !== node.member ||
             entry.counter <= lowCounter ||
@@ -116,7 +116,7 @@ class BlockOwnerCounts {
           if (node.cluster.liars.has(from)) markBlocksTainted(node.cluster, entry.record.body);
           const { pool, prefix } = entry.record.body;
           // A register that a census restored may have lost accepted grants, which become deliverable again.
-          const delta = counter > last ? -1 : 1;
+          const delta = counter > lastCounter ? -1 : 1;
           this.adjustCounts({ cluster: node.cluster, member: from }, pool, prefix, delta);
         }
       }
@@ -147,12 +147,12 @@ class BlockOwnerCounts {
       if (member === heir) continue;
       if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {
-        const waiting = outbox.filter((entry) => this.isUnaccepted(member, entry));
+        const unacceptedGrants = outbox.filter((entry) => this.isUnaccepted(member, entry));
         const incomingGrants = this.grantsToBarred.filter(({ to }) => to === member);
-        const stranded = undeliverableGrants(cluster, member).flatMap(([donor, entry]) =>
+        const stuckGrants = undeliverableGrants(cluster, member).flatMap(([donor, entry]) =>
           this.isUnaccepted(donor, entry) ? [entry] : [],
         );
-        const pieces = [...holdings, ...[...waiting, ...incomingGrants, ...stranded].map(bodyOf)];
+        const pieces = [...holdings, ...[...unacceptedGrants, ...incomingGrants, ...stuckGrants].map(bodyOf)];
         for (const block of givenUp.blocksOf(pieces)) {
           if (!doublyOwned.has(block) || givenUp.has(member, block)) continue;
           givenUp.take(member, block);
@@ -219,7 +219,7 @@ function describeHolders(cluster: World, block: number): string {
 }
 
 /** Checks that each block has exactly one owner or one deliverable grant: see `BlockOwnerCounts`. */
-export function ownedOnce(): Checker {
+export function oneOwnerPerBlock(): Checker {
   const counts = new BlockOwnerCounts();
   return {
     invariant: 'S3',

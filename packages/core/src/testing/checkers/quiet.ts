@@ -86,10 +86,10 @@ function idleMessageBudget({ state, replica, cluster }: Machine, durationMs: num
     if (answers.size > 0) maxMessages += rounds * 2 * (pausesAll ? nodes.length - 1 : 3);
   }
   const resends = durationMs / (state.tuning.resendMaxMs * 0.75);
-  const waiting = state.register.value.estate.outbox.filter(({ to }) =>
+  const stuckGrants = state.register.value.estate.outbox.filter(({ to }) =>
     acceptsNoGrants(cluster, to),
   );
-  return maxMessages + waiting.length * resends * 2;
+  return maxMessages + stuckGrants.length * resends * 2;
 }
 
 /** True for a running member that accepts no grants, because it is quarantined or sealed. Donors keep resending. */
@@ -146,8 +146,8 @@ function retryMessageBudget({ state, member, cluster }: Machine, durationMs: num
     const isOwnerOrGuardian = owner === member || guardianIds.includes(member);
     if (isOwnerOrGuardian && hasNoQuorum(cluster, owner))
       maxMessages += messagesPerRetry * (durationMs / (registerMaxMs * 0.5));
-    const isOffered = outbox.some(({ to }) => to === member) && acceptsNoGrants(cluster, owner);
-    if (isOffered)
+    const hasStuckIncomingGrant = outbox.some(({ to }) => to === member) && acceptsNoGrants(cluster, owner);
+    if (hasStuckIncomingGrant)
       maxMessages += guardians * (1 + messagesPerRetry) * (durationMs / (heartbeatMs * 0.9));
   }
   return maxMessages;

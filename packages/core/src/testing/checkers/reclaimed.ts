@@ -33,42 +33,42 @@ export function deadSpaceReclaimed(): Checker {
 
 function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string | undefined {
   // Leave out quarantined nodes, which accept no space and reclaim none for others.
-  const living = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
+  const activeNodes = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
   const guardians = new Set(
     cluster.registers.setsOf(member).flatMap((set) => set.members.map((each) => each.member)),
   );
-  if (!living.some((node) => guardians.has(node.member))) return undefined;
-  const isForgotten = living.some((node) => isForgottenBy(node, member));
+  if (!activeNodes.some((node) => guardians.has(node.member))) return undefined;
+  const isForgotten = activeNodes.some((node) => isForgottenBy(node, member));
   // Any member can be the heir of a forgotten member. Until the member is forgotten, only its guardians can reclaim its
   // space, since only they notice its silence.
-  const heirs = living.filter((node) => isForgotten || guardians.has(node.member));
+  const heirs = activeNodes.filter((node) => isForgotten || guardians.has(node.member));
   if (heirs.every((node) => cannotAcceptSpace(cluster, node.member))) return undefined;
   const reclaimTimeoutMs = Math.max(
-    ...living.map(({ state }) => deadlineInReclaimDelays * (state?.tuning.reclaimMs ?? 0)),
+    ...activeNodes.map(({ state }) => deadlineInReclaimDelays * (state?.tuning.reclaimMs ?? 0)),
   );
   const isDue = cluster.nowMs - (cluster.healedAtMs ?? cluster.nowMs) >= reclaimTimeoutMs;
   if (!isForgotten && !isDue) return undefined;
   for (const { holdings, outbox } of cluster.registers.of(member)) {
-    const unreclaimed = holdings.find(({ use, pool, prefix }) => {
+    const unreclaimedHolding = holdings.find(({ use, pool, prefix }) => {
       const isInherited = cluster.givenUp.hasAll(member, { pool, prefix });
       if (isInherited || cluster.isTainted(pool, prefix)) return false;
       return isForgotten || use === 'reserve';
     });
-    if (unreclaimed !== undefined && (isForgotten || !hearsTooFew(cluster))) {
-      return `${name} is gone${isForgotten ? ' and forgotten' : ''} and still owns ${unreclaimed.prefix} (${unreclaimed.use})`;
+    if (unreclaimedHolding !== undefined && (isForgotten || !hearsTooFew(cluster))) {
+      return `${name} is gone${isForgotten ? ' and forgotten' : ''} and still owns ${unreclaimedHolding.prefix} (${unreclaimedHolding.use})`;
     }
     const pendingGrants = outbox.filter(
       (each) =>
         !isGrantStuck(cluster, outbox, each) && !isAcceptedFromRetired(cluster, member, each),
     );
-    const entry = pendingGrants.find(({ to }) => living.some((node) => node.member === to));
+    const entry = pendingGrants.find(({ to }) => activeNodes.some((node) => node.member === to));
     if (entry !== undefined && isDue && !cannotAcceptSpace(cluster, entry.to)) {
       return `${name} is gone, and its grant of ${entry.record.body.prefix} to ${entry.to} is still pending`;
     }
     // A grant to a forgotten recipient must not stay pending. Any other recipient may still return and accept its
     // grant.
     const grantToForgotten = pendingGrants.find(({ to }) =>
-      living.some((node) => isForgottenBy(node, to)),
+      activeNodes.some((node) => isForgottenBy(node, to)),
     );
     // Excuse the grant if the recipient's register has no quorum, because only a quorum can tell whether it was
     // accepted.

@@ -46,11 +46,11 @@ export class ReclaimedBlocks {
     if (before.sealed && !after.sealed) this.onUnsealed(node);
     if (this.inHoldDown.size === 0 && node.cluster.givenUp.members.size === 0) return undefined;
     const { gone, come } = changedHoldings(before, after);
-    const inherited = come.filter(({ record }) => !gone.some((old) => old.record === record));
-    const from = [...node.cluster.givenUp.members].filter(
+    const inheritedHoldings = come.filter(({ record }) => !gone.some((old) => old.record === record));
+    const formerOwners = [...node.cluster.givenUp.members].filter(
       (member) => isShut(before, member) && (after.in[member] ?? 0) > (before.in[member] ?? 0),
     );
-    if (from.length > 0) for (const holding of inherited) this.onInherited(node, from, holding);
+    if (formerOwners.length > 0) for (const holding of inheritedHoldings) this.onInherited(node, formerOwners, holding);
     return come.map((holding) => this.checkNewHolding(node, holding)).find(Boolean);
   }
 
@@ -80,7 +80,7 @@ export class ReclaimedBlocks {
   private addWaiver({ cluster, replica }: Machine, command: ForgetNowCommand): void {
     const { member } = command;
     if (!replica?.registers.isGone(member)) return;
-    const pinned = (replica.pins?.of(member)?.blocks ?? []).map(
+    const pinnedBlocks = (replica.pins?.of(member)?.blocks ?? []).map(
       ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
     );
     // A census of several members lists each block under all of them, but only those that had it need the hold-down.
@@ -89,7 +89,7 @@ export class ReclaimedBlocks {
       cluster.givenUp.has(member, block) &&
       !cluster.givenUp.has(listed, block);
     for (const each of this.reclaims)
-      if (each.member === member || wasOnlyListed(each) || pinned.includes(each.block))
+      if (each.member === member || wasOnlyListed(each) || pinnedBlocks.includes(each.block))
         each.waivers.push(command);
   }
 
@@ -101,14 +101,14 @@ export class ReclaimedBlocks {
     );
     for (const block of givenUp.blocksOf(before.holdings.filter(({ use }) => use === 'committed')))
       this.add(cluster, member, block, 'forget', skipsHoldDown && !heldDownBlocks.includes(block));
-    const earmarked = registers
+    const earmarkedBlocks = registers
       .all()
       .flatMap(({ holdings, outbox }) => [
         ...holdings,
         ...outbox.map(({ record, promisedTo }) => ({ ...record.body, promisedTo })),
       ])
       .filter(({ promisedTo }) => promisedTo?.member === member);
-    for (const block of givenUp.blocksOf(earmarked))
+    for (const block of givenUp.blocksOf(earmarkedBlocks))
       this.add(cluster, member, block, 'forget', skipsHoldDown);
   }
 
@@ -119,17 +119,17 @@ export class ReclaimedBlocks {
   }
 
   private onInherited({ cluster }: Machine, from: readonly string[], holding: Holding): void {
-    const waivedMembers = from.filter(
+    const membersWithoutHoldDown = from.filter(
       (each) => holding.use !== 'resting' && this.forgetNowCommands.has(each, 'census'),
     );
     // Skip a holding that was not inherited: the same write can also accept an ordinary grant.
-    if (holding.use !== 'resting' && waivedMembers.length === 0) return;
+    if (holding.use !== 'resting' && membersWithoutHoldDown.length === 0) return;
     for (const block of cluster.givenUp.blocksOf([holding])) {
       for (const each of this.forBlock(block))
-        each.isWaived ||= waivedMembers.includes(each.member);
-      const seal = this.findEarlierForget(block, from);
+        each.isWaived ||= membersWithoutHoldDown.includes(each.member);
+      const earlierForget = this.findEarlierForget(block, from);
       for (const member of from)
-        this.add(cluster, member, block, 'census', waivedMembers.length > 0, seal);
+        this.add(cluster, member, block, 'census', membersWithoutHoldDown.length > 0, earlierForget);
     }
   }
 
@@ -179,7 +179,7 @@ export class ReclaimedBlocks {
   ): void {
     const clockGainsMs = seal?.clockGainsMs ?? nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
     const atMs = seal?.atMs ?? nowMs;
-    const reclaimed = {
+    const reclaimedBlock = {
       member,
       block,
       cause,
@@ -189,7 +189,7 @@ export class ReclaimedBlocks {
       isWaived,
       waivers: [],
     };
-    this.reclaims.push(reclaimed);
-    this.inHoldDown.add(reclaimed);
+    this.reclaims.push(reclaimedBlock);
+    this.inHoldDown.add(reclaimedBlock);
   }
 }

@@ -31,13 +31,13 @@ export function requestServed(): Checker {
       if (nowMs - healedAtMs < recoveryGraceMs || pool === undefined) return undefined;
       const block = formatPrefix(blockOf(bookPool(pool), prefixOf(input.requested)));
       const key = `${node.name} ${blockKey(pool.name, block)}`;
-      const before = waits.get(key);
+      const previousWait = waits.get(key);
       waits.delete(key);
       const location = mayReceiveBlock(node, pool, block)
         ? locateFreeBlock(node, pool, block)
         : undefined;
       if (location === undefined) return undefined;
-      const sinceMs = before && nowMs - before.lastMs <= maxRequestGapMs ? before.sinceMs : nowMs;
+      const sinceMs = previousWait && nowMs - previousWait.lastMs <= maxRequestGapMs ? previousWait.sinceMs : nowMs;
       waits.set(key, { sinceMs, lastMs: nowMs });
       if (nowMs - sinceMs < blockTimeoutMs) return undefined;
       return `a container on ${node.name} waits without success for ${input.requested}, and ${location}`;

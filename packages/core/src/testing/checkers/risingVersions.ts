@@ -25,14 +25,14 @@ export function risingVersions(): Checker {
       for (const { pool, prefix, version, record } of changedHoldings(before, after).come) {
         const { from, to } = cluster.space.range(pool, prefix);
         for (let block = from; block < to; block += 1) {
-          const last = latestGrants.get(block);
-          if (last?.record === record || cluster.tainted.has(block)) continue;
+          const previousGrant = latestGrants.get(block);
+          if (previousGrant?.record === record || cluster.tainted.has(block)) continue;
           // Ignore an earlier grant that the members in a census could not know, such as one between force-forgotten
           // members.
           const isVoid =
-            isCensus && last !== undefined && isUnknownToSurvivors(node, last.recipient, block);
-          if (last !== undefined && last.version >= version && !isVoid) {
-            return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${last.version}`;
+            isCensus && previousGrant !== undefined && isUnknownToSurvivors(node, previousGrant.recipient, block);
+          if (previousGrant !== undefined && previousGrant.version >= version && !isVoid) {
+            return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${previousGrant.version}`;
           }
           latestGrants.set(block, { version, record, recipient: member });
         }

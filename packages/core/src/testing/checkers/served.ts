@@ -26,12 +26,12 @@ export function spaceRequestsServed(): Checker {
         for (const pool of cluster.poolNames) {
           if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
           if (isOutsideZone(node, pool)) continue;
-          const donor = describeAvailableReserve(cluster, pool, state);
-          if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
+          const availableReserveText = describeAvailableReserve(cluster, pool, state);
+          if (availableReserveText === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasReachedQuota(cluster, state, pool))
             continue;
           if (isUnconfirmedSoleSurvivor(cluster, state)) continue;
-          return `${node.name} still waits for a block of ${pool}, and ${donor}`;
+          return `${node.name} still waits for a block of ${pool}, and ${availableReserveText}`;
         }
       }
       return checkBlocksOpened(cluster);

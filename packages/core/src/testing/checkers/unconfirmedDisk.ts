@@ -4,7 +4,7 @@ import { type AcceptorRecord, sameBallot } from '../../register/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 
 /** Compares the acceptors of such a start with those that it loaded. */
-export function unconfirmedDisk(): Checker {
+export function unconfirmedDiskChecker(): Checker {
   const acceptorsAtStart = new Map<Machine, readonly AcceptorRecord<Estate>[]>();
   return {
     invariant: 'S1',

@@ -131,14 +131,14 @@ function replicasDiffer(one: Replica, other: Replica): boolean {
 /** Checks that each publisher's log positions are consecutive, which lets a node detect a missing entry. */
 function findLogGap({ updates, startVector }: ReplicaCopy): string | undefined {
   if (startVector instanceof Uint8Array) return undefined;
-  const next = new Map(startVector.next);
+  const nextClocks = new Map(startVector.next);
   for (const update of updates) {
     if (update instanceof Uint8Array) return undefined;
     for (const { client, clock } of update.places) {
-      const expectedClock = next.get(client) ?? 0;
+      const expectedClock = nextClocks.get(client) ?? 0;
       if (clock !== expectedClock)
         return `has entry ${clock} of a publisher where ${expectedClock} belongs`;
-      next.set(client, expectedClock + 1);
+      nextClocks.set(client, expectedClock + 1);
     }
   }
   return undefined;

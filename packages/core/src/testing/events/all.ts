@@ -1,8 +1,8 @@
 /** Lists all events that a run can apply to a cluster. */
 import type { FaultEvent } from '../contract/index.ts';
-import { equivocate, forge, oversize, replayRecord, requestFloodEvent } from './byzantine.ts';
-import { churn, flap } from './churn.ts';
-import { add, addAgain, del, delAgain, requestAddressEvent, retry, surge } from './containers.ts';
+import { equivocate, forgeRecordEvent, oversizedRecordEvent, replayRecord, requestFloodEvent } from './byzantine.ts';
+import { churn, flappingLinksEvent } from './churn.ts';
+import { addContainersEvent, repeatAddEvent, delContainersEvent, repeatDelEvent, requestAddressEvent, recreateContainerEvent, containerSurgeEvent } from './containers.ts';
 import {
   agentDownEvent,
   crash,
@@ -14,17 +14,17 @@ import {
   tornWrite,
 } from './crashes.ts';
 import {
-  die,
+  nodeDeathEvent,
   dieEvenIfQuorumIsLost,
   forget,
   forgetUnsafe,
   leave,
   leaveWithContainers,
-  revive,
+  reviveNodeEvent,
   runAfterRemoval,
-  wrongForget,
+  wrongForgetEvent,
 } from './departures.ts';
-import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from './disks.ts';
+import { cloneMachineEvent, diskFull, lostLastWritesEvent, lostWrite, restoreDatabaseEvent, rollback, wipeDatabaseEvent } from './disks.ts';
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
 import { falseMessageEvent, otherClusterEvent } from './falseMessages.ts';
 import { forgedControlEvent } from './forgedControl.ts';
@@ -34,7 +34,7 @@ import { migrateVmEvent, moveStickyNameEvent } from './names.ts';
 import {
   connectionLimitEvent,
   disconnect,
-  flood,
+  messageFloodEvent,
   oneWayLossEvent,
   partitionEvent,
   refuseDials,
@@ -48,7 +48,7 @@ import {
   wipeRunDirEvent,
 } from './operators.ts';
 import { addPoolEvent, growPoolEvent, restrictPoolEvent, setExclusionsEvent } from './pools.ts';
-import { machineIdChangeEvent, startAloneEvent, stop, upgradeEvent } from './starts.ts';
+import { machineIdChangeEvent, startAloneEvent, cleanRestartEvent, upgradeEvent } from './starts.ts';
 import {
   clockFreezeEvent,
   clockJumpEvent,
@@ -60,11 +60,11 @@ import { withholdEvent } from './withhold.ts';
 
 /** All events, starting with the normal workload. */
 export const allFaultEvents: readonly FaultEvent[] = [
-  add,
-  del,
-  addAgain,
-  delAgain,
-  retry,
+  addContainersEvent,
+  delContainersEvent,
+  repeatAddEvent,
+  repeatDelEvent,
+  recreateContainerEvent,
   crash,
   crashBeforePersist,
   crashAfterPersist,
@@ -75,15 +75,15 @@ export const allFaultEvents: readonly FaultEvent[] = [
   partitionEvent,
   oneWayLossEvent,
   disconnect,
-  flood,
+  messageFloodEvent,
   joinEvent,
   slowNodeEvent,
   pauseEvent,
   clockSkewEvent,
   clockFreezeEvent,
   clockJumpEvent,
-  forge,
-  oversize,
+  forgeRecordEvent,
+  oversizedRecordEvent,
   replayRecord,
   requestFloodEvent,
   falseMessageEvent,
@@ -93,23 +93,23 @@ export const allFaultEvents: readonly FaultEvent[] = [
   equivocate,
   lostWrite,
   rollback,
-  wipe,
-  clone,
+  wipeDatabaseEvent,
+  cloneMachineEvent,
   tornWrite,
-  surge,
-  die,
+  containerSurgeEvent,
+  nodeDeathEvent,
   forget,
-  restore,
-  lostTail,
+  restoreDatabaseEvent,
+  lostLastWritesEvent,
   leave,
-  wrongForget,
+  wrongForgetEvent,
   deleteRunDirLinksEvent,
-  stop,
+  cleanRestartEvent,
   startAloneEvent,
   machineIdChangeEvent,
   leaveWithContainers,
   runAfterRemoval,
-  revive,
+  reviveNodeEvent,
   dieEvenIfQuorumIsLost,
   forgetUnsafe,
   forgedControlEvent,
@@ -125,7 +125,7 @@ export const allFaultEvents: readonly FaultEvent[] = [
   rebootCutOffEvent,
   setOfflineBlocksEvent,
   churn,
-  flap,
+  flappingLinksEvent,
   withholdEvent,
   restrictPoolEvent,
   growPoolEvent,

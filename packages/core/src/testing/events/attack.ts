@@ -33,9 +33,9 @@ export function attack(target: Machine, input: Input, mayBeStored: boolean = fal
     isCheckpointVote(intent);
   const isFullCompare =
     replica.size <= maxFullCompareEntries || cluster.steps % fullCompareInterval === 0;
-  const view = viewFingerprint(target, isFullCompare);
+  const viewBefore = viewFingerprint(target, isFullCompare);
   const votes = votesOf(state);
-  const hash = replica.hash();
+  const hashBefore = replica.hash();
   const isNew = !mayBeStored && input.type === 'gossip' && !hasGossipedEntry(target, input);
   target.take(input);
   const isUnchanged =
@@ -52,11 +52,11 @@ export function attack(target: Machine, input: Input, mayBeStored: boolean = fal
     cluster.violated('S8', `${target.name} votes for a forged write to another member's register`);
   } else if (!isUnchanged) {
     cluster.violated('S8', `${target.name} is about to write because of a forged message`);
-  } else if (viewFingerprint(target, isFullCompare) !== view) {
+  } else if (viewFingerprint(target, isFullCompare) !== viewBefore) {
     cluster.violated('S8', `${target.name} accepts a forged statement of ownership`);
   } else if (isNew && hasGossipedEntry(target, input)) {
     cluster.violated('S8', `${target.name} keeps an entry with a false signature or name`);
-  } else if (!mayBeStored && replica.hash() !== hash) {
+  } else if (!mayBeStored && replica.hash() !== hashBefore) {
     cluster.violated(
       'S8',
       `the replicated set of ${target.name} grows because of a forged message`,

@@ -82,8 +82,8 @@ function buildForgery(
     kind < firstCertifiedForgeryKind
       ? signed
       : forgeCertifiedReclaim(attacker, stolenBody.network, stolenBody);
-  const impersonated = { ...stolenRecord, writer: victim.member };
-  const unsigned = { ...signRecord(attacker.signer, ownBody), signature: new Uint8Array(64) };
+  const wrongWriterRecord = { ...stolenRecord, writer: victim.member };
+  const zeroSignatureRecord = { ...signRecord(attacker.signer, ownBody), signature: new Uint8Array(64) };
   const unknownPredecessor = signRecord(attacker.signer, {
     ...stolenBody,
     predecessors: ['e'.repeat(64)],
@@ -92,14 +92,14 @@ function buildForgery(
   const wrongRecipient = signRecord(attacker.signer, { ...ownBody, owner: victim.member });
   const forgeries: readonly Input[] = [
     nextGrantMessage(attacker, target, stolenRecord),
-    nextGossipMessage(attacker, impersonated, entryId(impersonated)),
+    nextGossipMessage(attacker, wrongWriterRecord, entryId(wrongWriterRecord)),
     nextGossipMessage(
       attacker,
       stolenRecord,
       recordId(genesisRecords(cluster.genesis)[0] ?? stolenBody),
     ),
     nextGossipMessage(attacker, stolenRecord, entryId(stolenRecord)),
-    nextGrantMessage(attacker, target, unsigned),
+    nextGrantMessage(attacker, target, zeroSignatureRecord),
     nextGrantMessage(attacker, target, unknownPredecessor),
     nextGrantMessage(attacker, target, skippedVersion),
     nextGrantMessage(attacker, target, wrongRecipient),
@@ -108,7 +108,7 @@ function buildForgery(
 }
 
 /** A member sends records with forged signatures, or records that grant space that their writer does not own. */
-export const forge: FaultEvent = defineFault('forge', (cluster, [pick, targetPick, kind = 0]) => {
+export const forgeRecordEvent: FaultEvent = defineFault('forge', (cluster, [pick, targetPick, kind = 0]) => {
   const attacker = nodeAt(cluster, pick);
   const target = nodeAt(cluster, targetPick);
   const victim = nodeAt(cluster, kind >> 4);
@@ -133,7 +133,7 @@ function interceptNextGrant(cluster: World, attacker: Machine): string {
 }
 
 /** A member sends records and counters that exceed the protocol's limits. */
-export const oversize: FaultEvent = defineFault(
+export const oversizedRecordEvent: FaultEvent = defineFault(
   'oversize',
   (cluster, [pick, targetPick, kind = 0]) => {
     const attacker = nodeAt(cluster, pick);
@@ -236,8 +236,8 @@ export const equivocate: FaultEvent = defineFault(
     for (const target of [one, other]) {
       const network = networkIdOf(cluster.genesis);
       const { version, record } = holding;
-      const head = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
-      const body: RecordBody = { ...head, predecessors: [record], kind: 'grant' };
+      const grantFields = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
+      const body: RecordBody = { ...grantFields, predecessors: [record], kind: 'grant' };
       cluster.equivocations.push(recordId(body));
       target.take(nextGrantMessage(attacker, target, signRecord(attacker.signer, body)));
     }

@@ -1,7 +1,7 @@
 /** The events in which guardians are replaced or lose their connections at intervals below the reclaim delay. */
 import type { FaultEvent } from '../contract/index.ts';
 import { defineFault } from './define.ts';
-import { die } from './departures.ts';
+import { nodeDeathEvent } from './departures.ts';
 import { nodeAt } from './pick.ts';
 
 /** The most nodes in one run, including dead ones. */
@@ -10,7 +10,7 @@ const maxTotalNodes = 96;
 /** An autoscaler replaces a machine without `leave` or `forget`. */
 export const churn: FaultEvent = defineFault('churn', (cluster, args) => {
   const deathDescription =
-    cluster.nodes.length < maxTotalNodes ? die.play(cluster, args) : undefined;
+    cluster.nodes.length < maxTotalNodes ? nodeDeathEvent.play(cluster, args) : undefined;
   if (deathDescription === undefined) return undefined;
   cluster.tried.add('die');
   const joiningNode = cluster.addNode();
@@ -21,7 +21,7 @@ export const churn: FaultEvent = defineFault('churn', (cluster, args) => {
 /**
  * A node loses all its connections several times. Between outages it is connected for a third of an outage's length.
  */
-export const flap: FaultEvent = defineFault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
+export const flappingLinksEvent: FaultEvent = defineFault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
   const { links } = cluster;
   const node = nodeAt(cluster, pick);
   const others = cluster.nodes.filter((other) => other !== node);

@@ -32,7 +32,7 @@ export function waitForAddress(node: Machine, name: string, requested: Cidr): vo
 }
 
 /** The runtime of one node starts some containers, with an ADD for each. */
-export const add: FaultEvent = {
+export const addContainersEvent: FaultEvent = {
   ...eventDeclaration('add'),
   hourly: (_, random) => random.scaled(5, 500),
   play(cluster, [pick, count = 1]) {
@@ -43,24 +43,24 @@ export const add: FaultEvent = {
 };
 
 /** The runtime of one node stops some containers, with a DEL for each. */
-export const del: FaultEvent = {
+export const delContainersEvent: FaultEvent = {
   ...eventDeclaration('del'),
   hourly: (_, random) => random.scaled(5, 500),
   play(cluster, [pick, containerPick = 0, count = 1]) {
     const node = nodeAt(cluster, pick);
     const { containers } = node;
-    const before = containers.running.length;
-    if (before === 0) return undefined;
+    const runningCount = containers.running.length;
+    if (runningCount === 0) return undefined;
     for (let each = 0; each < count; each += 1) containers.del(containerPick);
-    return `${node.name} stops ${before - containers.running.length} containers`;
+    return `${node.name} stops ${runningCount - containers.running.length} containers`;
   },
 };
 
 /** The workload of drawn scripts. A listed script may use these events even if its run's `faultEvents` omit them. */
-export const workloadEvents: readonly FaultEvent[] = [add, del];
+export const workloadEvents: readonly FaultEvent[] = [addContainersEvent, delContainersEvent];
 
 /** The runtime repeats the ADD of a running container. */
-export const addAgain: FaultEvent = {
+export const repeatAddEvent: FaultEvent = {
   ...eventDeclaration('addAgain'),
   hourly: () => 10,
   play(cluster, [pick, containerPick = 0]) {
@@ -71,7 +71,7 @@ export const addAgain: FaultEvent = {
 };
 
 /** The runtime repeats the DEL of a stopped container. */
-export const delAgain: FaultEvent = {
+export const repeatDelEvent: FaultEvent = {
   ...eventDeclaration('delAgain'),
   hourly: () => 10,
   play(cluster, [pick, containerPick = 0]) {
@@ -82,7 +82,7 @@ export const delAgain: FaultEvent = {
 };
 
 /** A container is stopped and started under another id. */
-export const retry: FaultEvent = {
+export const recreateContainerEvent: FaultEvent = {
   ...eventDeclaration('retry'),
   hourly: () => 10,
   play(cluster, [pick, containerPick = 0]) {
@@ -96,7 +96,7 @@ export const retry: FaultEvent = {
  * Starts several hundred containers on one node, and stops them minutes later. The node gets space from several donors,
  * and can then grant adjacent pieces that have different records.
  */
-export const surge: FaultEvent = defineFault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
+export const containerSurgeEvent: FaultEvent = defineFault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   const { containers } = node;
   for (let each = 0; each < count; each += 1) containers.add();

@@ -16,7 +16,7 @@ export const minGuardedNodes = 3;
  * A machine fails permanently, with its disk and containers. Skipped if a register would lose its quorum, and so need a
  * force-forget.
  */
-export const die: FaultEvent = defineFault('die', (cluster, [pick]) => {
+export const nodeDeathEvent: FaultEvent = defineFault('die', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   const survivors = cluster.nodes.filter((each) => each !== node && !each.isGone);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
@@ -73,11 +73,11 @@ export const forgetUnsafe: FaultEvent = defineFault('forgetUnsafe', (cluster, [p
   const heir = living[pick % Math.max(1, living.length)];
   const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
   const deadMembers = [...new Set(dead.map(({ member }) => member))];
-  const lost =
+  const membersToForget =
     pick % 2 === 0 ? deadMembers : deadMembers.slice(pick % Math.max(1, deadMembers.length));
-  if (heir === undefined || lost.length === 0) return undefined;
-  tellGiveUp(heir, lost, now === 1);
-  return `${heir.name} is told to give up ${lost.join(', ')}`;
+  if (heir === undefined || membersToForget.length === 0) return undefined;
+  tellGiveUp(heir, membersToForget, now === 1);
+  return `${heir.name} is told to give up ${membersToForget.join(', ')}`;
 });
 
 /** Runs a force-forget on `heir`, as an operator with an authority's key would. */
@@ -87,8 +87,8 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   if (first === undefined) return;
   for (const member of lost) givenUp.members.add(member);
   const { state, replica } = heir;
-  const releaseDurable = state && replica ? countDurableAtRisk(state, { replica }, lost) : 0;
-  heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable });
+  const durableAtRiskCount = state && replica ? countDurableAtRisk(state, { replica }, lost) : 0;
+  heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable: durableAtRiskCount });
 }
 
 /** An operator forgets a dead machine. */
@@ -105,7 +105,7 @@ export const forget: FaultEvent = defineFault('forget', (cluster, [pick, targetP
  * An operator forgets a machine that still runs, and is only unreachable from the node that gets the command. The
  * machine is switched off when it reports that it was forgotten.
  */
-export const wrongForget: FaultEvent = defineFault(
+export const wrongForgetEvent: FaultEvent = defineFault(
   'wrongForget',
   (cluster, [pick, targetPick, now]) => {
     const node = nodeAt(cluster, pick);
@@ -190,7 +190,7 @@ export const runAfterRemoval: FaultEvent = defineFault(
 );
 
 /** A machine that was presumed dead is switched on again, with its disk intact and no containers. */
-export const revive: FaultEvent = defineFault(
+export const reviveNodeEvent: FaultEvent = defineFault(
   'revive',
   (cluster, [pick, , , containerCount = 0]) => {
     // Skip revoked machines: members reject them, so they could never catch up.

@@ -46,9 +46,9 @@ export function guardedRollbackEvent(
 }
 
 /** A guardian restarts with an earlier database, from any time since its own register has had guardians. */
-export const restore: FaultEvent = guardedRollbackEvent('restore', allowGoBack);
+export const restoreDatabaseEvent: FaultEvent = guardedRollbackEvent('restore', allowGoBack);
 /** The disk of a guardian lost the last writes that it had confirmed. */
-export const lostTail: FaultEvent = guardedRollbackEvent('lostTail', allowGoBack);
+export const lostLastWritesEvent: FaultEvent = guardedRollbackEvent('lostTail', allowGoBack);
 
 /** A restart on any earlier state of the database. */
 export const rollback: FaultEvent = rollbackEvent('rollback');
@@ -56,12 +56,12 @@ export const rollback: FaultEvent = rollbackEvent('rollback');
 export const lostWrite: FaultEvent = rollbackEvent('lostWrite');
 
 /** The node restarts with its key and an empty database. */
-export const wipe: FaultEvent = defineFault('wipe', (cluster, [pick]) => {
+export const wipeDatabaseEvent: FaultEvent = defineFault('wipe', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.crash('wipe', false);
-  const store = `${node.disk.storeId}+`;
-  const initialUpdates = cluster.replicas.birth(node.signer, store);
-  node.disk.wipe(firstEstate(node.member, []), store, initialUpdates);
+  const newStoreId = `${node.disk.storeId}+`;
+  const initialUpdates = cluster.replicas.birth(node.signer, newStoreId);
+  node.disk.wipe(firstEstate(node.member, []), newStoreId, initialUpdates);
   node.memory.forget();
   cluster.liars.add(node.member);
   cluster.registers.stored(node, node.disk.register, true);
@@ -70,7 +70,7 @@ export const wipe: FaultEvent = defineFault('wipe', (cluster, [pick]) => {
 });
 
 /** A copy of a whole machine runs beside it, with the same key and state. */
-export const clone: FaultEvent = defineFault('clone', (cluster, [pick]) => {
+export const cloneMachineEvent: FaultEvent = defineFault('clone', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   cluster.liars.add(node.member);
   const copy = cluster.place(node.signer, node.disk.copy());

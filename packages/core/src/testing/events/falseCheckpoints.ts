@@ -55,14 +55,14 @@ export function propose(
 ): void {
   const { signer, cluster, member } = attacker;
   const { network, generation } = base;
-  const choice = { generation, round, id: baseId(base) };
+  const checkpointChoice = { generation, round, id: baseId(base) };
   const entries = [
-    ...signCut(signer, network, choice, encodeVector(cutOf(base))),
-    ...(signs === 'nothing' ? [] : [signSupport(signer, network, choice)]),
-    ...(signs === 'vote' ? [signVote(signer, network, choice)] : []),
+    ...signCut(signer, network, checkpointChoice, encodeVector(cutOf(base))),
+    ...(signs === 'nothing' ? [] : [signSupport(signer, network, checkpointChoice)]),
+    ...(signs === 'vote' ? [signVote(signer, network, checkpointChoice)] : []),
   ];
   cluster.checkpoints?.liars.add(member);
-  const update = publishInNewLog(attacker, `lies-${round}-${choice.id.slice(0, 8)}`, entries);
+  const update = publishInNewLog(attacker, `lies-${round}-${checkpointChoice.id.slice(0, 8)}`, entries);
   for (const target of targets) target.take({ type: 'gossip', from: member, update });
 }
 
@@ -76,7 +76,7 @@ export function falsifyCheckpoint(
   kind: number,
 ): CheckpointBase {
   const { records, voters, tombstones, entries } = base;
-  const other = voters.findLast((member) => member !== attacker.member) ?? '';
+  const otherVoter = voters.findLast((member) => member !== attacker.member) ?? '';
   const stolenRecord = records.find(({ owner }) => owner !== attacker.member);
   const droppedEntryId = [...entries.keys()][(kind >> 2) % entries.size];
   const falsifications: readonly Partial<CheckpointBase>[] = [
@@ -85,8 +85,8 @@ export function falsifyCheckpoint(
         each === stolenRecord ? { ...each, owner: attacker.member } : each,
       ),
     },
-    { voters: voters.filter((member) => member !== other) },
-    { tombstones: tombstones.size > 0 ? new Tombstones() : tombstones.with([other]) },
+    { voters: voters.filter((member) => member !== otherVoter) },
+    { tombstones: tombstones.size > 0 ? new Tombstones() : tombstones.with([otherVoter]) },
     { entries: new Map([...entries].filter(([id]) => id !== droppedEntryId)) },
   ];
   const forgedBase = { ...base, ...falsifications[kind % falsifications.length] };
@@ -197,12 +197,12 @@ export const falseProposal: FaultEvent = defineFault(
  */
 export const voteTwice: FaultEvent = defineFault('voteTwice', (cluster, [pick, , sideMask = 0]) => {
   const attacker = pickAttacker(cluster, pick);
-  const one = nextCheckpointBase(attacker);
-  if (one === undefined || one.voters.length <= minVoters) return undefined;
+  const firstBase = nextCheckpointBase(attacker);
+  if (firstBase === undefined || firstBase.voters.length <= minVoters) return undefined;
   // Stay below the limit on logs per publisher, or peers would reject the filler entry below. The margin covers logs
   // that the attacker has not received itself.
   if (
-    one.logs.filter(({ publisher }) => publisher === attacker.member).length >=
+    firstBase.logs.filter(({ publisher }) => publisher === attacker.member).length >=
     maxLogsPerMember - 8
   )
     return undefined;
@@ -210,22 +210,22 @@ export const voteTwice: FaultEvent = defineFault('voteTwice', (cluster, [pick, ,
   const isOnFirstSide = ({ index }: Machine): boolean => ((sideMask >> (index % 10)) & 1) === 1;
   const peers = cluster.links.peersOf(attacker);
   // One extra entry makes the second checkpoint differ from the first.
-  const { network } = one;
+  const { network } = firstBase;
   const fillerEntry = signSupport(attacker.signer, network, {
     generation: 0,
     round,
-    id: baseId(one),
+    id: baseId(firstBase),
   });
-  const update = publishInNewLog(attacker, `filler-${round}-${baseId(one).slice(0, 8)}`, [
+  const update = publishInNewLog(attacker, `filler-${round}-${baseId(firstBase).slice(0, 8)}`, [
     fillerEntry,
   ]);
   for (const node of [attacker, ...peers])
     node.take({ type: 'gossip', from: attacker.member, update });
-  const other = nextCheckpointBase(attacker) ?? one;
+  const other = nextCheckpointBase(attacker) ?? firstBase;
   const otherPeers = peers.filter((node) => !isOnFirstSide(node));
-  propose(attacker, peers.filter(isOnFirstSide), one, { round, signs: 'vote' });
+  propose(attacker, peers.filter(isOnFirstSide), firstBase, { round, signs: 'vote' });
   propose(attacker, otherPeers, other, { round, signs: 'vote' });
-  return `${attacker.name} votes for two bases of checkpoint ${one.generation}`;
+  return `${attacker.name} votes for two bases of checkpoint ${firstBase.generation}`;
 });
 
 /** How long a Byzantine member keeps offering its false checkpoint, in milliseconds. */

@@ -97,7 +97,7 @@ function forgedRegisterRequests({ attacker, target, subject }: Parties): readonl
   const ballot = forgedBallot(attacker);
   const signature = new Uint8Array(64);
   const body = { kind: 'keep' } as const;
-  const accept = {
+  const acceptRequest = {
     type: 'accept',
     owner,
     epoch,
@@ -106,14 +106,14 @@ function forgedRegisterRequests({ attacker, target, subject }: Parties): readonl
     signature,
     body,
   } as const;
-  const prepare = { type: 'prepare', owner, epoch: 1_000, ballot, has: zeroHash } as const;
+  const prepareRequest = { type: 'prepare', owner, epoch: 1_000, ballot, has: zeroHash } as const;
   const highestBallot = { counter: 2 ** 53 - 2, proposer: attacker.member, bootNonce: 'lies' };
   const fakeGuardians = { epoch: 1, members: [{ member: 'ghost', store: 's' }] };
   const set = { epoch: 2, members: [{ member: target.member, store: target.disk.storeId }] };
   return [
-    { message: { type: 'register', ask: prepare } },
-    { message: { type: 'register', ask: accept } },
-    { message: { type: 'register', ask: { ...prepare, epoch, ballot: highestBallot } } },
+    { message: { type: 'register', ask: prepareRequest } },
+    { message: { type: 'register', ask: acceptRequest } },
+    { message: { type: 'register', ask: { ...prepareRequest, epoch, ballot: highestBallot } } },
     // Forge no seal for the attacker's own register, because a member may seal that.
     ...(owner === attacker.member
       ? []
@@ -177,7 +177,7 @@ function forgedGuardianAnswers({ attacker, target }: Parties): readonly ForgedMe
   const guardian = { member: attacker.member, store: attacker.disk.storeId };
   const ballot = forgedBallot(attacker);
   const answerFields = { owner, epoch, guardian, ballot };
-  const refused = { of: 'accept', because: 'promised', promised: ballot } as const;
+  const refusalFields = { of: 'accept', because: 'promised', promised: ballot } as const;
   const signature = new Uint8Array(64);
   // A node without guardians takes the report of a second start from any member.
   const trustsAnyMember = target.state !== undefined && storesRegisterAlone(target.state);
@@ -187,7 +187,7 @@ function forgedGuardianAnswers({ attacker, target }: Parties): readonly ForgedMe
       ...(trustsAnyMember && { mayChangeState: true }),
     },
     {
-      message: { type: 'registerAnswer', answer: { type: 'refused', ...answerFields, ...refused } },
+      message: { type: 'registerAnswer', answer: { type: 'refused', ...answerFields, ...refusalFields } },
     },
     {
       message: {
@@ -248,8 +248,8 @@ export const forgedControlEvent: FaultEvent = defineFault(
 function invalidOrders(attacker: Machine, victim: Machine): readonly GiveUpOrder[] {
   const network = victim.state?.network ?? '';
   const { member } = victim;
-  const own = signGiveUp(network, attacker.signer, { member, heir: attacker.member });
-  return [own, { ...attacker.cluster.replicas.giveUp('nobody', attacker.member), member }];
+  const selfSignedOrder = signGiveUp(network, attacker.signer, { member, heir: attacker.member });
+  return [selfSignedOrder, { ...attacker.cluster.replicas.giveUp('nobody', attacker.member), member }];
 }
 
 /**

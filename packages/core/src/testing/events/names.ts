@@ -33,19 +33,19 @@ export const migrateVmEvent: FaultEvent = defineFault(
   (cluster, [pick, nameIndex = 0, lastsMs = 0, fails]) => {
     const node = nodeAt(cluster, pick);
     const name = `virt-launcher-vm${nameIndex}`;
-    const pods = () =>
+    const listVmPods = () =>
       cluster.nodes.flatMap(({ containers }) =>
         containers.running.flatMap((pod) => (pod.name === name ? [{ containers, pod }] : [])),
       );
-    const earlierPods = new Set(pods().map(({ pod }) => pod));
-    const stop = (stopsEarlierPods: boolean): void => {
-      const podsToStop = pods().filter(({ pod }) => earlierPods.has(pod) === stopsEarlierPods);
+    const earlierPods = new Set(listVmPods().map(({ pod }) => pod));
+    const stopPods = (stopsEarlierPods: boolean): void => {
+      const podsToStop = listVmPods().filter(({ pod }) => earlierPods.has(pod) === stopsEarlierPods);
       for (const { containers, pod } of podsToStop) containers.del(containers.running.indexOf(pod));
     };
-    if (earlierPods.size > 0) cluster.after(lastsMs, () => stop(fails !== 1));
+    if (earlierPods.size > 0) cluster.after(lastsMs, () => stopPods(fails !== 1));
     // If the new pod started late and both pods still run, stop one, so that the migration ends.
     cluster.after(lastsMs + maxAddWaitMs, () => {
-      if (pods().length > 1) stop(false);
+      if (listVmPods().length > 1) stopPods(false);
     });
     node.containers.add(name);
     return `${name} starts on ${node.name}, and its ${fails === 1 ? 'new' : 'old'} pod ends after ${lastsMs} ms`;

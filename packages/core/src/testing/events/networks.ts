@@ -66,7 +66,7 @@ export const disconnect: FaultEvent = defineFault(
 );
 
 /** The network delivers a hundred copies of a recent message at once. */
-export const flood: FaultEvent = defineFault(
+export const messageFloodEvent: FaultEvent = defineFault(
   'flood',
   (cluster, [pick = 0]) => `a flood of ${cluster.links.flood(pick, 100)}`,
 );

@@ -40,7 +40,7 @@ export const setExclusionsEvent: FaultEvent = {
     const poolIndex = poolPick % cluster.poolNames.length;
     const pool = cluster.space.all[poolIndex];
     if (!node.isUp || node.isGone || pool === undefined) return undefined;
-    const pieces = numbers.flatMap((containerPick, number) => {
+    const excludedPrefixes = numbers.flatMap((containerPick, number) => {
       if (number % 2 === 1) return [];
       return prefixAround(
         pool,
@@ -48,7 +48,7 @@ export const setExclusionsEvent: FaultEvent = {
         numbers[number + 1] ?? 0,
       );
     });
-    const excluded = mergePrefixes(pieces).map(formatPrefix);
+    const excluded = mergePrefixes(excludedPrefixes).map(formatPrefix);
     const properties = { exclude: excluded.length === 0 ? null : excluded };
     node.take({ type: 'membership', entries: [cluster.replicas.change(pool.name, properties)] });
     return `${node.name} hears that ${pool.name} excludes ${excluded.join(', ') || 'nothing'}`;

@@ -8,7 +8,7 @@ import { nodeAt } from './pick.ts';
 const shutdownGraceMs = 5;
 
 /** An agent stops cleanly, and starts again. */
-export const stop: FaultEvent = defineFault('stop', (cluster, [pick, downMs = 0]) => {
+export const cleanRestartEvent: FaultEvent = defineFault('stop', (cluster, [pick, downMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
   const { life } = node;
@@ -27,7 +27,7 @@ export const stop: FaultEvent = defineFault('stop', (cluster, [pick, downMs = 0]
  */
 export const upgradeEvent: FaultEvent = defineFault('upgrade', (cluster, args) => {
   const node = nodeAt(cluster, args[0]);
-  if (node.featureLevel === featureLevel || !stop.play(cluster, args)) return undefined;
+  if (node.featureLevel === featureLevel || !cleanRestartEvent.play(cluster, args)) return undefined;
   node.featureLevel = featureLevel;
   return `the agent of ${node.name} is stopped for an upgrade`;
 });

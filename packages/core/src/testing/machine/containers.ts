@@ -126,12 +126,12 @@ export class SimContainers implements Containers {
     this.waiting?.delete(id);
     if (addresses !== undefined) return this.onAllocated(id, addresses, name, requested);
     node.look?.();
-    const waiterCount = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
+    const waiterCountField = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
     const triedPools = pools.slice(0, pools.indexOf(addOptions.lacking) + 1 || undefined);
     const blockRequests =
       awaitedRequests.length > 0
         ? awaitedRequests
-        : triedPools.map((pool) => ({ pool, ...waiterCount }));
+        : triedPools.map((pool) => ({ pool, ...waiterCountField }));
     if (addOptions.isAsking) syncStickyNames(node);
     else for (const blockRequest of blockRequests) node.take({ type: 'wanted', ...blockRequest });
     if (cluster.nowMs >= untilMs || isDrained) {
@@ -181,9 +181,9 @@ export class SimContainers implements Containers {
   private free(id: string, addresses: readonly number[]): void {
     const { node } = this;
     this.stop(id);
-    const freed = node.run.del(id, node.cluster.nowMs);
-    if (!this.isWiped && !equalNumbers(freed, addresses)) {
-      node.cluster.violated('S5', `DEL of ${id} released ${freed.length} addresses, not its own`);
+    const releasedAddresses = node.run.del(id, node.cluster.nowMs);
+    if (!this.isWiped && !equalNumbers(releasedAddresses, addresses)) {
+      node.cluster.violated('S5', `DEL of ${id} released ${releasedAddresses.length} addresses, not its own`);
     }
     for (const address of addresses) node.cluster.freed(node, address);
     node.pollSoon(1_000);

@@ -146,8 +146,8 @@ export class SimDisk implements Disk {
   }
 
   get guardedWrites(): number {
-    const first = this.history.findIndex(({ register }) => register.estate.guardians.epoch > 1);
-    return first < 0 ? 0 : this.history.length - 1 - first;
+    const firstGuardedIndex = this.history.findIndex(({ register }) => register.estate.guardians.epoch > 1);
+    return firstGuardedIndex < 0 ? 0 : this.history.length - 1 - firstGuardedIndex;
   }
 
   get bootedWrites(): number {

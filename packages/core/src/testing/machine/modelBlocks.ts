@@ -56,17 +56,17 @@ export function advanceBlock(
   }
   if (block.goal === 'withdraw') return withdraw(block, notes, nowMs);
   if (block.goal === 'close') return close(block, notes);
-  const note = notes.get(block.block);
-  if (block.goal === 'reopen' && block.location === 'draining' && note !== 'removed') {
+  const journalPhase = notes.get(block.block);
+  if (block.goal === 'reopen' && block.location === 'draining' && journalPhase !== 'removed') {
     if (!notes.set(block.block, 'open')) return 'waiting';
     block.location = 'open';
     return { type: 'published', pool: block.pool, prefix: block.prefix };
   }
   // Finish a withdrawal that an earlier agent process began.
-  if (note === 'draining') return withdraw(block, notes, nowMs);
+  if (journalPhase === 'draining') return withdraw(block, notes, nowMs);
   const opensAsNewBlock = block.isNew || (block.isWithdrawnThisStart && block.goal === 'publish');
-  if (note === 'removed' && !opensAsNewBlock) return withdraw(block, notes, nowMs);
-  if (note === 'closed' || block.location === 'draining') return withdraw(block, notes, nowMs);
+  if (journalPhase === 'removed' && !opensAsNewBlock) return withdraw(block, notes, nowMs);
+  if (journalPhase === 'closed' || block.location === 'draining') return withdraw(block, notes, nowMs);
   const lossEvent = block.location === 'absent' ? detectLoss(block, notes) : undefined;
   if (lossEvent !== undefined) return lossEvent;
   block.isStaged = block.location === 'absent';
@@ -102,10 +102,10 @@ function close(block: ModelBlock, notes: ModelBlockJournal): BlockStepResult {
     const isNew = note === undefined && detectLoss(block, notes) === undefined;
     return isNew ? 'closed' : withdrawAbsent(block, notes);
   }
-  const next = note === 'draining' || note === 'removed' ? note : 'closed';
+  const nextPhase = note === 'draining' || note === 'removed' ? note : 'closed';
   // Close the block first, so that a failed journal write cannot keep it open.
   block.location = 'draining';
-  return notes.set(block.block, next) ? 'closed' : 'waiting';
+  return notes.set(block.block, nextPhase) ? 'closed' : 'waiting';
 }
 
 function withdrawAbsent(block: ModelBlock, notes: ModelBlockJournal): BlockStepResult {

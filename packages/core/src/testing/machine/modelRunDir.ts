@@ -73,10 +73,10 @@ export class ModelRunDir implements RunDir {
     number?: number,
   ): void {
     const directory = this.directory(pool, prefix);
-    const request = number ?? directory.request;
-    directory.request = request;
+    const requestNumber = number ?? directory.request;
+    directory.request = requestNumber;
     if (directory.wiped !== undefined) {
-      this.events.push({ ...directory.wiped, request });
+      this.events.push({ ...directory.wiped, request: requestNumber });
       return;
     }
     if (directory.goal === 'withdraw' && goal !== 'withdraw') return;
@@ -84,7 +84,7 @@ export class ModelRunDir implements RunDir {
     const isOpened = directory.goal === 'publish' || directory.goal === 'reopen';
     if (goal === 'withdraw' && isOpened && directory.location === 'open' && directory.used > 0) {
       this.usageChanged = true;
-      this.events.push({ type: 'published', pool, prefix, request });
+      this.events.push({ type: 'published', pool, prefix, request: requestNumber });
       return;
     }
     directory.goal = goal;
@@ -184,9 +184,9 @@ export class ModelRunDir implements RunDir {
   }
 
   del(attachment: string, nowMs: number): readonly number[] {
-    const held = this.held(attachment);
+    const attachedAddresses = this.held(attachment);
     this.attachments.delete(attachment);
-    for (const address of held) {
+    for (const address of attachedAddresses) {
       const directory = this.byBlock.get(address >> 8);
       if (directory?.cooldownEndsMs[address & 255] !== allocatedSentinel) continue;
       directory.cooldownEndsMs[address & 255] = nowMs + addressCooldownMs;
@@ -194,7 +194,7 @@ export class ModelRunDir implements RunDir {
       directory.lastReleaseMs = nowMs;
       this.usageChanged = true;
     }
-    return held;
+    return attachedAddresses;
   }
 
   held(attachment: string): readonly number[] {
@@ -317,7 +317,7 @@ function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRa
     prefixOf(spare.prefix),
     parsedPools.map(({ prefix }) => prefix),
   ).map((prefix) => space.numbersOf(spare.name, formatPrefix(prefix)));
-  const reserved = parsedPools.flatMap((parsedPool) =>
+  const reservedRanges = parsedPools.flatMap((parsedPool) =>
     [...reservedRoles(parsedPool, parsedPool.prefix).keys()].map((value) => {
       const from = space.numberOf(
         spare.name,
@@ -326,5 +326,5 @@ function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRa
       return { from, to: from + 1 };
     }),
   );
-  return [...rangesOutsidePools, ...reserved];
+  return [...rangesOutsidePools, ...reservedRanges];
 }

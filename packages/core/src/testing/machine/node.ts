@@ -182,7 +182,7 @@ export class SimNode implements Machine {
     if (words.isAlone) disk.isCopied = false;
     const { isLeaving, offlineBlocks = 0, probesHoldDowns = false } = this;
     const names = disk.names === undefined ? {} : { names: disk.names };
-    const offline = {
+    const offlineOptions = {
       offlineBlocks,
       ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }),
       ...(this.pinsBlocks && { pinsBlocks: true }),
@@ -191,7 +191,7 @@ export class SimNode implements Machine {
       ...input,
       ...words,
       ...names,
-      ...offline,
+      ...offlineOptions,
       found: existingBlocks,
       isLeaving,
       probesHoldDowns,
@@ -212,8 +212,8 @@ export class SimNode implements Machine {
     this.running = undefined;
     this.armed = undefined;
     replica.abandon();
-    const lost = this.disk.crash(losesUnflushed, this.cluster.nowMs);
-    if (lost.length > 0) this.memory.lost(replica, this.disk, lost);
+    const lostUpdates = this.disk.crash(losesUnflushed, this.cluster.nowMs);
+    if (lostUpdates.length > 0) this.memory.lost(replica, this.disk, lostUpdates);
     else this.memory.ended(replica);
     this.timerGeneration += 1;
     this.isPolling = false;

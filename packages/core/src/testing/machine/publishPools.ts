@@ -9,14 +9,14 @@ import type { Machine } from '../contract/index.ts';
 /** Gives the plugins of a running node the current pools, with their withheld addresses and fences. */
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
-  const current = withWithheld(
+  const effectivePools = excludeWithheld(
     poolsForZone(containerPools(replica.pools.current), internalState(state).startZone),
     state.withheld,
   );
   const fences = replica.fences?.of(member);
-  if (fences === undefined || fences.size === 0) return run.setPools(current);
+  if (fences === undefined || fences.size === 0) return run.setPools(effectivePools);
   const { holdings } = state.register.value.estate;
-  const pools = [...current].map(([name, pool]) => {
+  const pools = [...effectivePools].map(([name, pool]) => {
     const blocks = ofUse(holdings, name, 'committed').map(({ prefix }) => prefixOf(prefix));
     return [name, withFence(pool, fences.get(name)?.fenced ?? [], blocks)] as const;
   });
@@ -24,8 +24,8 @@ export function publishPools({ replica, member, state, run }: Machine): void {
 }
 
 function containerPools(pools: NodeState['pools']): NodeState['pools'] {
-  const served = [...pools].filter(([, pool]) => !pool.durable);
-  return served.length === pools.size ? pools : new Map(served);
+  const ordinaryPools = [...pools].filter(([, pool]) => !pool.durable);
+  return ordinaryPools.length === pools.size ? pools : new Map(ordinaryPools);
 }
 
 function poolsForZone(pools: NodeState['pools'], zone: string): NodeState['pools'] {
@@ -33,7 +33,7 @@ function poolsForZone(pools: NodeState['pools'], zone: string): NodeState['pools
   return new Map([...pools].map(([name, pool]) => [name, poolInZone(pool, zone)]));
 }
 
-function withWithheld(
+function excludeWithheld(
   pools: NodeState['pools'],
   withheld: NodeState['withheld'],
 ): NodeState['pools'] {

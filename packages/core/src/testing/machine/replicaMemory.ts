@@ -73,8 +73,8 @@ export class ReplicaMemory implements Handover {
     const { view, registers, admissions, pools, rulings, fences } = replica;
     const ledger = { view, registers, admissions, pools, rulings, fences };
     const extraEntryIds = ledgerEntries(updates).map(({ id }) => id);
-    const next = extraEntryIds.length === 0 ? ledger : this.ledgerOf(durable, disk);
-    this.cachedReplica = durable.replica.reopened(durable.snapshot, next);
+    const reopenedLedger = extraEntryIds.length === 0 ? ledger : this.ledgerOf(durable, disk);
+    this.cachedReplica = durable.replica.reopened(durable.snapshot, reopenedLedger);
     this.appliedUpdates = durable.updates;
     if (extraEntryIds.length > 0)
       this.cachedLedger = { ledger, updates: durable.updates, extraEntryIds };
@@ -115,8 +115,8 @@ export class ReplicaMemory implements Handover {
     const isUsable = this.cachedLedger?.extraEntryIds.every((id) => snapshot.has(id)) === true;
     const cached = isUsable ? this.cachedLedger : undefined;
     const ledger = cached?.ledger ?? this.source.ledger();
-    const missing = disk.updates.slice(cached?.updates ?? 0, updates);
-    for (const { entry } of ledgerEntries(missing)) addToLedger(ledger, entry);
+    const unappliedUpdates = disk.updates.slice(cached?.updates ?? 0, updates);
+    for (const { entry } of ledgerEntries(unappliedUpdates)) addToLedger(ledger, entry);
     return ledger;
   }
 }

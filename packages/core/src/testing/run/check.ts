@@ -88,14 +88,14 @@ export function check(
   for (const seed of script === undefined ? resolveSeeds(seeds) : [script.seed]) {
     const defaults = preset(seed);
     const seedScript = script ?? buildScript(defaults.script);
-    const cluster = withDefaults(overrides, defaults.options);
-    const outcome = simulate(seedScript, cluster);
+    const clusterOptions = withDefaults(overrides, defaults.options);
+    const outcome = simulate(seedScript, clusterOptions);
     runs += 1;
     steps += outcome.steps;
     simulatedMs += outcome.simulatedMs;
     coverage.merge(outcome.cluster.coverage);
     if (outcome.violation !== undefined) {
-      throw violationError(seedScript, { outcome, runs }, cluster, shrink);
+      throw violationError(seedScript, { outcome, runs }, clusterOptions, shrink);
     }
   }
   return { runs, steps, simulatedMs, coverage };

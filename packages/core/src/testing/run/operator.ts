@@ -64,9 +64,9 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
     }
     if (node === undefined) continue;
     plansLeft -= 1;
-    const before = node.forgotten.length;
+    const earlierOutcomeCount = node.forgotten.length;
     followPlan(node, wait);
-    refusal = node.forgotten.slice(before).at(-1)?.message ?? '';
+    refusal = node.forgotten.slice(earlierOutcomeCount).at(-1)?.message ?? '';
     lastActionMs = cluster.nowMs;
   }
 }

@@ -26,6 +26,6 @@ function waitsForLostPeer({ cluster, state, replica, member, isGone }: Machine):
   if (state === undefined || replica === undefined || state.isInDoubt || isGone) return false;
   const countMachines = (each: string): number =>
     cluster.nodesOf(each).filter((node) => !node.isGone).length;
-  const awaited = membersAwaitedToConfirmCopy({ state, env: { replica } });
-  return countMachines(member) === 1 && awaited.some((each) => countMachines(each) === 0);
+  const awaitedMembers = membersAwaitedToConfirmCopy({ state, env: { replica } });
+  return countMachines(member) === 1 && awaitedMembers.some((each) => countMachines(each) === 0);
 }

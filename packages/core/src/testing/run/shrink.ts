@@ -81,19 +81,19 @@ export function shrink(
   const originalViolation = runCandidate(explicitScript, Number.POSITIVE_INFINITY);
   if (originalViolation === undefined) return undefined;
   let violation = originalViolation;
-  let events = eventsOf(explicitScript).length;
+  let eventCount = eventsOf(explicitScript).length;
   let isBudgetSpent = false;
   const fails: FailurePredicate = (script) => {
     isBudgetSpent ||=
-      runs >= maxRuns || steps >= maxSteps || shouldContinue?.(runs, events) === false;
+      runs >= maxRuns || steps >= maxSteps || shouldContinue?.(runs, eventCount) === false;
     if (isBudgetSpent) return false;
     const isAfterFaults = violation.atMs > script.lastsMs;
     const mayStopEarly = !isAfterFaults && !sampledInvariants.has(originalViolation.invariant);
     const untilMs = mayStopEarly ? violation.atMs + runPastViolationMs : Number.POSITIVE_INFINITY;
-    const found = runCandidate(script, untilMs);
-    if (found?.invariant !== originalViolation.invariant) return false;
-    violation = found;
-    events = eventsOf(script).length;
+    const candidateViolation = runCandidate(script, untilMs);
+    if (candidateViolation?.invariant !== originalViolation.invariant) return false;
+    violation = candidateViolation;
+    eventCount = eventsOf(script).length;
     return true;
   };
   const shortScript = minimizeEvents(explicitScript, fails);
@@ -107,10 +107,10 @@ export function shrink(
 function minimizeEvents(explicitScript: ExplicitScript, fails: FailurePredicate): ExplicitScript {
   let script = simplifyScript(shortenDuration(explicitScript, fails), fails);
   for (;;) {
-    const before = scriptSize(script);
+    const sizeBefore = scriptSize(script);
     for (const each of [byKind, byNodeOrLink, byIndex]) script = removeGroups(script, each, fails);
     script = simplifyScript(script, fails);
-    if (scriptSize(script) >= before) return script;
+    if (scriptSize(script) >= sizeBefore) return script;
   }
 }
 

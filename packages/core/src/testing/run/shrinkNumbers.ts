@@ -29,15 +29,15 @@ export function shrinkNumbers(
         ),
       );
     }
-    const before = best.events.actions[at - 1]?.atMs ?? 0;
-    findSmallest({ value: (best.events.actions[at] as Action).atMs, min: before }, (atMs) =>
+    const previousActionMs = best.events.actions[at - 1]?.atMs ?? 0;
+    findSmallest({ value: (best.events.actions[at] as Action).atMs, min: previousActionMs }, (atMs) =>
       keepIfFailing(withAction(best, at, (each) => ({ ...each, atMs }))),
     );
   }
   for (const [at, fault] of script.events.net.entries()) {
     findSmallest({ value: fault.byMs, min: 0 }, (byMs) => {
-      const net = best.events.net.with(at, { ...fault, byMs });
-      return keepIfFailing({ ...best, events: { ...best.events, net } });
+      const netFaults = best.events.net.with(at, { ...fault, byMs });
+      return keepIfFailing({ ...best, events: { ...best.events, net: netFaults } });
     });
   }
   return best;

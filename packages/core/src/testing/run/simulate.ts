@@ -205,21 +205,21 @@ function* randomActions(
   const random = new Random(script.seed, 2);
   const rates = faultEvents.map((event) => hourlyRate(event, events, random) * script.nodes);
   const total = rates.reduce((sum, rate) => sum + rate, 0);
-  const scripted = (events.actions ?? []).toSorted((a, b) => a.atMs - b.atMs);
+  const scriptedActions = (events.actions ?? []).toSorted((a, b) => a.atMs - b.atMs);
   const gapMs = (): number =>
     total === 0 ? Number.POSITIVE_INFINITY : random.wait(3_600_000 / total);
   for (let exactMs = gapMs(); exactMs <= script.lastsMs; exactMs += gapMs()) {
     const atMs = Math.round(exactMs * 1000) / 1000;
-    while (scripted[0] !== undefined && scripted[0].atMs <= atMs) yield scripted.shift() as Action;
-    let point = random.next() * total;
+    while (scriptedActions[0] !== undefined && scriptedActions[0].atMs <= atMs) yield scriptedActions.shift() as Action;
+    let remainingWeight = random.next() * total;
     const at = rates.findIndex((rate) => {
-      point -= rate;
-      return point < 0;
+      remainingWeight -= rate;
+      return remainingWeight < 0;
     });
     const event = faultEvents.at(at) as FaultEvent;
     yield { atMs, name: event.name, args: event.draw(random) };
   }
-  yield* scripted;
+  yield* scriptedActions;
 }
 
 /** An event's rate per node and hour. A given `workload` sets the rates of all events that are not faults. */
@@ -246,9 +246,9 @@ function fillPools(cluster: World, maxSteps: number): void {
     nodes.reduce((sum, { containers }) => sum + containers.running.length, 0);
   const fill = (): void => {
     for (
-      let waves = 0, before = -1;
-      waves < maxFillRounds && countContainers() > before;
-      waves += 1
+      let fillRounds = 0, before = -1;
+      fillRounds < maxFillRounds && countContainers() > before;
+      fillRounds += 1
     ) {
       before = countContainers();
       for (let count = 1 + random.below(12); count > 0; count -= 1)

@@ -36,7 +36,7 @@ export function violationError(
 ): ViolationError {
   const shrunk = limits === false ? undefined : shrink(outcome.listed, options, limits);
   const script = shrunk?.script ?? failingScript;
-  const { cluster, violation = notReproduced } = simulate(script, { ...options, isTraced: true });
+  const { cluster, violation = notReproducedViolation } = simulate(script, { ...options, isTraced: true });
   const { invariant, message, atMs } = violation;
   const checker = (options.checkers ?? allCheckers)().find((each) => each.invariant === invariant);
   const parts = [
@@ -50,7 +50,7 @@ export function violationError(
 }
 
 /** Reported when a failing run passes on replay, which means that it is not deterministic. */
-const notReproduced: Violation = {
+const notReproducedViolation: Violation = {
   invariant: 'replay',
   message:
     'the run violated an invariant once, but not when it was repeated: it depends on something other than its script',
@@ -73,8 +73,8 @@ function eventsText(
   ];
   const omittedLine =
     lines.length > maxShownLines ? [`and ${lines.length - maxShownLines} more`] : [];
-  const head = shrunk === undefined ? 'What happens' : `Shortened in ${shrunk.runs} runs to`;
+  const headingText = shrunk === undefined ? 'What happens' : `Shortened in ${shrunk.runs} runs to`;
   const shown = [...lines.slice(0, maxShownLines), ...omittedLine].map((line) => `  ${line}`);
   const body = lines.length === 0 ? ' no events after the nodes start' : `\n${shown.join('\n')}`;
-  return [`${head}, on ${script.nodes} nodes:${body}`];
+  return [`${headingText}, on ${script.nodes} nodes:${body}`];
 }

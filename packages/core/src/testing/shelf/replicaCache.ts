@@ -59,14 +59,14 @@ export class Shelf {
     this.leave(from);
     const cached = this.copies.get(keyOf(sums));
     if (cached !== undefined) return this.addReader(cached);
-    const next = this.closestUnusedCopy(from, places);
-    this.evict(next);
-    const missing = next === from ? places : missingEntries(next, from, places);
-    const result = next.content.take(missing, identity, ignore);
-    if (result.places.length < missing.length) throw new Error('a shared log has two ends');
-    next.sums = sums;
-    next.size = from.size + places.length;
-    return this.addReader(this.put(next));
+    const copyToExtend = this.closestUnusedCopy(from, places);
+    this.evict(copyToExtend);
+    const positionsToAdd = copyToExtend === from ? places : missingEntries(copyToExtend, from, places);
+    const result = copyToExtend.content.take(positionsToAdd, identity, ignore);
+    if (result.places.length < positionsToAdd.length) throw new Error('a shared log has two ends');
+    copyToExtend.sums = sums;
+    copyToExtend.size = from.size + places.length;
+    return this.addReader(this.put(copyToExtend));
   }
 
   /** Removes a reader from a copy, and evicts the smallest unused copies beyond the limit. */

@@ -38,28 +38,28 @@ class SharedContent implements ReplicaContent {
 
   take(...[places, keep, onOffered]: Parameters<ReplicaContent['take']>): TakenPositions {
     const { set, log } = this;
-    const skipped = { gap: 0, taken: 0, stranger: 0 };
+    const skipCounts = { gap: 0, taken: 0, stranger: 0 };
     const newPositions: Place[] = [];
-    const added = new Map<string, SignedEntry>();
+    const addedEntries = new Map<string, SignedEntry>();
     const logEnds = new Map<number, number>();
     const unadmittedLogs = findNonMemberLogs(places, log, set.ledger.admissions.roots);
     for (const place of places) {
       const { client, clock, id, entry } = place;
       if (unadmittedLogs.has(client)) {
-        skipped.stranger += 1;
+        skipCounts.stranger += 1;
         continue;
       }
       const end = logEnds.get(client) ?? log.next(client);
       const positionKind = classifyPosition(log, place, end);
-      if (positionKind === 'gap' || positionKind === 'taken') skipped[positionKind] += 1;
+      if (positionKind === 'gap' || positionKind === 'taken') skipCounts[positionKind] += 1;
       onOffered(place, positionKind);
       if (positionKind !== 'new') continue;
       logEnds.set(client, clock + 1);
       newPositions.push(keep(place, log.at(client, 0)));
-      if (!set.has(id)) added.set(id, entry);
+      if (!set.has(id)) addedEntries.set(id, entry);
     }
     if (newPositions.length > 0) this.copy = this.cache.goOn(this.copy, newPositions);
-    return { places: newPositions, added: [...added.values()], change: emptyChange, left: skipped };
+    return { places: newPositions, added: [...addedEntries.values()], change: emptyChange, left: skipCounts };
   }
 }
 

@@ -20,7 +20,7 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
   const rolledBackStores = new Set([...cluster.wentBack.values()].map(({ store }) => store));
   const byStore = machinesByStore(cluster);
   const isStuck = cluster.registers.setsOf(member).some((set) => {
-    const answering = set.members.filter((guardian) => {
+    const answeringGuardians = set.members.filter((guardian) => {
       const key = guardianKey(guardian);
       const node = byStore.get(key);
       if (node === undefined || node.isGone) return false;
@@ -35,7 +35,7 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
       if (missedSeed && !isReconfigurationStored(cluster, member, set.epoch)) return false;
       return acceptor.abstains === undefined;
     });
-    return answering.length < quorumOf(set);
+    return answeringGuardians.length < quorumOf(set);
   });
   return isStuck && recordExcuse(cluster, 'a register without a quorum of voting guardians');
 }
@@ -158,10 +158,10 @@ export function isKeptByLeavers(cluster: World, member: string): boolean {
   const runningNodes = cluster.nodes.filter(
     ({ state }) => state !== undefined && !state.quarantined,
   );
-  const staying = runningNodes.filter(({ disk }) => disk.register.estate.sealed !== true);
+  const unsealedNodes = runningNodes.filter(({ disk }) => disk.register.estate.sealed !== true);
   const limitApplies =
-    staying.length < minMembersForGuardians &&
-    !staying.some((node) => guardians.some((guardian) => guardian.member === node.member));
+    unsealedNodes.length < minMembersForGuardians &&
+    !unsealedNodes.some((node) => guardians.some((guardian) => guardian.member === node.member));
   return limitApplies && recordExcuse(cluster, 'a register that only leaving members keep');
 }
 

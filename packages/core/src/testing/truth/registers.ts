@@ -117,10 +117,10 @@ export class SimRegisters implements Registers<Machine> {
   ): void {
     const { version, value, next } = cell;
     const { latest, digests, ballots } = register;
-    const other = digests.get(version);
+    const earlierDigest = digests.get(version);
     ballots.add(ballotText(set.epoch, ballot));
     digests.set(version, digest);
-    if (other !== undefined && other !== digest) {
+    if (earlierDigest !== undefined && earlierDigest !== digest) {
       return this.cluster.violated(
         'linearizable',
         `two values of version ${version} of the register of ${owner} are decided: S2 and S3 require exactly one`,

@@ -20,18 +20,18 @@ export function canLose(cluster: World, victim: Machine): boolean {
   const rolledBackStores = new Set([...cluster.wentBack.values()].map(({ store }) => store));
   const quorumsSurvive = cluster.nodes.every(({ member }) =>
     cluster.registers.setsOf(member).every((set) => {
-      const alive = set.members.filter((guardian) => {
+      const survivingGuardians = set.members.filter((guardian) => {
         const node = byStore.get(guardianKey(guardian));
-        const register = `${member} ${set.epoch}`;
+        const acceptorKey = `${member} ${set.epoch}`;
         // A rolled-back or cloned guardian stops voting when it notices, so it cannot be counted on.
         if (cluster.nodesOf(guardian.member).length > 1) return false;
         if (rolledBackStores.has(guardianKey(guardian)) && node?.state?.booted !== true)
           return false;
-        if (cluster.wentBack.get(register)?.store === guardianKey(guardian)) return false;
-        const acceptor = node?.disk.acceptors.get(register);
+        if (cluster.wentBack.get(acceptorKey)?.store === guardianKey(guardian)) return false;
+        const acceptor = node?.disk.acceptors.get(acceptorKey);
         return acceptor?.accepted !== undefined && acceptor.abstains === undefined;
       });
-      return alive.length >= quorumOf(set);
+      return survivingGuardians.length >= quorumOf(set);
     }),
   );
   return (
@@ -106,8 +106,8 @@ function canDetectWipe({ containers, disk }: Machine, writes: number): boolean {
 
 /** True if, after the rollback, the disk would list an offline block that the node has since dropped. */
 function restoresOfflineBlock({ history, offline }: Disk, writes: number): boolean {
-  const before = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
-  return before.some(
+  const earlierOfflineBlocks = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
+  return earlierOfflineBlocks.some(
     ({ pool, prefix }) =>
       offline?.blocks.some((each) => each.pool === pool && each.prefix === prefix) !== true,
   );
@@ -175,14 +175,14 @@ function allowConflictingVotes(
     return false;
   }
   const acceptors = [...disk.acceptors.values()].filter((each) => isEpochCurrent(cluster, each));
-  const affected = new Set([...unreliableVotes, ...acceptors]);
-  for (const record of affected) {
+  const affectedAcceptors = new Set([...unreliableVotes, ...acceptors]);
+  for (const record of affectedAcceptors) {
     const other = cluster.wentBack.get(registerKey(record));
     if (other !== undefined && other.store !== store && !hasCaughtUp(cluster, record, other)) {
       return false;
     }
   }
-  for (const record of affected) {
+  for (const record of affectedAcceptors) {
     const before = cluster.wentBack.get(registerKey(record));
     const isBehind = before?.store === store && !hasCaughtUp(cluster, record, before);
     const stateBeforeFault = isPermanent ? undefined : isBehind ? before.was : record;

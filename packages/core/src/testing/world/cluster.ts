@@ -131,11 +131,11 @@ export class Cluster implements World<SimNode> {
       random: () => this.random.next(),
     };
     const parts = { space, disk, machine: this.nodes.length, ...clockAndRandom };
-    const run = options.runDir?.(parts) ?? new ModelRunDir(parts);
+    const runDirectory = options.runDir?.(parts) ?? new ModelRunDir(parts);
     const node = new SimNode(this, this.nodes.length, {
       signer,
       disk,
-      run,
+      run: runDirectory,
       tuning: tuningOf(options),
       memory: this.replicas.memory(signer),
       rules: this.replicas.rules(signer),

@@ -61,12 +61,12 @@ export function estateText(estate: Estate): string {
  * whole blocks allow.
  */
 export function buildGenesis(seed: number, pools: readonly Pool[], founders: number): Genesis {
-  const parts = founders > 1 ? 2 ** Math.ceil(Math.log2(founders)) : 1;
+  const shareCount = founders > 1 ? 2 ** Math.ceil(Math.log2(founders)) : 1;
   const prefixes: { pool: string; prefix: string }[][] = Array.from({ length: founders }, () => []);
   for (const { name, prefix, blockLength } of pools) {
     const blockCount = 2 ** (blockLength - prefixOf(prefix).length);
     let pieces = [prefixOf(prefix)];
-    while (pieces.length < Math.min(parts, blockCount))
+    while (pieces.length < Math.min(shareCount, blockCount))
       pieces = pieces.flatMap((each) => halves(each) ?? [each]);
     for (const [at, piece] of pieces.entries()) {
       prefixes[at % founders]?.push({ pool: name, prefix: formatPrefix(piece) });

@@ -92,9 +92,9 @@ export class GossipRelay {
     this.markAccepted(author, update);
     const ownMesh = this.meshOf(author);
     const others = this.network.peersOf(author).filter((each) => !ownMesh.includes(each));
-    const missing = Math.max(0, meshSize.wanted - ownMesh.length);
+    const missingPeerCount = Math.max(0, meshSize.wanted - ownMesh.length);
     const peers =
-      missing === 0 ? ownMesh : [...ownMesh, ...this.pickRandomPeers(author, others, missing)];
+      missingPeerCount === 0 ? ownMesh : [...ownMesh, ...this.pickRandomPeers(author, others, missingPeerCount)];
     for (const to of peers) this.batchesOf(author).publish(to, update, updateSizeBytes(update));
   }
 
@@ -122,15 +122,15 @@ export class GossipRelay {
     const gossipState = this.gossipStateOf(node);
     const { life: startCount } = node;
     if (gossipState.outgoing?.startCount === startCount) return gossipState.outgoing.batches;
-    const after = (ms: number, callback: () => void): void =>
+    const scheduleWhileUp = (ms: number, callback: () => void): void =>
       cluster.after(ms, () => {
         if (node.life !== startCount || !node.isUp) return;
-        if (node.pausedUntilMs > cluster.nowMs) after(node.pausedUntilMs - cluster.nowMs, callback);
+        if (node.pausedUntilMs > cluster.nowMs) scheduleWhileUp(node.pausedUntilMs - cluster.nowMs, callback);
         else callback();
       });
     const batches = new GossipBatches<Machine, Update>({
       nowMs: () => cluster.nowMs,
-      after,
+      after: scheduleWhileUp,
       send: (to, updates) => this.send(node, to, updates),
     });
     gossipState.outgoing = { startCount, batches };
@@ -237,16 +237,16 @@ export class GossipRelay {
     gossipState.isAdvertising = updates.length > 0 && node.isUp;
     if (!gossipState.isAdvertising) return;
     network.cluster.after(heartbeatMs, () => this.advertise(node, gossipState));
-    const inMesh = this.meshOf(node);
-    const others = network.peersOf(node).filter((each) => !inMesh.includes(each));
+    const meshPeers = this.meshOf(node);
+    const others = network.peersOf(node).filter((each) => !meshPeers.includes(each));
     const count = Math.max(
       advertiseFanout.fewest,
       Math.floor(others.length * advertiseFanout.share),
     );
     for (const to of this.pickRandomPeers(node, others, count)) {
       network.countIds(updates.length);
-      const wanted = updates.filter((update) => this.acceptTimesOf(update)[to.index] === undefined);
-      if (wanted.length > 0) this.fetch(node, to, wanted);
+      const updatesToFetch = updates.filter((update) => this.acceptTimesOf(update)[to.index] === undefined);
+      if (updatesToFetch.length > 0) this.fetch(node, to, updatesToFetch);
     }
   }
 
@@ -272,9 +272,9 @@ export class GossipRelay {
     const gossipState = this.gossipStateOf(node);
     gossipState.drawCount += 1;
     const { cluster, index } = node;
-    const rank = (each: Machine): number =>
+    const randomRankOf = (each: Machine): number =>
       mixed(cluster.seed, index, each.index, gossipState.drawCount);
-    const ranks = from.map(rank);
+    const ranks = from.map(randomRankOf);
     return Array.from({ length: count }, () => {
       const at = ranks.indexOf(Math.min(...ranks));
       ranks[at] = Number.POSITIVE_INFINITY;

@@ -26,9 +26,9 @@ export function sharedRules(network: NetworkId, verify: Verify): (signer: Signer
         if (cell.next !== undefined) return rules.digest(owner, epoch, cell);
         const cellDigests = digests.get(cell.value) ?? new Map<string, string>();
         digests.set(cell.value, cellDigests);
-        const name = cellKey(owner, epoch, cell);
-        const digest = cellDigests.get(name) ?? rules.digest(owner, epoch, cell);
-        cellDigests.set(name, digest);
+        const cacheKey = cellKey(owner, epoch, cell);
+        const digest = cellDigests.get(cacheKey) ?? rules.digest(owner, epoch, cell);
+        cellDigests.set(cacheKey, digest);
         return digest;
       },
       sign(statement) {

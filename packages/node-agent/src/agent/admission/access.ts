@@ -56,11 +56,11 @@ export class GuestTracker {
   /** Removes the guests that a new checkpoint has made members, and returns those that must reconnect. */
   takeAdmitted(): readonly MemberId[] {
     const { replica, nowMs } = this.#env;
-    const admitted = [...this.#guestSinceMs].filter(([peer]) =>
+    const admittedGuests = [...this.#guestSinceMs].filter(([peer]) =>
       replica.admissions.isAdmitted(peer),
     );
-    for (const [peer] of admitted) this.#guestSinceMs.delete(peer);
-    return admitted.flatMap(([peer, sinceMs]) =>
+    for (const [peer] of admittedGuests) this.#guestSinceMs.delete(peer);
+    return admittedGuests.flatMap(([peer, sinceMs]) =>
       nowMs - sinceMs > reconnectThresholdMs ? [peer] : [],
     );
   }
@@ -76,12 +76,12 @@ export function createPublishLimitCheck(
 ): (member: MemberId) => boolean {
   const warnedMembers = new Set<MemberId>();
   return (member) => {
-    const published = replica.published(member);
-    if (!isFull(published)) return true;
+    const publishedVolume = replica.published(member);
+    if (!isFull(publishedVolume)) return true;
     if (!warnedMembers.has(member)) {
       warnedMembers.add(member);
       log.warn(
-        { member, ...published },
+        { member, ...publishedVolume },
         'a host exceeded its publishing limit, and its further entries are rejected: it is faulty or ' +
           'compromised. To remove it, run: hedgerow member revoke',
       );

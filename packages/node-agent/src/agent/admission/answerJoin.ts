@@ -79,12 +79,12 @@ export function answerJoin(
   const mayAdmit = admissions.mayAdmit(context.state.key.member, invitation.role);
   if (counter !== context.state.key.member || !mayAdmit)
     return redirectToSponsors(context, invitation);
-  const redeemed = voucher ? redeemVoucher(context, invitation, voucher) : ok({});
-  if (!redeemed.ok) return refusalAnswer(redeemed.error);
-  const useRecorded = recordTokenUse(context, peer, signed, invitation);
-  if (!useRecorded.ok) return refusalAnswer(useRecorded.error);
+  const voucherResult = voucher ? redeemVoucher(context, invitation, voucher) : ok({});
+  if (!voucherResult.ok) return refusalAnswer(voucherResult.error);
+  const recordUseResult = recordTokenUse(context, peer, signed, invitation);
+  if (!recordUseResult.ok) return refusalAnswer(recordUseResult.error);
   const membershipProof = existingProof ?? admit(context, peer, invitation, remoteAddress);
-  return { ...welcomeAnswer(context, membershipProof), ...redeemed.value };
+  return { ...welcomeAnswer(context, membershipProof), ...voucherResult.value };
 }
 
 /** Returns the seed of the authority key that created the voucher, if this node stores that key. Code: `token-issuer`. */
@@ -160,10 +160,10 @@ function redirectToSponsors({ env }: JoinContext, { role, uses }: Invitation): J
       !registers.isGone(member) &&
       (uses === undefined || uses.counter === member),
   );
-  const dial = sponsors.flatMap(({ member, dial: addresses }) =>
+  const sponsorAddresses = sponsors.flatMap(({ member, dial: addresses }) =>
     addresses.map((address) => withMemberId(address, member)),
   );
-  return { kind: 'elsewhere', dial: dial.slice(0, maxRedirectAddresses) };
+  return { kind: 'elsewhere', dial: sponsorAddresses.slice(0, maxRedirectAddresses) };
 }
 
 function refusalAnswer({ code, message }: Refusal): JoinAnswer {

@@ -18,8 +18,8 @@ import type { OpenedState } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { JoinContext } from './answerJoin.ts';
 
-const keyRingNote = 'pre-shared keys';
-const tokenKeyNote = 'pre-shared key of a token';
+const keyRingNoteName = 'pre-shared keys';
+const tokenPskNoteName = 'pre-shared key of a token';
 /**
  * The most key changes that a member may have missed. Without this bound, a Byzantine operator could use up the
  * generation numbers and so prevent any further rotation.
@@ -185,14 +185,14 @@ export class PreSharedKeys {
   #dropTokenKey(): void {
     if (this.#tokenKey === undefined) return;
     const { state, log } = this.#parts;
-    const saved = state.store.putNotes({ [tokenKeyNote]: undefined });
+    const saved = state.store.putNotes({ [tokenPskNoteName]: undefined });
     if (saved.ok) this.#tokenKey = undefined;
     else log.warn({ problem: saved.error.message }, 'cannot delete the pre-shared key of a token');
   }
 
   #saveRing(signed: SignedKeyRing): Result<void> {
     const text = Buffer.from(signed.encodedRing).toString('base64');
-    const notes = { [keyRingNote]: text, [tokenKeyNote]: undefined };
+    const notes = { [keyRingNoteName]: text, [tokenPskNoteName]: undefined };
     const saved = this.#parts.state.store.putNotes(notes);
     if (!saved.ok) return saved;
     this.#signedRing = signed;
@@ -203,9 +203,9 @@ export class PreSharedKeys {
 }
 
 function storedKeys({ store }: OpenedState): Result<StoredKeys> {
-  const tokenKey = store.note(tokenKeyNote);
+  const tokenKey = store.note(tokenPskNoteName);
   if (!tokenKey.ok) return tokenKey;
-  const ring = store.note(keyRingNote);
+  const ring = store.note(keyRingNoteName);
   if (!ring.ok) return ring;
   const encodedRing = decodeNote(ring.value);
   const decoded = encodedRing && readKeyRing(encodedRing, store.identity.network, verify);
@@ -236,7 +236,7 @@ export function addTokenKey(state: OpenedState, psk: Uint8Array): Result<boolean
   if (acceptedKeys(state, stored.value).some((key) => compareBytes(key, psk) === 0))
     return ok(false);
   const text = Buffer.from(psk).toString('base64');
-  const saved = state.store.putNotes({ [tokenKeyNote]: text });
+  const saved = state.store.putNotes({ [tokenPskNoteName]: text });
   return saved.ok ? ok(true) : saved;
 }
 

@@ -71,35 +71,35 @@ export function decideForgets(
   evidenceOf: (peer: PeerStatus) => HostPresence,
 ): ForgetDecision {
   const { peers, duplicateNames, memberCount } = uniquelyNamedPeers(observation.status);
-  const tracked = peers.flatMap((peer) =>
+  const trackedMembers = peers.flatMap((peer) =>
     assessMember(history, observation, peer, evidenceOf(peer)),
   );
   const forgottenAges = Object.entries(history.forgotten).map(
     ([key, secondsAgo]) => [key, secondsAgo + observation.elapsedMs / 1000] as const,
   );
-  const forgotten = Object.fromEntries(
+  const recentForgetAges = Object.fromEntries(
     forgottenAges.filter(([, secondsAgo]) => secondsAgo < hourSeconds),
   );
-  const limit = forgetLimit(observation, memberCount, Object.keys(forgotten).length);
-  const forget: PeerStatus[] = [];
-  const due = tracked
+  const limit = forgetLimit(observation, memberCount, Object.keys(recentForgetAges).length);
+  const peersToForget: PeerStatus[] = [];
+  const duePeers = trackedMembers
     .filter(({ isDue, peer }) => isDue && !peer.durable)
     .sort((a, b) =>
       observation.isConcurrent ? (a.key < b.key ? -1 : 1) : b.absentSeconds - a.absentSeconds,
     );
-  for (const { peer, key } of due) {
-    if (forgotten[key] === undefined && Object.keys(forgotten).length >= limit) continue;
-    forgotten[key] ??= 0;
-    forget.push(peer);
+  for (const { peer, key } of duePeers) {
+    if (recentForgetAges[key] === undefined && Object.keys(recentForgetAges).length >= limit) continue;
+    recentForgetAges[key] ??= 0;
+    peersToForget.push(peer);
   }
   return {
     memory: {
-      gone: Object.fromEntries(tracked.map(({ key, absentSeconds }) => [key, absentSeconds])),
-      forgotten,
+      gone: Object.fromEntries(trackedMembers.map(({ key, absentSeconds }) => [key, absentSeconds])),
+      forgotten: recentForgetAges,
     },
-    forget,
+    forget: peersToForget,
     problems: [
-      ...tracked.flatMap(durableAddressWarnings),
+      ...trackedMembers.flatMap(durableAddressWarnings),
       ...[...duplicateNames].map(
         (name) =>
           `two hosts are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
@@ -185,9 +185,9 @@ function assessMember(
   if (evidence === 'untracked') return [];
   const key = historyKey(peer.member);
   const isReachable = isInContact(peer, forgetAfterMs);
-  const before = history.gone[key];
-  const isAbsent = evidence === 'absent' && before !== undefined && !isReachable;
-  const absentSeconds = isAbsent ? before + elapsedMs / 1000 : 0;
+  const earlierAbsentSeconds = history.gone[key];
+  const isAbsent = evidence === 'absent' && earlierAbsentSeconds !== undefined && !isReachable;
+  const absentSeconds = isAbsent ? earlierAbsentSeconds + elapsedMs / 1000 : 0;
   const isDue =
     !isReachable && (evidence === 'off' || (isAbsent && absentSeconds * 1000 >= forgetAfterMs));
   return [{ peer, key, absentSeconds, isDue }];

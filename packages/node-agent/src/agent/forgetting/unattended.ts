@@ -63,52 +63,52 @@ export function planUnattendedForgets(
 ): ForgetPlan {
   const { elapsedMs, forgetAfterMs } = observation;
   const members = observation.peers.filter(({ gone }) => gone !== true);
-  const silent = members.filter(
+  const silentPeers = members.filter(
     (peer) => peer.revoked !== true && !isInContact(peer, forgetAfterMs),
   );
-  const unconnected = silent
+  const unconnectedMembers = silentPeers
     .flatMap(({ member, apart: unconnected }) => (unconnected ? [member] : []))
     .sort();
-  const dialBatch = nextDialBatch(unconnected, before.dialed, observation);
+  const dialBatch = nextDialBatch(unconnectedMembers, before.dialed, observation);
   const history = withForgetOutcomes(before, members, observation.refused ?? []);
-  const missing = silent.filter(
+  const missingPeers = silentPeers.filter(
     ({ member, apart: unconnected }) =>
       !unconnected || wasTracked(history, member) || dialBatch.includes(member),
   );
   const absentSeconds = (member: MemberId): number => history.gone[historyKey(member)] ?? 0;
   const isRecentlyLost = (member: MemberId): boolean =>
     absentSeconds(member) * 1000 < simultaneousLossMs(forgetAfterMs);
-  const recentlyLostCount = missing.filter(({ member }) => isRecentlyLost(member)).length;
-  const isCutOff = recentlyLostCount >= members.length + 1 - missing.length;
-  const joined = recentJoinAges(before, members, elapsedMs);
-  const absent = new Set(isCutOff ? [] : missing.map(({ member }) => member));
+  const recentlyLostCount = missingPeers.filter(({ member }) => isRecentlyLost(member)).length;
+  const isCutOff = recentlyLostCount >= members.length + 1 - missingPeers.length;
+  const joinAgesSeconds = recentJoinAges(before, members, elapsedMs);
+  const absentMembers = new Set(isCutOff ? [] : missingPeers.map(({ member }) => member));
   // Use ids as names, because `decideForgets` skips members that share a name, and autoscaled machines reuse names.
   const status = { name: '', peers: members.map((peer) => ({ ...peer, name: peer.member })) };
   const verdict = decideForgets(
     history,
-    { status, elapsedMs, forgetAfterMs, recentJoinCount: joined.length, isConcurrent: true },
-    ({ member }) => (absent.has(member) ? 'absent' : 'untracked'),
+    { status, elapsedMs, forgetAfterMs, recentJoinCount: joinAgesSeconds.length, isConcurrent: true },
+    ({ member }) => (absentMembers.has(member) ? 'absent' : 'untracked'),
   );
   // While this node is cut off, the timers of recently lost members are reset, and those of the others are paused.
-  const pausedTimers = missing.map(({ member }) => [
+  const pausedTimers = missingPeers.map(({ member }) => [
     historyKey(member),
     isRecentlyLost(member) ? 0 : absentSeconds(member),
   ]);
-  const dialed = dialBatch.at(-1) ?? before.dialed;
-  const longestAbsent = unconnected
+  const lastDialedMember = dialBatch.at(-1) ?? before.dialed;
+  const membersByAbsence = unconnectedMembers
     .filter((member) => wasTracked(history, member))
     .sort((a, b) => absentSeconds(b) - absentSeconds(a));
-  const forget = verdict.forget.map(({ member }) => member);
+  const membersToForget = verdict.forget.map(({ member }) => member);
   return {
     watch: {
       gone: isCutOff ? Object.fromEntries(pausedTimers) : verdict.memory.gone,
       forgotten: verdict.memory.forgotten,
       members: new Set(members.map(({ member }) => member)),
-      joined,
-      ...(dialed === undefined ? {} : { dialed }),
+      joined: joinAgesSeconds,
+      ...(lastDialedMember === undefined ? {} : { dialed: lastDialedMember }),
     },
-    forget,
-    dial: [...new Set([...dialBatch, ...longestAbsent.slice(0, maxDialsPerObservation)])],
+    forget: membersToForget,
+    dial: [...new Set([...dialBatch, ...membersByAbsence.slice(0, maxDialsPerObservation)])],
     isCutOff,
   };
 }
@@ -164,15 +164,15 @@ function withForgetOutcomes(
   members: readonly PeerStatus[],
   refused: readonly MemberId[],
 ): ForgetHistory {
-  const gone = { ...before.gone };
-  const forgotten = { ...before.forgotten };
+  const absentSecondsByKey = { ...before.gone };
+  const forgetAgesByKey = { ...before.forgotten };
   for (const key of refused.map(historyKey)) {
-    if (gone[key] !== undefined) gone[key] = 0;
-    delete forgotten[key];
+    if (absentSecondsByKey[key] !== undefined) absentSecondsByKey[key] = 0;
+    delete forgetAgesByKey[key];
   }
-  const present = new Set(members.map(({ member }) => historyKey(member)));
-  for (const key of Object.keys(gone)) if (!present.has(key)) forgotten[key] ??= 0;
-  return { gone, forgotten };
+  const memberKeys = new Set(members.map(({ member }) => historyKey(member)));
+  for (const key of Object.keys(absentSecondsByKey)) if (!memberKeys.has(key)) forgetAgesByKey[key] ??= 0;
+  return { gone: absentSecondsByKey, forgotten: forgetAgesByKey };
 }
 
 function recentJoinAges(
@@ -180,9 +180,9 @@ function recentJoinAges(
   members: readonly PeerStatus[],
   elapsedMs: number,
 ): readonly number[] {
-  const earlier = joined
+  const earlierJoinAges = joined
     .map((secondsAgo) => secondsAgo + elapsedMs / 1000)
     .filter((secondsAgo) => secondsAgo < hourSeconds);
-  const added = known === undefined ? [] : members.filter(({ member }) => !known.has(member));
-  return [...earlier, ...added.map(() => 0)];
+  const newMembers = known === undefined ? [] : members.filter(({ member }) => !known.has(member));
+  return [...earlierJoinAges, ...newMembers.map(() => 0)];
 }

@@ -30,10 +30,10 @@ function stateEvents(before: Status | undefined, { state }: Status): readonly Jo
 }
 
 function blockEvents(before: Status, after: Status): readonly JournalEvent[] {
-  const open = openBlocks(before);
-  const stillOpen = openBlocks(after);
-  const opened = [...stillOpen].filter(([key]) => !open.has(key));
-  const closed = [...open].filter(([key]) => !stillOpen.has(key));
+  const openBefore = openBlocks(before);
+  const openAfter = openBlocks(after);
+  const opened = [...openAfter].filter(([key]) => !openBefore.has(key));
+  const closed = [...openBefore].filter(([key]) => !openAfter.has(key));
   return [
     ...opened.map(([, block]) => blockEntry('opened', block)),
     ...closed.map(([, block]) => blockEntry('closed', block)),
@@ -64,8 +64,8 @@ function memberEvents(before: Status, after: Status): readonly JournalEvent[] {
   const newMembers = currentMemberNames(after);
   const joined = [...newMembers].filter(([member]) => !oldMembers.has(member));
   const departed = [...oldMembers].filter(([member]) => !newMembers.has(member));
-  const wasRevoked = new Set(before.peers.filter(({ revoked }) => revoked).map(memberIdOf));
-  const revoked = after.peers.filter(({ member, revoked }) => revoked && !wasRevoked.has(member));
+  const revokedBefore = new Set(before.peers.filter(({ revoked }) => revoked).map(memberIdOf));
+  const revoked = after.peers.filter(({ member, revoked }) => revoked && !revokedBefore.has(member));
   return [
     ...revoked.map(({ member, name }) =>
       memberEntry(
@@ -114,11 +114,11 @@ export function transferEvent(
 ): JournalEvent | undefined {
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
-  const from =
+  const originText =
     writer === owner
       ? 'from a host that was unreachable, left or was forgotten'
       : `from ${nameOf(writer)}`;
-  const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${from}`;
+  const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${originText}`;
   return { level: 'info', code: 'space', message, member: owner, pool, prefix };
 }
 

@@ -96,14 +96,14 @@ export class Journal {
     this.#logRecords(status);
     const conditions = conditionsOf(status);
     for (const [name, condition] of conditions) {
-      const active = this.#activeConditions.get(name) ?? {
+      const activeCondition = this.#activeConditions.get(name) ?? {
         condition,
         sinceMs: nowMs,
         isLogged: false,
       };
-      this.#activeConditions.set(name, active);
-      if (active.isLogged || nowMs - active.sinceMs < condition.logDelayMs) continue;
-      active.isLogged = true;
+      this.#activeConditions.set(name, activeCondition);
+      if (activeCondition.isLogged || nowMs - activeCondition.sinceMs < condition.logDelayMs) continue;
+      activeCondition.isLogged = true;
       this.write(condition.startEvent);
     }
     for (const [name, { condition, isLogged }] of this.#activeConditions) {
@@ -134,20 +134,20 @@ export class Journal {
 
   /** Stores the peers' new statuses, and returns their previous ones. */
   #swapPeers({ peers }: Status, listedMembers?: ReadonlySet<MemberId>): Status['peers'] {
-    const previous = [...(listedMembers ?? this.#peers.keys())].flatMap(
+    const previousPeers = [...(listedMembers ?? this.#peers.keys())].flatMap(
       (each) => this.#peers.get(each) ?? [],
     );
-    for (const { member } of previous) this.#peers.delete(member);
+    for (const { member } of previousPeers) this.#peers.delete(member);
     for (const peer of peers) this.#peers.set(peer.member, peer);
-    return previous;
+    return previousPeers;
   }
 
   #logRecords({ peers }: Status): void {
     // Return early, because this method runs after every change of the status, and there is rarely a record to log.
     if (this.#pendingRecords.length === 0) return;
-    const named = new Set(this.#previousStatus?.peers.map(({ member }) => member));
+    const namedMembers = new Set(this.#previousStatus?.peers.map(({ member }) => member));
     const unnamedMembers = new Set(
-      peers.map(({ member }) => member).filter((id) => !named.has(id)),
+      peers.map(({ member }) => member).filter((id) => !namedMembers.has(id)),
     );
     const pending = this.#pendingRecords;
     this.#pendingRecords = pending.filter(({ record }) => unnamedMembers.has(record.body.owner));
@@ -161,15 +161,15 @@ export class Journal {
 
   /** Adds an entry, within the rate limit of its code. */
   write(event: JournalEvent): void {
-    const suffix = this.#applyRateLimit(event.code);
-    if (suffix === undefined) return;
+    const rateLimitSuffix = this.#applyRateLimit(event.code);
+    if (rateLimitSuffix === undefined) return;
     this.#lastEntryNumber += 1;
     const time = new Date().toISOString();
     const entry = {
       number: this.#lastEntryNumber,
       time,
       ...event,
-      message: event.message + suffix,
+      message: event.message + rateLimitSuffix,
     };
     this.#entries.push(entry);
     if (this.#entries.length > maxEntries) this.#entries.shift();

@@ -193,17 +193,17 @@ async function localAddressPage(
   after?: string,
 ): Promise<RepliesByQuery['list']> {
   const start = after === undefined ? undefined : must(parseAddress(after));
-  const scanned: Address[] = [];
+  const scannedAddresses: Address[] = [];
   const allocations = await parts.runDirectory.listAddresses((_, prefix) => {
-    const last = scanned.at(-1);
+    const last = scannedAddresses.at(-1);
     // Count a single-address block only once, although this filter sees it both as a block and as an address.
     if (last && compareAddress(last, prefix) === 0) return true;
     if (
-      scanned.length === maxPageRows ||
+      scannedAddresses.length === maxPageRows ||
       (start && compareAddress(lastAddress(prefix), start) <= 0)
     )
       return false;
-    if (prefix.length === bitsOf(prefix.family)) scanned.push(prefix);
+    if (prefix.length === bitsOf(prefix.family)) scannedAddresses.push(prefix);
     return true;
   });
   const rows: AddressReport[] = [];
@@ -214,6 +214,6 @@ async function localAddressPage(
     bytes += Buffer.byteLength(JSON.stringify(row));
     if (bytes > maxPageBytes) return { rows, next: row.address };
   }
-  const last = scanned[maxPageRows - 1];
+  const last = scannedAddresses[maxPageRows - 1];
   return last ? { rows, next: formatAddress(last) } : { rows };
 }

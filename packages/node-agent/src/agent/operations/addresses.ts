@@ -107,10 +107,10 @@ function releaseAddress(
     if (released.ok) detach(watchers.kernel.check());
     if (released.ok || released.error.code !== 'free') return released;
     const held = findHeldAddress(parts, address);
-    const heldRelease = held && releaseHeldAddress(watchers, held, isForced);
-    const foreign = findForeignReport(parts, address);
-    if (foreign !== undefined) return releaseForeignAddress(watchers, foreign, isForced);
-    if (heldRelease !== undefined) return heldRelease;
+    const heldReleaseResult = held && releaseHeldAddress(watchers, held, isForced);
+    const foreignReport = findForeignReport(parts, address);
+    if (foreignReport !== undefined) return releaseForeignAddress(watchers, foreignReport, isForced);
+    if (heldReleaseResult !== undefined) return heldReleaseResult;
     const { block } = addressLocation(pool, address);
     if (holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [block]) !== undefined)
       return exemptFromProbe(parts, pool, address, isForced);
@@ -283,8 +283,8 @@ function release(
   if (!checked.ok) return checked;
   warnOfUnknownOptions('release', request, ['attachment']);
   const { attachment } = request;
-  const freed = releaseOn(allocatorContext(parts, attachment), { attachment });
-  return freed.ok ? ok(undefined) : freed;
+  const releaseResult = releaseOn(allocatorContext(parts, attachment), { attachment });
+  return releaseResult.ok ? ok(undefined) : releaseResult;
 }
 
 function allocatorContext(

@@ -59,12 +59,12 @@ export function whyNotImportable(
   isAdopting: boolean,
 ): string | undefined {
   const selectionPool = bookPool(pool);
-  const reserved = reservedReason(selectionPool, blockOf(selectionPool, address), address);
-  if (reserved !== undefined && !(reserved in restorableCauseTexts))
+  const whyReserved = reservedReason(selectionPool, blockOf(selectionPool, address), address);
+  if (whyReserved !== undefined && !(whyReserved in restorableCauseTexts))
     return `${formatAddress(address)} is reserved as the subnet's first or last address`;
-  if (isAdopting || (reserved === undefined && !pool.disabled)) return undefined;
+  if (isAdopting || (whyReserved === undefined && !pool.disabled)) return undefined;
   const reason =
-    reserved === undefined ? adoptableCauseTexts.disabled : restorableCauseTexts[reserved];
+    whyReserved === undefined ? adoptableCauseTexts.disabled : restorableCauseTexts[whyReserved];
   return `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
 }
 

@@ -65,11 +65,11 @@ async function showOnOwner(parts: QueryParts, text: string): Promise<Result<Clus
   const located = locateAddress(parts, text);
   if (located.ok && located.value.pool?.durable)
     return showConfirmedAddress(parts, located.value.pool, located.value.address);
-  const local = showAddress(parts, text);
-  if (!local.ok) return local;
-  const { restLeftMs: _, ...localDetail } = local.value;
+  const localResult = showAddress(parts, text);
+  if (!localResult.ok) return localResult;
+  const { restLeftMs: _, ...localDetail } = localResult.value;
   const { owner, holder, address } = localDetail;
-  if (owner === undefined || owner.isSelf || holder !== undefined) return local;
+  if (owner === undefined || owner.isSelf || holder !== undefined) return localResult;
   const reply = await queryMember(parts, owner.member, { type: 'show', address });
   if (typeof reply === 'string' || !reply.isOwner) {
     const reason = typeof reply === 'string' ? reply : 'unconfirmed';
@@ -144,9 +144,9 @@ async function listPage(
       reachability,
       ...(durablePools(parts).length > 0 && { next: durableOnlyCursor }),
     });
-  const next = JSON.stringify({
+  const nextCursor = JSON.stringify({
     last: newMembers.at(-1) ?? pageStart.last,
     open: unfinishedMembers,
   });
-  return ok({ addresses, missing, reachability, next: Buffer.from(next).toString('base64url') });
+  return ok({ addresses, missing, reachability, next: Buffer.from(nextCursor).toString('base64url') });
 }

@@ -58,9 +58,9 @@ async function addMemberAllocations(
   { addresses, dockerNames }: AllocationListing,
 ): Promise<MissingMember['reason'] | undefined> {
   const isDeparted = parts.env.replica.registers.isGone(member);
-  let after: string | undefined;
+  let pageCursor: string | undefined;
   for (let pages = 0; pages < maxPages; pages++) {
-    const reply = await queryMember(parts, member, { type: 'list', name: '', after });
+    const reply = await queryMember(parts, member, { type: 'list', name: '', after: pageCursor });
     if (typeof reply === 'string') return reply;
     for (const { address, pool, network, pod } of reply.rows) {
       // Skip what no operator needs to stop: a probe of `doctor`, and the tunnel of a removed host.
@@ -70,7 +70,7 @@ async function addMemberAllocations(
       if (network === 'docker' && pod) dockerNames.set(`${member} ${address}`, pod);
     }
     if (reply.next === undefined) return undefined;
-    after = reply.next;
+    pageCursor = reply.next;
   }
   return 'invalid-reply';
 }
@@ -88,21 +88,21 @@ export async function confirmDuplicates(
   const duplicates: (readonly ConfirmedDuplicate[])[] = [];
   for (const [address, { pool, members }] of addresses) {
     if (members.size < 2) continue;
-    const first = await queryClaims(parts, [...members], pool, address);
-    if (conflictsAmong(first).length === 0) continue;
-    const second = await queryClaims(parts, [...members], pool, address);
-    const stableClaims = second.filter(({ member, claim }) =>
-      first.some((each) => each.member === member && each.claim === claim),
+    const firstClaims = await queryClaims(parts, [...members], pool, address);
+    if (conflictsAmong(firstClaims).length === 0) continue;
+    const secondClaims = await queryClaims(parts, [...members], pool, address);
+    const stableClaims = secondClaims.filter(({ member, claim }) =>
+      firstClaims.some((each) => each.member === member && each.claim === claim),
     );
     const toHolder = ({ member, node, name }: Claim): DuplicateHolder => ({
       node,
       name: dockerNames.get(`${member} ${address}`) ?? name,
     });
-    const confirmed = conflictsAmong(stableClaims).map(({ keep, stop }) => ({
+    const confirmedDuplicates = conflictsAmong(stableClaims).map(({ keep, stop }) => ({
       duplicate: { address, pool, keep: toHolder(keep), stop: toHolder(stop) },
       members: [keep.member, stop.member],
     }));
-    if (confirmed.length > 0) duplicates.push(confirmed);
+    if (confirmedDuplicates.length > 0) duplicates.push(confirmedDuplicates);
     if (duplicates.length === maxDuplicates) break;
   }
   return duplicates.flat();
@@ -128,9 +128,9 @@ async function queryClaims(
     } = holder;
     const isDeparted = parts.env.replica.registers.isGone(member);
     // The machine that replaced a removed host often has the same name.
-    const node = `${isDeparted ? 'the forgotten host ' : ''}${nameOrId(namedMember(parts.env, member))}`;
+    const nodeLabel = `${isDeparted ? 'the forgotten host ' : ''}${nameOrId(namedMember(parts.env, member))}`;
     const isOwner = ownerOf(parts, pool, address) === member;
-    return [{ member, claim, node, name, since, isDurable, isOwner }];
+    return [{ member, claim, node: nodeLabel, name, since, isDurable, isOwner }];
   });
   return (await Promise.all(queries)).flat();
 }

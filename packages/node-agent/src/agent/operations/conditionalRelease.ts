@@ -2,21 +2,21 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type SharedQuery, submitValueCommand } from './sharedNames.ts';
+import { type DurableOnlyQuery, submitValueCommand } from './sharedNames.ts';
 import { checkRevision } from './sharedUpdate.ts';
 
 /** See `DurableRelease.ifRevision`. `NameRelease.conditionalRelease` explains the two answers that this function translates. */
 export async function releaseAtRevision(
   parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
-  { pools, name, address, signal }: SharedQuery,
+  { pools, name, address, signal }: DurableOnlyQuery,
   ifRevision: number,
 ): Promise<Result<readonly DurableAllocation[]>> {
-  const valid = checkRevision(ifRevision);
-  if (!valid.ok) return valid;
-  const conditionalRelease = { name, address, ifRevision };
+  const revisionCheck = checkRevision(ifRevision);
+  if (!revisionCheck.ok) return revisionCheck;
+  const releaseRequest = { name, address, ifRevision };
   const released = await submitValueCommand(
     parts,
-    { type: 'release', pools, conditional: conditionalRelease },
+    { type: 'release', pools, conditional: releaseRequest },
     { signal },
   );
   if (!released.ok) return released.error.code === 'unknown-name' ? ok([]) : released;

@@ -88,17 +88,17 @@ export function departureMethods(
 }
 
 /** The note that marks a `leave` in progress, so that the next start resumes it. */
-const leavingNote = 'leaving';
-/** The note `leavingNote` has this value until the leaving node has stopped being a voter of the name log. */
+const leavingNoteName = 'leaving';
+/** The note `leavingNoteName` has this value until the leaving node has stopped being a voter of the name log. */
 const stillVotingValue = 'voting';
 
 /** Records and reports the outcome of a `forget`. */
 export function onForgotten(parts: DepartureDeps, event: ForgottenEvent): void {
   parts.departures.forgets.set(event.member, event);
   const { member, outcome } = event;
-  const gapCondition = { code: 'allocation-gap', cause: 'forget', member };
+  const gapLogFields = { code: 'allocation-gap', cause: 'forget', member };
   if (outcome === 'done')
-    parts.log.info(gapCondition, 'all addresses of a forgotten host are released or inherited');
+    parts.log.info(gapLogFields, 'all addresses of a forgotten host are released or inherited');
   parts.events.emit('forgotten', event);
 }
 
@@ -107,7 +107,7 @@ function planRemoval(parts: DepartureDeps, request: RemovalRequest = {}): Result
   return optionsCheck.ok ? ok(removalReport(parts, request)) : optionsCheck;
 }
 
-/** See `Agent.describeForget`. */
+/** See `Agent.aboutForget`. */
 export function describeForget(parts: DepartureDeps, text: string): Result<ForgetReport> {
   const found = findMember(parts, text);
   if (!found.ok) return found;
@@ -186,7 +186,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
   const waitingEntry = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
-  const durable = knownDurableCount(shell.state, env, member);
+  const durableCount = knownDurableCount(shell.state, env, member);
   const pins = env.replica.pins?.inForce().find((each) => each.member === member);
   const outcome =
     finalEvent?.outcome === 'done' && isVoterRemovalPending(parts, member)
@@ -205,8 +205,8 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
       prefix,
       size: reportedSize(prefix),
     })),
-    ...(durable > 0 && { durable }),
-    ...(durable > 0 && canInheritDurableAddresses(env) && { keepsDurable: true }),
+    ...(durableCount > 0 && { durable: durableCount }),
+    ...(durableCount > 0 && canInheritDurableAddresses(env) && { keepsDurable: true }),
     ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
@@ -228,8 +228,8 @@ function revokedContactFields(
 ): Pick<ForgetReport, 'triedMs' | 'isRevoked'> {
   if (!env.replica.admissions.isRevoked(member)) return {};
   const atMs = shell.state.knocks.get(member);
-  const lastAttempt = atMs === undefined ? {} : { triedMs: Math.round(env.nowMs - atMs) };
-  return { isRevoked: true, ...lastAttempt };
+  const lastAttemptField = atMs === undefined ? {} : { triedMs: Math.round(env.nowMs - atMs) };
+  return { isRevoked: true, ...lastAttemptField };
 }
 
 /** See `Agent.leave`. */
@@ -267,7 +267,7 @@ export function leave(
     );
   if (departures.leaveState === 'no') {
     const noteResult = state.store.putNotes({
-      [leavingNote]: parts.sharedNames.status() ? stillVotingValue : 'yes',
+      [leavingNoteName]: parts.sharedNames.status() ? stillVotingValue : 'yes',
     });
     if (!noteResult.ok) return noteResult;
     departures.leaveState = 'leaving';
@@ -320,15 +320,15 @@ function handOverVoteAndSpace(parts: DepartureDeps): void {
   const { sharedNames, state, shell, events } = parts;
   sharedNames.leave(() => {
     // If this write fails, the next start only checks again that this node is no longer a voter.
-    state.store.putNotes({ [leavingNote]: 'yes' });
+    state.store.putNotes({ [leavingNoteName]: 'yes' });
     shell.dispatch({ type: 'leave' });
   });
-  const check = (): void => {
+  const onMembersChanged = (): void => {
     cancelLeaveIfLastMember(parts);
-    if (!sharedNames.isHandingOver) events.off('members', check);
+    if (!sharedNames.isHandingOver) events.off('members', onMembersChanged);
   };
-  events.on('members', check);
-  check();
+  events.on('members', onMembersChanged);
+  onMembersChanged();
 }
 
 /**
@@ -339,7 +339,7 @@ function cancelLeaveIfLastMember(parts: DepartureDeps): void {
   const { sharedNames, state, departures, log } = parts;
   if (!sharedNames.isHandingOver || !isAlone(parts)) return;
   // If this write fails, the next start cancels the leave again.
-  state.store.putNotes({ [leavingNote]: undefined });
+  state.store.putNotes({ [leavingNoteName]: undefined });
   sharedNames.cancelLeave();
   departures.leaveState = 'no';
   log.warn({}, 'this host does not leave, because it has become the last host');
@@ -348,7 +348,7 @@ function cancelLeaveIfLastMember(parts: DepartureDeps): void {
 /** Resumes a `leave` that a stop or a crash interrupted. Returns true if the reducer may continue it at once. */
 export function resumeLeave(parts: DepartureDeps): boolean {
   const { state, log, departures } = parts;
-  const noteResult = state.store.note(leavingNote);
+  const noteResult = state.store.note(leavingNoteName);
   if (!noteResult.ok || noteResult.value === undefined) return false;
   log.info({}, 'resuming the leave that was ordered before this start');
   departures.leaveState = 'leaving';

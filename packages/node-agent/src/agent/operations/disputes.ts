@@ -51,13 +51,13 @@ function disputeReport(
   acceptedRecords: ReadonlySet<string>,
 ): DisputeReport {
   const disputedPrefix = prefixOf(prefix);
-  const overlapping = contenders.filter((each) => {
+  const overlappingRecords = contenders.filter((each) => {
     return each.pool === pool && overlaps(prefixOf(each.prefix), disputedPrefix);
   });
-  const holders = overlapping
+  const holders = overlappingRecords
     .filter(({ record }) => acceptedRecords.has(record))
     .map(({ owner }) => owner);
-  const otherRecipients = overlapping
+  const otherRecipients = overlappingRecords
     .map(({ owner }) => owner)
     .filter((owner) => !holders.includes(owner));
   const alarm = parts.journal
@@ -77,15 +77,15 @@ function namesOf(parts: Parts, members: readonly MemberId[]): readonly NamedMemb
   return [...new Set(members)].map((member) => namedMember(parts.env, member));
 }
 
-/** See `Agent.planResolution`. */
+/** See `Agent.planRuling`. */
 function planResolution(
   parts: Parts,
   yielding: readonly string[],
   writer: MemberId,
 ): Result<RulingPlan> {
   const { env, shell, state } = parts;
-  const allowed = checkAuthority(env, writer);
-  if (!allowed.ok) return allowed;
+  const authorityCheck = checkAuthority(env, writer);
+  if (!authorityCheck.ok) return authorityCheck;
   const losers = new Set<MemberId>();
   for (const text of yielding) {
     const found = findMember(parts, text);

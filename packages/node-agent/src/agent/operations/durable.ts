@@ -149,29 +149,29 @@ export function durableMethods(
 async function allocate(call: CallContext, request: DurableRequest): DurableOutcome {
   const { parts } = call;
   const { durable, shell } = parts;
-  const checked = parseSlots(parts, request);
+  const checked = parseNamesInPools(parts, request);
   if (!checked.ok) return checked;
-  const slots = checked.value.map((slot) => withChosenBinding(parts, slot));
-  const ids = slots.map(({ id }) => id);
+  const namesInPools = checked.value.map((slot) => withChosenBinding(parts, slot));
+  const ids = namesInPools.map(({ id }) => id);
   const canProceed = (): boolean =>
     ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
   return runExclusively(call, ids, canProceed, async () => {
-    const nameStored = durable.storeName(ids, request.name);
-    if (!nameStored.ok && !ids.every((id) => durable.bound.has(id))) return nameStored;
-    const claimed = await claimMissingAddresses(call, slots, request);
-    if (!claimed.ok) return claimed;
-    for (const binding of claimed.value) durable.queueChange('bindDurable', binding);
-    if (request.adopt) forgetForeignMachines(call, slots);
+    const storeNameResult = durable.storeName(ids, request.name);
+    if (!storeNameResult.ok && !ids.every((id) => durable.bound.has(id))) return storeNameResult;
+    const claimResult = await claimMissingAddresses(call, namesInPools, request);
+    if (!claimResult.ok) return claimResult;
+    for (const binding of claimResult.value) durable.queueChange('bindDurable', binding);
+    if (request.adopt) forgetForeignMachines(call, namesInPools);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmedMessage);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
     if (bindings.length < ids.length || !mayChangeDurable(shell.state))
       return refuse('unconfirmed', unconfirmedMessage);
     // Check the requested addresses again. While this call waited, the node may have inherited a different address for
     // the same name from a departed member.
-    const heldCheck = slots
+    const otherAddressCheck = namesInPools
       .map((slot) => checkNoOtherAddress(parts, slot, request.name))
       .find((each) => !each.ok);
-    if (heldCheck?.ok === false) return heldCheck;
+    if (otherAddressCheck?.ok === false) return otherAddressCheck;
     if (ids.every((id) => durable.reconcile(id)))
       return ok(bindings.flatMap((each) => toAllocations(parts, each)));
     return refuse(
@@ -225,7 +225,7 @@ function untilStored({ parts, waitUntil }: CallContext, ids: readonly string[]):
   return waitUntil(() => !ids.some((id) => parts.durable.pending.has(id)), defaultWaitMs);
 }
 
-function parseSlots(
+function parseNamesInPools(
   parts: Dependencies,
   { name, pools, requested = [] }: DurableRequest,
 ): Result<readonly NameInPool[]> {
@@ -234,27 +234,27 @@ function parseSlots(
   if (pools.length === 0 || new Set(pools).size < pools.length)
     return refuse('bad-option', 'Name at least one pool, and each only once.');
   const key = durableKey(name);
-  const available = `Available pools: ${parts.pools.map((pool) => pool.name).join(', ')}.`;
+  const availablePoolsText = `Available pools: ${parts.pools.map((pool) => pool.name).join(', ')}.`;
   const slots = [];
   for (const each of pools) {
     const pool = parts.pools.find((one) => one.name === each);
-    if (!pool) return refuse('unknown-pool', `There is no pool ${nameToLabel(each)}. ${available}`);
+    if (!pool) return refuse('unknown-pool', `There is no pool ${nameToLabel(each)}. ${availablePoolsText}`);
     const id = durableId({ key, pool: each });
-    const other = parts.durable.names.get(id) ?? name;
-    if (other !== name)
+    const storedName = parts.durable.names.get(id) ?? name;
+    if (storedName !== name)
       return refuse(
         'bad-name',
-        `The name has the same hash as ${JSON.stringify(other)}. Use another name.`,
+        `The name has the same hash as ${JSON.stringify(storedName)}. Use another name.`,
       );
     slots.push({ id, key, pool, requested: [] as string[] });
   }
   for (const text of requested) {
     const address = parseAddress(text.replace(/\/\d+$/, ''));
     if (!address.ok) return refuse('bad-request', address.error.message);
-    const slot = slots.find(({ pool }) => contains(prefixOf(pool.prefix), address.value));
-    if (slot === undefined)
+    const nameInPool = slots.find(({ pool }) => contains(prefixOf(pool.prefix), address.value));
+    if (nameInPool === undefined)
       return refuse('outside', `${text} is not in pool ${pools.join(' or ')}.`);
-    slot.requested.push(formatAddress(address.value));
+    nameInPool.requested.push(formatAddress(address.value));
   }
   return ok(slots);
 }
@@ -265,8 +265,8 @@ function parseSlots(
  */
 function withChosenBinding({ durable }: Dependencies, slot: NameInPool): NameInPool {
   const all = durable.bindingsForName({ key: slot.key, pool: slot.pool.name });
-  const chosen = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];
-  return chosen ? { ...slot, id: durableId(chosen), key: chosen.key } : slot;
+  const chosenBinding = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];
+  return chosenBinding ? { ...slot, id: durableId(chosenBinding), key: chosenBinding.key } : slot;
 }
 
 /** Refuses with `held` if the durable name already has an address in the pool, and a different one is requested. */
@@ -304,8 +304,8 @@ async function claimMissingAddresses(
       return refuse('unconfirmed', unconfirmedMessage);
     // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
     await waitUntil(() => checkFeatureLevel(parts, durableAddressLevel, '').ok);
-    const allowed = checkCapacity(parts, 1);
-    if (!allowed.ok) return allowed;
+    const capacityCheck = checkCapacity(parts, 1);
+    if (!capacityCheck.ok) return capacityCheck;
     parts.durable.reconcile(id);
     const address = await claimAddress(parts, id, pool, { ...request, requested, signal });
     if (!address.ok) return address;
@@ -343,7 +343,7 @@ async function release(
   const pools = poolNames ?? parts.pools.map((each) => each.name);
   const parsed = address === undefined ? undefined : parseAddress(address);
   if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
-  const slots = parseSlots(parts, { name: name ?? 'any', pools });
+  const slots = parseNamesInPools(parts, { name: name ?? 'any', pools });
   if (!slots.ok) return slots;
   if (!(await call.waitUntil(() => mayChangeDurable(shell.state))))
     return refuse('not-ready', notReadyMessage);

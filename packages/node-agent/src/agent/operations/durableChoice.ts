@@ -51,11 +51,11 @@ export function withPoolChoice(parts: Dependencies, methods: DurableMethods): Du
       ]);
     if (signal?.aborted)
       return refuse('aborted', 'The caller stopped waiting; nothing was allocated.');
-    const call = chooseAndAllocate(parts, methods, request).finally(() =>
+    const pendingAllocation = chooseAndAllocate(parts, methods, request).finally(() =>
       allocationsInProgress.delete(name),
     );
-    allocationsInProgress.set(name, call);
-    return call;
+    allocationsInProgress.set(name, pendingAllocation);
+    return pendingAllocation;
   }
   return { ...methods, allocateDurable };
 }
@@ -82,14 +82,14 @@ async function chooseAndAllocate(
     const id = durableId({ key: durableKey(name), pool });
     if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) boundPools.add(pool);
   }
-  const all = poolsWithFallbacks.value.map((chain) =>
+  const describedChains = poolsWithFallbacks.value.map((chain) =>
     chain.flatMap((pool) => describePool(parts, pool, boundPools)),
   );
-  const zoneChoice = chooseInZone(all, requested);
+  const zoneChoice = chooseInZone(describedChains, requested);
   if (!zoneChoice.ok)
     return refuse(zoneChoice.error.code, `${zoneChoice.error.message}: ${zoneAdvice}`);
-  const valid = checkFallbackPools(zoneChoice.value.chains);
-  if (!valid.ok) return valid;
+  const fallbackCheck = checkFallbackPools(zoneChoice.value.chains);
+  if (!fallbackCheck.ok) return fallbackCheck;
   const zoneRequest = { ...request, requested: zoneChoice.value.requested };
   const candidateQueues: PoolCandidate[][] = [];
   for (const chain of zoneChoice.value.chains) {
@@ -112,13 +112,13 @@ function describePool(
   const pool = env.replica.pools.current.get(name);
   if (pool === undefined) return [];
   const isSkipped = !boundPools.has(name) && !servesZone(pool, options.zone);
-  const outsideZone = { node: options.zone ?? '', pool: pool.zone ?? [] };
+  const zoneMismatch = { node: options.zone ?? '', pool: pool.zone ?? [] };
   return [
     {
       ...bookPool(pool),
       restMs: 0,
       ...(pool.disabled && { isDisabled: true }),
-      ...(isSkipped && { outsideZone }),
+      ...(isSkipped && { outsideZone: zoneMismatch }),
     },
   ];
 }
@@ -161,13 +161,13 @@ async function tryPoolsInOrder(
   const startMs = performance.now();
   for (;;) {
     const { waitMs = 0 } = request;
-    const chosen = queues.flatMap((queue) => queue.slice(0, 1));
+    const firstCandidates = queues.flatMap((queue) => queue.slice(0, 1));
     const outcome = await methods.allocateDurable({
       ...request,
       ...(waitMs > 0 && { waitMs: Math.max(0, startMs + waitMs - performance.now()) }),
-      pools: chosen.map(({ pool }) => pool),
+      pools: firstCandidates.map(({ pool }) => pool),
       fallbackPools: Object.fromEntries(
-        chosen.map(({ pool, fallbacks = [] }) => [pool, fallbacks]),
+        firstCandidates.map(({ pool, fallbacks = [] }) => [pool, fallbacks]),
       ),
     });
     if (outcome.ok || outcome.error.code !== 'no-space') return outcome;

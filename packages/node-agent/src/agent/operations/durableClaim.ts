@@ -32,12 +32,12 @@ export async function claimAddress(
     ownExclusions: bookPool(pool).excluded ?? [],
     isFreeOnly: fallbackPools?.[pool.name]?.[0] !== undefined,
   };
-  const claim = () =>
+  const allocateAddress = () =>
     allocate(context, { ...request, attachment: id, pod: nameToLabel(name), pools: [pool.name] });
   const requested = parseAddress(request.requested?.[0] ?? '');
   const allocated = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
-    ? parts.poolFiles.whileAdopting(requested.value, claim)
-    : claim());
+    ? parts.poolFiles.whileAdopting(requested.value, allocateAddress)
+    : allocateAddress());
   if (allocated.ok) return parseAddress(allocated.value[0]?.address ?? '');
   const { code, message } = allocated.error;
   const mayAdopt =

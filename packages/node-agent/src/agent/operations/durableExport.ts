@@ -32,12 +32,12 @@ export async function exportFile(
   const { format = 'json' } = options;
   if (format !== 'json' && format !== 'csv')
     return refuse('bad-option', `There is no format "${format}". Use json or csv.`);
-  const found = options.discarded
+  const rowsResult = options.discarded
     ? discardedRows(parts, options)
     : await currentRows(agent, options);
-  if (!found.ok) return found;
+  if (!rowsResult.ok) return rowsResult;
   const rows: (Row & { readonly parsed: Address })[] = [];
-  await eachInTurns(found.value, (row) =>
+  await eachInTurns(rowsResult.value, (row) =>
     rows.push({ ...row, parsed: must(parseAddress(row.address)) }),
   );
   const sorted = await sortInTurns(rows, (one, other) => compareAddress(one.parsed, other.parsed));

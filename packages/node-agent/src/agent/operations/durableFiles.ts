@@ -119,15 +119,15 @@ async function readExistingAllocations(
       ? await agent.findDurable({ pools: containerPoolNames, signal })
       : ok({ allocations: [] });
   if (!found.ok) return found;
-  const own = found.value.allocations;
-  if (containerPoolNames.length === pools.length) return ok({ own, shared: [] });
-  const read = await parts.sharedNames.call({ type: 'read' }, { signal });
-  if (!read.ok) return read;
+  const ownAllocations = found.value.allocations;
+  if (containerPoolNames.length === pools.length) return ok({ own: ownAllocations, shared: [] });
+  const readResult = await parts.sharedNames.call({ type: 'read' }, { signal });
+  if (!readResult.ok) return readResult;
   // Include the pools that the import omits, because a name has one value in all of them.
   const durableOnlyBindings = durablePools(parts).flatMap(({ name }) =>
     parts.sharedNames.table.list(name),
   );
-  return ok({ own, shared: durableOnlyBindings });
+  return ok({ own: ownAllocations, shared: durableOnlyBindings });
 }
 
 function refuseConflicts(found: readonly DurableConflict[]): Result<never, DurableImportRefusal> {

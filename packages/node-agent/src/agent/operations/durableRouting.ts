@@ -22,7 +22,7 @@ import {
   allocateDurableOnly,
   findDurableOnly,
   releaseDurableOnly,
-  type SharedQuery,
+  type DurableOnlyQuery,
 } from './sharedNames.ts';
 import { updateDurableOnly } from './sharedUpdate.ts';
 
@@ -49,7 +49,7 @@ const noRevisionsRefusal = refuse(
 );
 
 /** Extends `local`, the methods for ordinary pools, to `durable=only` pools. */
-export function withSharedNames(
+export function withDurableOnlyPools(
   { parts }: MethodContext,
   local: DurableMethods,
 ): DurableMethods & DurableUpdateMethods {
@@ -124,12 +124,12 @@ async function release(
     if (selectsContainerPool || shared.pools.length === 0) return noRevisionsRefusal;
     return releaseAtRevision(parts, shared, ifRevision);
   }
-  const durableOnlyRelease =
+  const durableOnlyResult =
     shared.pools.length > 0 ? await releaseDurableOnly(parts, shared) : ok([]);
-  if (!durableOnlyRelease.ok || own.pools.length === 0) return durableOnlyRelease;
-  const localRelease = await local.releaseDurable(own);
-  if (localRelease.ok) return ok([...durableOnlyRelease.value, ...localRelease.value]);
-  if (durableOnlyRelease.value.length === 0) return localRelease;
+  if (!durableOnlyResult.ok || own.pools.length === 0) return durableOnlyResult;
+  const localResult = await local.releaseDurable(own);
+  if (localResult.ok) return ok([...durableOnlyResult.value, ...localResult.value]);
+  if (durableOnlyResult.value.length === 0) return localResult;
   return refuse(
     'unconfirmed',
     'Only the release in the durable=only pools is confirmed. Repeat the request; "hedgerow status" shows what this host waits for.',
@@ -162,7 +162,7 @@ async function find(
 function splitByPoolKind(
   parts: Dependencies,
   query: DurableQuery,
-): Result<Record<'shared' | 'own', SharedQuery>> {
+): Result<Record<'shared' | 'own', DurableOnlyQuery>> {
   const name = query.name === undefined ? undefined : checkHolderName(query.name);
   if (name?.ok === false) return name;
   const parsed = query.address === undefined ? undefined : parseAddress(query.address);
@@ -171,7 +171,7 @@ function splitByPoolKind(
     ? findPools(parts, query.pools)
     : ok([...durablePools(parts), ...parts.pools]);
   if (!pools.ok) return pools;
-  const queryForKind = (durable: Pool['durable']): SharedQuery => ({
+  const queryForKind = (durable: Pool['durable']): DurableOnlyQuery => ({
     ...query,
     address: parsed && formatAddress(parsed.value),
     pools: pools.value.filter((pool) => pool.durable === durable).map((pool) => pool.name),

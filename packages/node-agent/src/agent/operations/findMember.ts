@@ -26,8 +26,8 @@ function candidateIds(
   { members, admissions, registers }: LookupContext['env']['replica'],
   text: string,
 ): MemberId[] {
-  const unannounced = admissions.wasAdmitted(text) || registers.isGone(text) ? [text] : [];
-  return [...new Set([...members.keys(), ...admissions.members(), ...unannounced])].sort();
+  const unannouncedIds = admissions.wasAdmitted(text) || registers.isGone(text) ? [text] : [];
+  return [...new Set([...members.keys(), ...admissions.members(), ...unannouncedIds])].sort();
 }
 
 /**
@@ -37,13 +37,13 @@ function candidateIds(
 export function findMember({ env, state }: LookupContext, text: string): Result<MemberId> {
   const { members, registers } = env.replica;
   const ids = candidateIds(env.replica, text);
-  const named = ids.filter((member) => members.get(member)?.name === text && text !== '');
-  const current = named.filter((member) => !registers.isGone(member));
+  const nameMatches = ids.filter((member) => members.get(member)?.name === text && text !== '');
+  const livingNameMatches = nameMatches.filter((member) => !registers.isGone(member));
   const prefixMatches = ids.filter((member) => text !== '' && member.startsWith(text));
-  const found = [ids.filter((member) => member === text), current, named, prefixMatches].find(
+  const bestMatches = [ids.filter((member) => member === text), livingNameMatches, nameMatches, prefixMatches].find(
     (each) => each.length > 0,
   );
-  const [first, ...otherMatches] = found ?? [];
+  const [first, ...otherMatches] = bestMatches ?? [];
   const describeMembers = (memberIds: readonly MemberId[]): string =>
     memberIds
       .slice(0, maxMembersInMessage)
@@ -59,7 +59,7 @@ export function findMember({ env, state }: LookupContext, text: string): Result<
   if (otherMatches.length > 0) {
     return refuse(
       'ambiguous',
-      `"${text}" is ambiguous: it matches ${describeMembers(found ?? [])}. Specify more of the id; nothing was changed.`,
+      `"${text}" is ambiguous: it matches ${describeMembers(bestMatches ?? [])}. Specify more of the id; nothing was changed.`,
     );
   }
   if (first !== state.key.member) return ok(first);

@@ -36,10 +36,10 @@ export function createMethodContext(parts: Parts, stopSignal: AbortSignal): Meth
 /** Like `checkOptions`, but also refuses unknown keys: a misspelled `dryRun` must not release anything. */
 export function checkStrictOptions<T extends object>(options: T, kinds: OptionKinds<T>): Result<T> {
   const checked = checkOptions(options, kinds);
-  const unknown = checked.ok && Object.keys(options).find((key) => !Object.hasOwn(kinds, key));
-  if (!unknown) return checked;
+  const unknownKey = checked.ok && Object.keys(options).find((key) => !Object.hasOwn(kinds, key));
+  if (!unknownKey) return checked;
   const knownKeys = Object.keys(kinds).join(', ') || 'none';
-  return refuse('bad-option', `There is no option "${unknown}". Available options: ${knownKeys}.`);
+  return refuse('bad-option', `There is no option "${unknownKey}". Available options: ${knownKeys}.`);
 }
 
 /** A method's flags, given as one object or in the order of `kinds`. */

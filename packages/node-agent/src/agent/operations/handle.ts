@@ -16,7 +16,7 @@ import { drainMethods } from './drains.ts';
 import { durableMethods } from './durable.ts';
 import { withPoolChoice } from './durableChoice.ts';
 import { durableFileMethods } from './durableFiles.ts';
-import { withSharedNames } from './durableRouting.ts';
+import { withDurableOnlyPools } from './durableRouting.ts';
 import { createMethodContext, refuseStopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { migrationMethods } from './migrations.ts';
@@ -41,7 +41,7 @@ export function agentHandle(
   };
   const clusterView = clusterViewMethods(context, parts.tasks);
   const perNodeMethods = withPoolChoice(parts, durableMethods(context, parts.tasks));
-  const durable = withSharedNames(context, perNodeMethods);
+  const allDurableMethods = withDurableOnlyPools(context, perNodeMethods);
   const agent: Agent = {
     member: parts.state.key.member,
     network: parts.state.store.identity.network,
@@ -49,8 +49,8 @@ export function agentHandle(
     ...statusMethods(context),
     ...addressMethods(context, parts.tasks),
     ...clusterView,
-    ...durable,
-    ...durableFileMethods(context, { ...durable, ...clusterView }),
+    ...allDurableMethods,
+    ...durableFileMethods(context, { ...allDurableMethods, ...clusterView }),
     ...tokenMethods(context),
     ...reconnectMethods(context, parts.tasks),
     ...memberMethods(context),

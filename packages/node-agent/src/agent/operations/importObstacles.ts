@@ -46,7 +46,7 @@ export async function findObstacles(
     if (!levelCheck.ok) return levelCheck;
   }
   const conflicts: DurableConflict[] = [];
-  const remote: ImportAddition[] = [];
+  const additionsNeedingGrant: ImportAddition[] = [];
   const unavailable = new Map<Pool, readonly UnavailablePrefix[]>();
   await eachInTurns(additions, (addition) => {
     const { pool } = addition;
@@ -54,10 +54,10 @@ export async function findObstacles(
     unavailable.set(pool, prefixes);
     const reason = localObstacle(context, addition, prefixes);
     if (reason !== undefined) conflicts.push(conflictOf(addition, reason));
-    else if (needsGrant(parts, addition)) remote.push(addition);
+    else if (needsGrant(parts, addition)) additionsNeedingGrant.push(addition);
   });
-  if (remote.length === 0) return ok(conflicts);
-  const remoteConflicts = await remoteObstacles(context, remote);
+  if (additionsNeedingGrant.length === 0) return ok(conflicts);
+  const remoteConflicts = await remoteObstacles(context, additionsNeedingGrant);
   return remoteConflicts.ok ? ok([...conflicts, ...remoteConflicts.value]) : remoteConflicts;
 }
 
@@ -75,13 +75,13 @@ async function checkCapacity(
         `Pool ${name} would have ${total} names, and the limit is ${maxNames}. Nothing was changed. Release names, or use a second pool.`,
       );
   }
-  const own = additions.filter(({ pool }) => !pool.durable);
+  const ordinaryAdditions = additions.filter(({ pool }) => !pool.durable);
   const blocks = new Set(parts.durable.blocks.keys());
-  await eachInTurns(own, ({ pool, parsed }) =>
+  await eachInTurns(ordinaryAdditions, ({ pool, parsed }) =>
     blocks.add(formatPrefix(addressLocation(pool, parsed).block)),
   );
-  const total = parts.durable.bound.size + own.length;
-  if (own.length > 0 && (total > maxDurableAddresses || blocks.size >= maxHoldings))
+  const total = parts.durable.bound.size + ordinaryAdditions.length;
+  if (ordinaryAdditions.length > 0 && (total > maxDurableAddresses || blocks.size >= maxHoldings))
     return refuse(
       'limit',
       `This host would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurableAddresses} and ${maxHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
@@ -117,8 +117,8 @@ async function remoteObstacles(
   context: ImportContext,
   additions: readonly ImportAddition[],
 ): Promise<Result<readonly DurableConflict[]>> {
-  const users = await allocationByBlock(context);
-  if (!users.ok) return users;
+  const blockAllocations = await allocationByBlock(context);
+  if (!blockAllocations.ok) return blockAllocations;
   const reasons = new Map<string, string | undefined>();
   const conflicts: DurableConflict[] = [];
   for (const addition of additions) {
@@ -126,7 +126,7 @@ async function remoteObstacles(
     const { address, pool, parsed } = addition;
     const block = formatPrefix(addressLocation(pool, parsed).block);
     if (!reasons.has(block))
-      reasons.set(block, await blockGrantObstacle(context, address, users.value.get(block)));
+      reasons.set(block, await blockGrantObstacle(context, address, blockAllocations.value.get(block)));
     const reason = reasons.get(block);
     if (reason) conflicts.push(conflictOf(addition, `${address} is in block ${block}, ${reason}`));
   }

@@ -48,7 +48,7 @@ export async function planImport(
   const byAddress = new Map<string, Assignment>();
   const byName = new Map<string, Assignment>();
   const values = new Map<string, Assignment>();
-  function remember(pool: string, assignment: Assignment): void {
+  function indexAssignment(pool: string, assignment: Assignment): void {
     byAddress.set(assignment.address, assignment);
     byName.set(`${pool} ${assignment.name}`, assignment);
   }
@@ -73,15 +73,15 @@ export async function planImport(
         'held',
         `the name has ${existing.address} ${describeSource(existing)}, so it cannot also have ${address} of the same pool`,
       );
-    remember(pool.name, addition);
+    indexAssignment(pool.name, addition);
     plan.additions.push(addition);
     return ok(undefined);
   }
   await eachInTurns(shared, (binding) => {
-    remember(binding.pool, binding);
+    indexAssignment(binding.pool, binding);
     values.set(binding.name, binding);
   });
-  await eachInTurns(own, ({ pool, name = '', address }) => remember(pool, { name, address }));
+  await eachInTurns(own, ({ pool, name = '', address }) => indexAssignment(pool, { name, address }));
   await eachInTurns(rows, (row) => {
     const located = locateRow(row, pools);
     const added = located.ok ? add(located.value) : located;
@@ -105,14 +105,14 @@ function recordValue(values: Map<string, Assignment>, addition: ImportAddition):
       'bad-option',
       `pool ${pool.name} stores no values, because it is not durable=only; remove the value`,
     );
-  const known = values.get(name) ?? addition;
-  values.set(name, known);
-  if (isSameValue(known.value, value)) return ok(undefined);
+  const firstAssignment = values.get(name) ?? addition;
+  values.set(name, firstAssignment);
+  if (isSameValue(firstAssignment.value, value)) return ok(undefined);
   return refuse(
     'held',
-    known.row === undefined
+    firstAssignment.row === undefined
       ? 'the name already exists without this value; update the name, or remove the value'
-      : `the name has another value in row ${known.row}`,
+      : `the name has another value in row ${firstAssignment.row}`,
   );
 }
 

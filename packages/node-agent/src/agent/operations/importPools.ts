@@ -9,7 +9,7 @@ import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/poo
 import type { Pool } from '@hedgerow/core/pool';
 import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
 import { formatDefinition, parseDefinition } from '../../support/durableFile/poolDefinitions.ts';
-import { badFile } from '../../support/durableFile/rows.ts';
+import { refuseBadFile } from '../../support/durableFile/rows.ts';
 import { escapeInvisible } from '../../support/text.ts';
 import { adviceTexts } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -35,13 +35,13 @@ export function checkPoolDefinitions(
   parts: Parts,
   { rows, pools: selected }: ImportContent,
 ): Result<void, DurableImportRefusal> {
-  const steps = adviceTexts(parts.options);
-  const overrideAdvice = `To keep the pools as they are, pass ${steps.ignoreDefinitions}.`;
+  const adviceWording = adviceTexts(parts.options);
+  const overrideAdvice = `To keep the pools as they are, pass ${adviceWording.ignoreDefinitions}.`;
   const repairs: PoolRepair[] = [];
   for (const text of rows.flatMap(({ poolDefinitions = [] }) => poolDefinitions)) {
     const parsed = parseDefinition(text);
     if (!parsed.ok)
-      return badFile(`"poolDefinitions" is damaged: ${escapeInvisible(parsed.error.message)}`);
+      return refuseBadFile(`"poolDefinitions" is damaged: ${escapeInvisible(parsed.error.message)}`);
     const savedPool = parsed.value;
     const current = findMatchingPool(savedPool, allPools(parts));
     if (current && !selected.some(({ name }) => name === current.name)) continue;
@@ -51,7 +51,7 @@ export function checkPoolDefinitions(
         `Pool ${current.name} is ${current.prefix}, but ${savedPool.prefix} in the backup. Nothing was changed. Restore into a new cluster with the pool ${formatDefinition(savedPool)}. ${overrideAdvice}`,
       );
     repairs.push(
-      ...(current ? repairsOf(current, savedPool, steps) : [missingPoolRepair(savedPool, steps)]),
+      ...(current ? repairsOf(current, savedPool, adviceWording) : [missingPoolRepair(savedPool, adviceWording)]),
     );
   }
   if (repairs.length === 0) return ok(undefined);

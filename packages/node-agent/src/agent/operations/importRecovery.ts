@@ -29,46 +29,46 @@ export async function withNameLogRecovery(
   work: () => ImportResult,
 ): ImportResult {
   const { sharedNames } = parts;
-  const shared = durablePools(parts);
+  const durableOnlyPools = durablePools(parts);
   // Allocation resumes in all of these pools at once, so an import into some of them is not enough.
-  const omitted = shared.find((pool) => !content.pools.some(({ name }) => name === pool.name));
-  if (complete && omitted)
+  const omittedPool = durableOnlyPools.find((pool) => !content.pools.some(({ name }) => name === pool.name));
+  if (complete && omittedPool)
     return refuse(
       'bad-option',
-      `\`complete\` applies to every durable=only pool, but this import omits pool ${omitted.name}. Select all pools.`,
+      `\`complete\` applies to every durable=only pool, but this import omits pool ${omittedPool.name}. Select all pools.`,
     );
-  if (shared.length === 0 || !(complete || concernsSharedNames(content))) return work();
-  const logReady = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
-  if (!logReady.ok) return logReady;
+  if (durableOnlyPools.length === 0 || !(complete || affectsDurableOnlyPool(content))) return work();
+  const nameLogResult = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
+  if (!nameLogResult.ok) return nameLogResult;
   // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported
   // names, and must not resume allocation.
   const wasSuspended = sharedNames.status()?.isUnverified;
   const report = await work();
   if (!report.ok) return report;
-  const dismissed = complete && !dryRun ? parts.reports.archived?.dismiss() : undefined;
-  if (dismissed?.ok === false) return dismissed;
+  const dismissResult = complete && !dryRun ? parts.reports.archived?.dismiss() : undefined;
+  if (dismissResult?.ok === false) return dismissResult;
   if (!wasSuspended) return report;
-  const isComplete = complete ?? (!omitted && (await fileHasEveryName(parts, content)));
+  const isComplete = complete ?? (!omittedPool && (await fileHasEveryName(parts, content)));
   if (!isComplete) return ok({ ...report.value, unverified: true });
   if (dryRun) return report;
-  const resumed = await sharedNames.call({ type: 'resume' }, { signal });
-  return resumed.ok ? report : resumed;
+  const resumeResult = await sharedNames.call({ type: 'resume' }, { signal });
+  return resumeResult.ok ? report : resumeResult;
 }
 
 /** True if a row of the file is in a `durable=only` pool. An empty file counts too: it is the export of an empty table. */
-function concernsSharedNames({ rows, pools }: ImportContent): boolean {
+function affectsDurableOnlyPool({ rows, pools }: ImportContent): boolean {
   const shared = pools.filter(({ durable }) => durable);
   return shared.length > 0 && (rows.length === 0 || rows.some((row) => locateRow(row, shared).ok));
 }
 
 /** True if the file lacks no allocation of the table. It has no conflict, so equal addresses have equal names. */
 async function fileHasEveryName(parts: Parts, { rows }: ImportContent): Promise<boolean> {
-  const listed = new Set<string>();
+  const addressesInFile = new Set<string>();
   await eachInTurns(rows, ({ address }) => {
     const parsed = parseRequested(address.trim());
-    if (parsed.ok) listed.add(formatAddress(parsed.value));
+    if (parsed.ok) addressesInFile.add(formatAddress(parsed.value));
   });
   return durablePools(parts).every(({ name }) =>
-    parts.sharedNames.table.list(name).every(({ address }) => listed.has(address)),
+    parts.sharedNames.table.list(name).every(({ address }) => addressesInFile.has(address)),
   );
 }

@@ -82,26 +82,26 @@ export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: s
 
 /** Counts this node's addresses in each pool, in the categories that the metrics use. */
 export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
-  const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
+  const toSafeNumber = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
   return (yield* poolInventories(parts)).map(({ pool, owned, inUse, kept }) => {
     const stickyBlocks = isClusterSticky(pool) ? kept.open : 0n;
     return {
       pool: pool.name,
-      used: capped(Object.values(inUse).reduce((sum, count) => sum + count)),
-      free: capped(owned.open - inUse.open - stickyBlocks),
-      reserve: capped(owned.reserve - inUse.reserve),
-      static: capped(owned.static - inUse.static),
-      withheld: capped(owned.withheld - inUse.withheld),
-      capacity: capped(owned.open + owned.reserve - stickyBlocks),
+      used: toSafeNumber(Object.values(inUse).reduce((sum, count) => sum + count)),
+      free: toSafeNumber(owned.open - inUse.open - stickyBlocks),
+      reserve: toSafeNumber(owned.reserve - inUse.reserve),
+      static: toSafeNumber(owned.static - inUse.static),
+      withheld: toSafeNumber(owned.withheld - inUse.withheld),
+      capacity: toSafeNumber(owned.open + owned.reserve - stickyBlocks),
     };
   });
 }
 
 function* poolInventories(parts: Sources): Steps<readonly PoolInventory[]> {
-  const claimed = [...(yield* blocksByClaimedAddress(nodeFiles, runLocation(parts)))];
+  const claimedAddresses = [...(yield* blocksByClaimedAddress(nodeFiles, runLocation(parts)))];
   const all: PoolInventory[] = [];
   for (const pool of parts.pools) {
-    const names = claimed.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
+    const names = claimedAddresses.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
     all.push(yield* inventoryOf(parts, pool, names));
   }
   return all;
@@ -116,21 +116,21 @@ function* inventoryOf(
   const holdings = shownHoldings(parts.shell.state, parts.env.nowMs).filter(
     (holding) => holding.pool === pool.name,
   );
-  const space = {
+  const prefixesByCategory = {
     open: mergedPrefixes(holdings.filter(({ use }) => use !== 'reserve')),
     reserve: mergedPrefixes(holdings.filter(({ use }) => use === 'reserve')),
   };
-  const owned = yield* countOwned(pool, space, unavailable);
+  const ownedCounts = yield* countOwned(pool, prefixesByCategory, unavailable);
   const [inUse, kept, cooldown] = [emptyTally(), emptyTally(), emptyTally()];
   const seen = new Set<bigint>();
   function add(tally: CountsByCategory, address: Address): void {
-    const supply = availableCategories.find((each) =>
-      space[each].some((area) => contains(area, address)),
+    const availableCategory = availableCategories.find((each) =>
+      prefixesByCategory[each].some((area) => contains(area, address)),
     );
-    if (supply === undefined || seen.has(address.value)) return;
+    if (availableCategory === undefined || seen.has(address.value)) return;
     seen.add(address.value);
     const categories = causesAt(pool, unavailable, address).map(categoryOf);
-    tally[categoryPrecedence.find((each) => categories.includes(each)) ?? supply] += 1n;
+    tally[categoryPrecedence.find((each) => categories.includes(each)) ?? availableCategory] += 1n;
   }
   for (const name of claimed) {
     const address = parseAddressName(name);
@@ -149,7 +149,7 @@ function* inventoryOf(
       add(cooldown, address);
     yield;
   }
-  return { pool, owned, inUse, kept, cooldown };
+  return { pool, owned: ownedCounts, inUse, kept, cooldown };
 }
 
 /**

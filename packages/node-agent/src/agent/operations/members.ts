@@ -51,11 +51,11 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
   const nameOf = (by: MemberId): string =>
     admissions.authorities.current.includes(by) ? 'an authority' : (members.get(by)?.name ?? '');
   return admissions.members().flatMap((member) => {
-    const standing = admissions.standing(member);
-    if (standing === undefined) return [];
-    const { role, by } = standing;
+    const admissionStatus = admissions.standing(member);
+    if (admissionStatus === undefined) return [];
+    const { role, by } = admissionStatus;
     const set = registers.latest(member);
-    const pinned = registers.isGone(member) ? [] : (env.replica.pins?.of(member)?.blocks ?? []);
+    const pinnedBlocks = registers.isGone(member) ? [] : (env.replica.pins?.of(member)?.blocks ?? []);
     return [
       {
         ...namedMember(env, member),
@@ -65,7 +65,7 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
         dial: members.get(member)?.dial ?? [],
         ...(by === undefined ? {} : { by, byName: nameOf(by) }),
         ...(set === undefined ? {} : { guardians: guardianSummary(set) }),
-        ...(pinned.length > 0 && { pinned }),
+        ...(pinnedBlocks.length > 0 && { pinned: pinnedBlocks }),
       },
     ];
   });
@@ -85,14 +85,14 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
     return refuse('revoked', `${member} was already revoked; nothing was changed.`);
   }
   const { network } = parts.state.store.identity;
-  const admitted = admissions
+  const signedAdmissions = admissions
     .signedBy(member)
     .flatMap((entry) => (entry.type === 'admission' ? [entry.body] : []));
   return ok({
     ...namedMember(parts.env, member),
-    admitted: admitted.map((body) => namedMember(parts.env, body.member)),
+    admitted: signedAdmissions.map((body) => namedMember(parts.env, body.member)),
     // The revocation voids the admissions that this member signed, so the authority signs them again.
-    admissions: admitted.map((body) => ({ ...body, sequence: 1 })),
+    admissions: signedAdmissions.map((body) => ({ ...body, sequence: 1 })),
     revocation: { network, member, sequence: 1 },
   });
 }
@@ -105,11 +105,11 @@ export function handleRevocation(parts: Parts, bytes: Uint8Array): boolean {
   const entry = readClusterEntry(bytes, verify);
   const revokesSelf = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
   if (entry === undefined || !(revokesSelf || entry.type === 'authorities')) return false;
-  const published = publishEntries(parts, [bytes]);
+  const publishResult = publishEntries(parts, [bytes]);
   // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
   // authority, this node already has the vote.
-  if (!published.ok && revokesSelf)
-    parts.log.warn({ by: entry.writer }, `this host keeps running: ${published.error.message}`);
+  if (!publishResult.ok && revokesSelf)
+    parts.log.warn({ by: entry.writer }, `this host keeps running: ${publishResult.error.message}`);
   return true;
 }
 
@@ -145,8 +145,8 @@ function publishEntries(parts: Parts, encoded: readonly Uint8Array[]): Result<vo
         'This is not a valid signed entry about hosts, pools or disputes of this cluster. Nothing was changed.',
       );
     }
-    const allowed = checkAuthority(parts.env, entry.writer);
-    if (!allowed.ok) return allowed;
+    const authorityCheck = checkAuthority(parts.env, entry.writer);
+    if (!authorityCheck.ok) return authorityCheck;
     const levelCheck = checkFeatureLevel(parts, levelOfEntry(entry), 'This change');
     if (!levelCheck.ok) return levelCheck;
     entries.push(entry);
@@ -252,8 +252,8 @@ export function changeKey(
         '"hedgerow key renew". Nothing was changed.',
     );
   }
-  const changed = preSharedKeys.rotate(endsRotation);
-  if (!changed.ok) return changed;
+  const rotationResult = preSharedKeys.rotate(endsRotation);
+  if (!rotationResult.ok) return rotationResult;
   if (preSharedKeys.encodedRing !== undefined) transport.sendKeys(preSharedKeys.encodedRing);
   const report = keyReport(parts);
   if (!endsRotation) dialUnconfirmed(parts, report.lacking);
@@ -274,14 +274,14 @@ function dialUnconfirmed(
 /** Names the members that retiring the old key would lock out, and says what to do. */
 function unconfirmedKeyText(membersWithoutKey: KeyChangeReport['lacking']): string {
   const startedMemberNames = membersWithoutKey.map(({ name }) => name).filter(Boolean);
-  const neverStarted = membersWithoutKey
+  const neverStartedMembers = membersWithoutKey
     .filter(({ name }) => name === '')
     .map(({ member }) => member);
   const sentences = [
     startedMemberNames.length > 0 &&
       `No confirmation of the new key from ${startedMemberNames.join(', ')}, which would be locked out: start the hosts that are off, or forget them.`,
-    neverStarted.length > 0 &&
-      `${neverStarted.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
+    neverStartedMembers.length > 0 &&
+      `${neverStartedMembers.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
   ];
   return sentences.filter(Boolean).join(' ');
 }

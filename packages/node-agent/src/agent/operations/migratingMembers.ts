@@ -38,9 +38,9 @@ export async function checkMembersCanConfirm(
   const others = members().filter(
     (member) => member !== self && !(isFenced && hasConfirmedFence(fence, member)),
   );
-  const withoutStatement = others.filter((member) => fence?.statements.has(member) !== true);
+  const membersWithoutStatement = others.filter((member) => fence?.statements.has(member) !== true);
   const outdatedMemberIds = membersTooOld(parts).filter((member) =>
-    withoutStatement.includes(member),
+    membersWithoutStatement.includes(member),
   );
   if (outdatedMemberIds.length > 0) {
     return refuse(
@@ -49,10 +49,10 @@ export async function checkMembersCanConfirm(
     );
   }
   if (isFenced || isOperator(self)) return ok(undefined);
-  const usesPool = await Promise.all(
-    withoutStatement.map((member) => isUsingPool(parts, pool, member)),
+  const poolUseFlags = await Promise.all(
+    membersWithoutStatement.map((member) => isUsingPool(parts, pool, member)),
   );
-  const membersUsingPool = withoutStatement.filter((_, at) => usesPool[at]);
+  const membersUsingPool = membersWithoutStatement.filter((_, at) => poolUseFlags[at]);
   if (membersUsingPool.length > 0) {
     return refuse(
       'not-operator',
@@ -113,7 +113,7 @@ export async function checkRangeUnused(
     ),
   );
   const otherOwners = members().filter((member) => member !== self && owners.has(member));
-  const findings = await Promise.all(
+  const problemsPerOwner = await Promise.all(
     otherOwners.map(async (member) => {
       const reply = await queryNode(parts, member);
       if (reply === undefined) return [`${member} owns part of it and does not answer`];
@@ -129,10 +129,10 @@ export async function checkRangeUnused(
         .map(({ prefix, used }) => `${member} has allocated ${used} in ${prefix}`);
     }),
   );
-  if (findings.flat().length === 0) return ok(undefined);
+  if (problemsPerOwner.flat().length === 0) return ok(undefined);
   return refuse(
     'used-elsewhere',
-    `The old allocator cannot have its range of pool ${pool} back yet: ${findings.flat().join('; ')}. The range is fenced now, so it gets no new containers. Restart those that "hedgerow addr ls" lists there, then repeat this command.`,
+    `The old allocator cannot have its range of pool ${pool} back yet: ${problemsPerOwner.flat().join('; ')}. The range is fenced now, so it gets no new containers. Restart those that "hedgerow addr ls" lists there, then repeat this command.`,
   );
 }
 

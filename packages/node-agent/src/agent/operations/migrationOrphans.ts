@@ -54,12 +54,12 @@ async function scanForOrphans(parts: Dependencies, pool: string): Promise<boolea
   const isImported = (): boolean => oldAllocatorRange(parts, pool).length > 0;
   const rescanAtMs = performance.now() + rescanDelayMs;
   while (isImported() && performance.now() < rescanAtMs) await sleep(tickMs);
-  const held = await findOrphans(parts, pool, firstScanOrphans);
-  if (held.length === 0) return false;
+  const confirmedOrphans = await findOrphans(parts, pool, firstScanOrphans);
+  if (confirmedOrphans.length === 0) return false;
   if (!isImported()) return true;
-  await dispatchStep(parts, pool, () => ({ step: 'hold', held }));
+  await dispatchStep(parts, pool, () => ({ step: 'hold', held: confirmedOrphans }));
   await dispatchStep(parts, pool, () =>
-    isImported() ? { step: 'begin', range: held, isImport: true } : undefined,
+    isImported() ? { step: 'begin', range: confirmedOrphans, isImport: true } : undefined,
   );
   await untilStored(parts);
   return true;
@@ -87,8 +87,8 @@ export function oldAllocatorRange(
 ): readonly Prefix[] {
   const fence = state.fences?.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
-  const own = fence.statements.get(state.member)?.own ?? [];
-  return own.length > 0 ? own : subtractPrefixes(fence.range, fence.othersOwn);
+  const ownRange = fence.statements.get(state.member)?.own ?? [];
+  return ownRange.length > 0 ? ownRange : subtractPrefixes(fence.range, fence.othersOwn);
 }
 
 /**
@@ -110,10 +110,10 @@ async function findOrphans(
   const { addresses } = await scanAddresses();
   const { fences, member } = parts.shell.state;
   const held = fences?.get(name)?.held.get(member) ?? [];
-  const known = [...held, ...(pool.exclude ?? []).map(prefixOf)];
+  const accountedPrefixes = [...held, ...(pool.exclude ?? []).map(prefixOf)];
   return addresses.flatMap(({ address, text }) => {
     const hasAddress = (prefix: Prefix): boolean => contains(prefix, address);
-    if (text === pool.gateway || !range.some(hasAddress) || known.some(hasAddress)) return [];
+    if (text === pool.gateway || !range.some(hasAddress) || accountedPrefixes.some(hasAddress)) return [];
     if (parts.runDirectory.isAllocated(addressLocation(pool, address))) return [];
     return [hostPrefix(address)];
   });

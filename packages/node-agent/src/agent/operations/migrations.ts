@@ -154,13 +154,13 @@ async function recordStep(
   step: FenceStep,
   waitUntil: WaitUntil,
 ): Promise<Result<void>> {
-  const node = parts.shell.state;
+  const nodeState = parts.shell.state;
   const isIdle = (): boolean =>
-    node.booted && !node.isInDoubt && !isFencePending(node) && parts.poolFiles.isFencePublished();
+    nodeState.booted && !nodeState.isInDoubt && !isFencePending(nodeState) && parts.poolFiles.isFencePublished();
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
-  const next = statementAfterStep(migrationFactsOf(parts, pool), step);
-  if (!next.ok) return refuse(next.error.code, `${next.error.message} Nothing was changed.`);
+  const nextStatement = statementAfterStep(migrationFactsOf(parts, pool), step);
+  if (!nextStatement.ok) return refuse(nextStatement.error.code, `${nextStatement.error.message} Nothing was changed.`);
   parts.shell.dispatch({ type: 'migration', pool, step });
   return (await waitUntil(isIdle)) ? ok(undefined) : refuseNotReady();
 }
@@ -182,26 +182,26 @@ async function raiseFence(
   const currentFacts = (): MigrationFacts => migrationFactsOf(parts, pool);
   const isUndo = step.step === 'undo';
   const wasOwnRange = coversAll(currentFacts().fence?.own ?? [], step.range);
-  const allowed = statementAfterStep(currentFacts(), step);
-  if (!allowed.ok)
-    return refuse(allowed.error.code, `${allowed.error.message} Nothing was changed.`);
-  const unreachableNow = (): readonly string[] =>
+  const stepCheck = statementAfterStep(currentFacts(), step);
+  if (!stepCheck.ok)
+    return refuse(stepCheck.error.code, `${stepCheck.error.message} Nothing was changed.`);
+  const listUnreachable = (): readonly string[] =>
     unreachableForFence(parts, currentFacts(), step.range);
-  if (!(await waitUntil(() => unreachableNow().length === 0)))
-    return refuseUnconfirmed(pool, unreachableNow(), 'Nothing was changed.');
+  if (!(await waitUntil(() => listUnreachable().length === 0)))
+    return refuseUnconfirmed(pool, listUnreachable(), 'Nothing was changed.');
   const announceDeadlineMs = performance.now() + announceTimeoutMs;
   await waitUntil(
     () => membersTooOld(parts).length === 0 || performance.now() >= announceDeadlineMs,
   );
   const membersCheck = await checkMembersCanConfirm(parts, currentFacts(), step.range);
-  const recorded = membersCheck.ok ? await recordStep(parts, pool, step, waitUntil) : membersCheck;
-  if (!recorded.ok) return recorded;
+  const recordResult = membersCheck.ok ? await recordStep(parts, pool, step, waitUntil) : membersCheck;
+  if (!recordResult.ok) return recordResult;
   const isFenceLifted = (): boolean => !coversAll(currentFacts().fence?.range ?? [], step.range);
   await waitUntil(() => isFenceLifted() || unconfirmedMembers(currentFacts(), isUndo).length === 0);
   if (isFenceLifted()) return refuseLiftedFence(currentFacts());
-  const missing = unconfirmedMembers(currentFacts(), isUndo);
-  if (missing.length > 0)
-    return refuseUnconfirmed(pool, missing, 'The fence stays in place meanwhile.');
+  const awaitedMembers = unconfirmedMembers(currentFacts(), isUndo);
+  if (awaitedMembers.length > 0)
+    return refuseUnconfirmed(pool, awaitedMembers, 'The fence stays in place meanwhile.');
   const needsUnusedCheck = request.step === 'undo' && request.force !== true && !wasOwnRange;
   return needsUnusedCheck ? checkRangeUnused(parts, currentFacts(), step.range) : ok(undefined);
 }
@@ -276,11 +276,11 @@ function parseStepInPool(step: MigrationStep, pool: Prefix | undefined): Result<
     if (range.ok && range.value.length === 0) return refuse('bad-option', 'The range is empty.');
     return range.ok ? ok({ ...step, range: range.value }) : range;
   }
-  const held = readAddresses(step.held ?? [], pool);
-  if (!held.ok) return held;
-  if (step.step !== 'imported') return ok({ step: step.step, held: held.value });
-  const own = readRange(step.own ?? [], pool);
-  return own.ok ? ok({ step: 'imported', own: own.value, held: held.value }) : own;
+  const heldAddresses = readAddresses(step.held ?? [], pool);
+  if (!heldAddresses.ok) return heldAddresses;
+  if (step.step !== 'imported') return ok({ step: step.step, held: heldAddresses.value });
+  const ownRange = readRange(step.own ?? [], pool);
+  return ownRange.ok ? ok({ step: 'imported', own: ownRange.value, held: heldAddresses.value }) : ownRange;
 }
 
 function readRange(texts: readonly string[], pool: Prefix | undefined): Result<readonly Prefix[]> {

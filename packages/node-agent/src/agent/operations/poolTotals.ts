@@ -64,14 +64,14 @@ const minBigInt = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 function* sumPoolTotals({ env }: Parts, pool: Pool, replyCache: ReplyCache): Steps<PoolTotals> {
   const selectionPool = bookPool(pool);
   const shares = new Map(env.replica.view.shares(pool.name));
-  const owned = new Map<MemberId, bigint>();
+  const allocatableByOwner = new Map<MemberId, bigint>();
   for (const { owner, prefix } of [...env.replica.view.pieces(pool.name)]) {
-    owned.set(owner, (owned.get(owner) ?? 0n) + countAllocatable(selectionPool, prefixOf(prefix)));
+    allocatableByOwner.set(owner, (allocatableByOwner.get(owner) ?? 0n) + countAllocatable(selectionPool, prefixOf(prefix)));
     yield;
   }
   const sum = zeroCounts();
   const missing: MissingMember[] = [];
-  for (const [member, allocatable] of owned) {
+  for (const [member, allocatable] of allocatableByOwner) {
     const reply = replyCache.get(member)?.reply ?? 'pending';
     const isMissing = typeof reply === 'string';
     const counts = (!isMissing && reply.find((each) => each.pool === pool.name)) || zeroCounts();

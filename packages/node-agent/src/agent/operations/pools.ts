@@ -117,25 +117,25 @@ function planPoolChange(
   writer: MemberId,
 ): Result<PoolPlan> {
   const pool = allPools(parts).find((each) => each.name === name);
-  if (pool === undefined) return unknownPool(parts, name);
+  if (pool === undefined) return refuseUnknownPool(parts, name);
   const keysCheck = checkKeys(changes);
   if (!keysCheck.ok) return keysCheck;
   const properties = parseProperties(pool, changes);
   if (!properties.ok) return refuseUnchanged(properties.error);
   const { pools } = parts.env.replica;
-  const allowed = checkAuthority(parts.env, writer);
-  if (!allowed.ok) return allowed;
-  const next = Pools.preview(pools, pool, properties.value);
-  const [before, after] = [poolReport(parts, pool), poolReport(parts, next)];
+  const authorityCheck = checkAuthority(parts.env, writer);
+  if (!authorityCheck.ok) return authorityCheck;
+  const changedPool = Pools.preview(pools, pool, properties.value);
+  const [before, after] = [poolReport(parts, pool), poolReport(parts, changedPool)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
     return refuseSameProperties(pool, properties.value.disabled === null);
   }
   // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
-  const validated = parseProperties(next, []);
-  if (!validated.ok) return refuseUnchanged(validated.error);
+  const propertiesCheck = parseProperties(changedPool, []);
+  if (!propertiesCheck.ok) return refuseUnchanged(propertiesCheck.error);
   const gatewayCheck = checkGateway(parts, before, after);
   if (!gatewayCheck.ok) return gatewayCheck;
-  const [ownerlessPrefix] = pool.durable ? [] : ownerlessPrefixes(parts, pool, next);
+  const [ownerlessPrefix] = pool.durable ? [] : ownerlessPrefixes(parts, pool, changedPool);
   if (ownerlessPrefix !== undefined) {
     const text = formatPrefix(ownerlessPrefix);
     return refuseNoChange(
@@ -153,11 +153,11 @@ function planPoolChange(
     before,
     after,
     warnings: [
-      ...oldGatewayWarnings(before, next),
-      ...newRangeWarnings(pool, next),
-      ...zoneChangeWarnings(parts, pool, next),
-      ...droppedRangeWarnings(pool, next, changes),
-      ...dualStackNotes(allPools(parts), pool, next),
+      ...oldGatewayWarnings(before, changedPool),
+      ...newRangeWarnings(pool, changedPool),
+      ...zoneChangeWarnings(parts, pool, changedPool),
+      ...droppedRangeWarnings(pool, changedPool, changes),
+      ...dualStackWarnings(allPools(parts), pool, changedPool),
     ],
   });
 }
@@ -187,7 +187,7 @@ function checkSettingsSupported(parts: Dependencies, settings: Pool | Properties
 }
 
 /** The refusal of a name that no pool has. */
-function unknownPool(parts: Dependencies, name: string): Result<never> {
+function refuseUnknownPool(parts: Dependencies, name: string): Result<never> {
   const names = allPools(parts).map((pool) => pool.name);
   const guess = suggest(name, names);
   const suggestion = guess === undefined ? '' : ` Did you mean "${guess}"?`;
@@ -226,7 +226,7 @@ function poolReport(parts: Dependencies, pool: Pool): PoolReport {
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
   // The effective values, with defaults and this node's own options filled in.
-  const local: Partial<Record<PropertyName, unknown>> = {
+  const effectiveValues: Partial<Record<PropertyName, unknown>> = {
     gateway: router === undefined ? undefined : formatAddress(router),
     restMs: effectiveCooldownMs(parts.options, pool),
     quota: pool.quota ?? Math.round(state.tuning.quota * 100),
@@ -235,7 +235,7 @@ function poolReport(parts: Dependencies, pool: Pool): PoolReport {
   // Use this copy only for a disabled pool. A pool's capacity is cached by object identity, so a copy misses the cache.
   const { disabled, ...enabled } = pool;
   const properties = poolProperties
-    .map(({ field, defaultValue }) => [field, local[field] ?? pool[field] ?? defaultValue])
+    .map(({ field, defaultValue }) => [field, effectiveValues[field] ?? pool[field] ?? defaultValue])
     .filter(([, value]) => value !== undefined);
   return {
     ...{ name, prefix, blockLength, subnet },
@@ -270,25 +270,25 @@ function ownerlessPrefixes(parts: Dependencies, before: Pool, after: Pool): read
     .flatMap(({ prefixes }) => prefixes)
     .filter(({ pool }) => pool === before.name)
     .map(({ prefix }) => prefixOf(prefix));
-  const added = env.replica.view.added
+  const poolAdditions = env.replica.view.added
     .map(({ addition }) => addition.body)
     .filter(({ pool }) => pool.name === before.name);
-  const owned = [...initialPrefixes, ...added.flatMap(addedPrefixes)];
+  const ownedPrefixes = [...initialPrefixes, ...poolAdditions.flatMap(addedPrefixes)];
   const excluded = (after.exclude ?? []).map(prefixOf);
   return (before.exclude ?? [])
     .map(prefixOf)
-    .flatMap((prefix) => subtract(prefix, [...excluded, ...owned]));
+    .flatMap((prefix) => subtract(prefix, [...excluded, ...ownedPrefixes]));
 }
 
 function newRangeWarnings(before: Pool, after: Pool): readonly string[] {
-  const known = rangeWarnings(before);
+  const earlierWarnings = rangeWarnings(before);
   return rangeWarnings(after)
-    .filter((warning) => !known.includes(warning))
+    .filter((warning) => !earlierWarnings.includes(warning))
     .map((warning) => `warning: ${warning}`);
 }
 
 /** Reminds the user who isolates a pool that each pool of a dual-stack network has its own setting. */
-function dualStackNotes(all: readonly Pool[], before: Pool, after: Pool): readonly string[] {
+function dualStackWarnings(all: readonly Pool[], before: Pool, after: Pool): readonly string[] {
   if (before.isolated || !after.isolated) return [];
   const unisolatedPools = all
     .filter(({ isolated, durable, routes }) => !isolated && !durable && routes !== 'none')
@@ -312,17 +312,17 @@ function droppedRangeWarnings(
   after: Pool,
   changes: readonly string[],
 ): readonly string[] {
-  const replaced = splitSettings(changes)
+  const replacedKeys = splitSettings(changes)
     .filter(({ sign, value }) => sign === undefined && value !== 'default')
     .map(({ key }) => findSetting(key)?.key);
   return (['range', 'static', 'exclude'] as const).flatMap((key) => {
-    if (!replaced.includes(key) || after[key] === undefined) return [];
+    if (!replacedKeys.includes(key) || after[key] === undefined) return [];
     const spansOf = (pool: Pool) => (pool[key] ?? []).map((item) => must(parseSpan(item)));
-    const dropped = withoutSpans(spansOf(before), spansOf(after)).map(formatSpan);
-    if (dropped.length === 0) return [];
-    const undo = dropped.map((item) => `${key}+=${item}`).join(' ');
+    const droppedRanges = withoutSpans(spansOf(before), spansOf(after)).map(formatSpan);
+    if (droppedRanges.length === 0) return [];
+    const undoArguments = droppedRanges.map((item) => `${key}+=${item}`).join(' ');
     return [
-      `warning: ${key}= replaced the whole list, so these addresses are ${droppedRangeTexts[key]}: ${dropped.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undo}`,
+      `warning: ${key}= replaced the whole list, so these addresses are ${droppedRangeTexts[key]}: ${droppedRanges.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undoArguments}`,
     ];
   });
 }
@@ -380,8 +380,8 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
  * member's agent is too old to read that field, returns the pool with large blocks instead.
  */
 function withRemovableExclusions(parts: Dependencies, pool: Pool): Pool {
-  const liftablePool = withOwnedExclusions(pool);
-  if (liftablePool === pool || checkSettingsSupported(parts, liftablePool).ok) return liftablePool;
+  const poolOwningExclusions = withOwnedExclusions(pool);
+  if (poolOwningExclusions === pool || checkSettingsSupported(parts, poolOwningExclusions).ok) return poolOwningExclusions;
   return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
@@ -404,20 +404,20 @@ function refuseUnchanged({ code, message }: Refusal): Result<never> {
 
 /** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
 function describeKeystoneWait({ genesis, env, shell, state, options }: Dependencies): string {
-  const steps = adviceTexts(options);
+  const adviceWording = adviceTexts(options);
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);
   if (piece === undefined) return 'for an owner of the first pool';
   const { owner, prefix, disputed } = piece;
   if (disputed) {
-    return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see ${steps.status}`;
+    return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see ${adviceWording.status}`;
   }
   const name = shellSafeName(members.get(owner)?.name, owner);
-  if (owner === state.key.member) return `for this host: see ${steps.status}`;
+  if (owner === state.key.member) return `for this host: see ${adviceWording.status}`;
   const ownerText = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return ownerText;
-  return `${ownerText}, but is unreachable: start it, or ${steps.forget(name)} if it is permanently off`;
+  return `${ownerText}, but is unreachable: start it, or ${adviceWording.forget(name)} if it is permanently off`;
 }
 
 /** See `Agent.planGrowth`. */
@@ -428,22 +428,22 @@ function planPoolGrowth(
   writer: MemberId,
 ): Result<GrowthPlan> {
   const pool = allPools(parts).find((each) => each.name === name);
-  if (pool === undefined) return unknownPool(parts, name);
-  const wider = parsePrefix(text);
-  if (!wider.ok) return refuseUnchanged({ code: 'bad-pool', message: wider.error.message });
+  if (pool === undefined) return refuseUnknownPool(parts, name);
+  const widerPrefix = parsePrefix(text);
+  if (!widerPrefix.ok) return refuseUnchanged({ code: 'bad-pool', message: widerPrefix.error.message });
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
-  const prefix = formatPrefix(wider.value);
+  const prefix = formatPrefix(widerPrefix.value);
   if (prefix === pool.prefix)
     return refuse('same', `Pool ${name} already has the prefix ${prefix}. Nothing was changed.`);
   const { blockLength, subnet } = pool;
   const request = { pool: { name, prefix, blockLength, subnet }, grows: pool.prefix };
   const next = Pools.previewAddition(pools, request);
   if (!next.ok) return refuseUnchanged(next.error);
-  const grown = next.value;
+  const grownPool = next.value;
   // Validate again, because the reserved addresses that the pool retains count against the limit on exclusions.
-  const validated = parseProperties(grown, []);
+  const validated = parseProperties(grownPool, []);
   if (!validated.ok) return refuseUnchanged(validated.error);
   const levelCheck = checkFeatureLevel(parts, poolGrowthLevel, 'Growing a pool');
   if (!levelCheck.ok) return levelCheck;
@@ -455,8 +455,8 @@ function planPoolGrowth(
     ),
     waits: describeKeystoneWait(parts),
     before: poolReport(parts, pool),
-    after: poolReport(parts, grown),
-    warnings: growthWarnings(pool, grown),
+    after: poolReport(parts, grownPool),
+    warnings: growthWarnings(pool, grownPool),
   });
 }
 

@@ -34,7 +34,7 @@ export async function countUnallocated(
     selectionPool.prefix,
     selectionPool.statics?.flatMap(prefixesOf),
   );
-  const unused = {
+  const unusedCounts = {
     automatic: autoAllocatableCount,
     all: countAllocatable(selectionPool, selectionPool.prefix),
   };
@@ -42,16 +42,16 @@ export async function countUnallocated(
     const address = must(parseAddress(binding.address));
     if (reservedReason(selectionPool, blockOf(selectionPool, address), address) !== undefined)
       return;
-    unused.all -= 1n;
-    if (!inSpans(selectionPool.statics, address)) unused.automatic -= 1n;
+    unusedCounts.all -= 1n;
+    if (!inSpans(selectionPool.statics, address)) unusedCounts.automatic -= 1n;
   });
   const limit = pool.disabled ? 0 : maxNames;
-  const available = minBigInt(unused.all, BigInt(Math.max(0, limit - bindings.length)));
-  const free = minBigInt(unused.automatic, available);
+  const availableCount = minBigInt(unusedCounts.all, BigInt(Math.max(0, limit - bindings.length)));
+  const free = minBigInt(unusedCounts.automatic, availableCount);
   return {
     free,
-    static: available - free,
-    withheld: unused.all - available,
+    static: availableCount - free,
+    withheld: unusedCounts.all - availableCount,
     capacity: minBigInt(autoAllocatableCount, BigInt(limit)),
   };
 }

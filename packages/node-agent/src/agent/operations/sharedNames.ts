@@ -27,7 +27,7 @@ type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
-export type SharedQuery = DurableQuery & { readonly pools: readonly string[] };
+export type DurableOnlyQuery = DurableQuery & { readonly pools: readonly string[] };
 
 /** A query that accepts a stale answer waits this long for a quorum. */
 const staleAfterMs = 3_000;
@@ -42,7 +42,7 @@ const publicRefusalCodes: Readonly<Record<string, string>> = {
 const selectionPoolCache = new WeakMap<Pool, BookPool & { readonly restMs: number }>();
 
 /** The settings of a pool, in the form in which addresses are checked against them. */
-export function cachedSelectionPool(pool: Pool): BookPool & { readonly restMs: number } {
+export function parsePoolCached(pool: Pool): BookPool & { readonly restMs: number } {
   const selectionPool = selectionPoolCache.get(pool) ?? { ...bookPool(pool), restMs: 0 };
   selectionPoolCache.set(pool, selectionPool);
   return selectionPool;
@@ -56,9 +56,9 @@ export function allocationFor(
   const pool = env.replica.pools.current.get(binding.pool);
   const address = must(parseAddress(binding.address));
   const { name, value, revision = 0 } = binding;
-  const content = { revision, ...(value !== undefined && { value: JSON.parse(value) }) };
+  const revisionAndValue = { revision, ...(value !== undefined && { value: JSON.parse(value) }) };
   if (pool !== undefined)
-    return { name, ...allocationOf(cachedSelectionPool(pool), address), ...content };
+    return { name, ...allocationOf(parsePoolCached(pool), address), ...revisionAndValue };
   // Return the address without a subnet or gateway if its pool is unknown. The name log can report a name before its
   // new pool has arrived in the replicated set.
   const cidr = `${binding.address}/${bitsOf(address.family)}`;
@@ -68,7 +68,7 @@ export function allocationFor(
     address: binding.address,
     cidr,
     gateway: undefined,
-    ...content,
+    ...revisionAndValue,
   };
 }
 
@@ -84,19 +84,19 @@ export async function allocateDurableOnly(
   const encoded = request.value === undefined ? ok(undefined) : encodeValue(request.value);
   if (!encoded.ok) return encoded;
   const { value } = encoded;
-  const valid = checkFallbackPools(chains.map((chain) => chain.map(cachedSelectionPool)));
-  if (!valid.ok) return valid;
+  const fallbackCheck = checkFallbackPools(chains.map((chain) => chain.map(parsePoolCached)));
+  if (!fallbackCheck.ok) return fallbackCheck;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
-  const requestable = chains
+  const requestablePools = chains
     .flat()
-    .map((pool) => cachedSelectionPool(adopt ? withoutRanges(pool) : pool));
-  const places = checkRequested(requestable, requested, excluded.value);
-  if (!places.ok) return existingAllocationsOrRefusal(parts, request, places);
+    .map((pool) => parsePoolCached(adopt ? withoutRanges(pool) : pool));
+  const requestedLocations = checkRequested(requestablePools, requested, excluded.value);
+  if (!requestedLocations.ok) return existingAllocationsOrRefusal(parts, request, requestedLocations);
   const requests = [];
   for (const chain of chains) {
     const pools = chain.map((pool) => pool.name);
-    const [place, second] = places.value.filter(({ pool }) => pools.includes(pool.name));
+    const [place, second] = requestedLocations.value.filter(({ pool }) => pools.includes(pool.name));
     if (second)
       return refuse(
         'two-in-one-pool',
@@ -130,8 +130,8 @@ async function existingAllocationsOrRefusal(
   const found = await findDurableOnly(parts, { name, pools, signal });
   if (!found.ok) return found;
   const { allocations } = found.value;
-  const stored = JSON.stringify(allocations[0]?.value);
-  if (value !== undefined && !isSameValue(stored, JSON.stringify(value))) return refusal;
+  const storedValueJson = JSON.stringify(allocations[0]?.value);
+  if (value !== undefined && !isSameValue(storedValueJson, JSON.stringify(value))) return refusal;
   const isHeld = (text: string): boolean =>
     allocations.some(({ address, cidr }) => text === address || text === cidr);
   return allocations.length === pools.length && requested.every(isHeld) ? ok(allocations) : refusal;
@@ -140,7 +140,7 @@ async function existingAllocationsOrRefusal(
 /** Releases the matching names, and returns them. */
 export function releaseDurableOnly(
   parts: Dependencies,
-  { pools, name, address, signal }: SharedQuery,
+  { pools, name, address, signal }: DurableOnlyQuery,
 ): DurableOutcome {
   return submitCommand(parts, { type: 'release', pools, name, address }, { signal });
 }
@@ -176,18 +176,18 @@ export async function submitCommand(
 /** Reads the matching names, after a quorum has confirmed that this replica has every earlier change. */
 export async function findDurableOnly(
   parts: Dependencies,
-  query: SharedQuery,
+  query: DurableOnlyQuery,
 ): Promise<Result<DurableList>> {
   const { pools, allowStale, signal } = query;
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   const waitMs = allowStale ? staleAfterMs : undefined;
-  const read = await parts.sharedNames.call({ type: 'read' }, { signal, waitMs });
-  if (!read.ok && !(allowStale && ['not-ready', 'storage'].includes(read.error.code))) return read;
-  const stale = !read.ok;
+  const readResult = await parts.sharedNames.call({ type: 'read' }, { signal, waitMs });
+  if (!readResult.ok && !(allowStale && ['not-ready', 'storage'].includes(readResult.error.code))) return readResult;
+  const stale = !readResult.ok;
   // Select from all pools before yielding, so that the answer shows one moment.
-  const selected = pools.map((pool) => matchingBindings(parts, pool, query));
+  const bindingsPerPool = pools.map((pool) => matchingBindings(parts, pool, query));
   const allocations: DurableAllocation[] = [];
-  for (const bindings of selected)
+  for (const bindings of bindingsPerPool)
     await eachInTurns(bindings, (each) =>
       allocations.push({ ...allocationFor(parts, each), ...(stale && { stale }) }),
     );

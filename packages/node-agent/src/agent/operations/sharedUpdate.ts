@@ -10,7 +10,7 @@ import { encodeValue } from '../../support/nameValues.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { checkStrictOptions } from './guard.ts';
-import { cachedSelectionPool, submitValueCommand } from './sharedNames.ts';
+import { parsePoolCached, submitValueCommand } from './sharedNames.ts';
 
 const updateOptionKinds: OptionKinds<DurableUpdate> = {
   name: 'a text',
@@ -27,8 +27,8 @@ export async function updateDurableOnly(
   parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
   update: DurableUpdate,
 ): Promise<Result<readonly DurableAllocation[]>> {
-  const valid = checkUpdate(update);
-  if (!valid.ok) return valid;
+  const updateCheck = checkUpdate(update);
+  if (!updateCheck.ok) return updateCheck;
   const { name, newName, requested = [], ifRevision } = update;
   const encoded = update.value === undefined ? ok(undefined) : encodeValue(update.value);
   if (!encoded.ok) return encoded;
@@ -38,14 +38,14 @@ export async function updateDurableOnly(
       'unknown-pool',
       'Only names in durable=only pools can be updated. Add one with "hedgerow pool add NAME=PREFIX,durable=only".',
     );
-  const places = checkRequested(pools.map(cachedSelectionPool), requested, []);
-  if (!places.ok) return places;
-  const moves = places.value.map(({ pool, address }) => ({
+  const requestedLocations = checkRequested(pools.map(parsePoolCached), requested, []);
+  if (!requestedLocations.ok) return requestedLocations;
+  const newAddresses = requestedLocations.value.map(({ pool, address }) => ({
     pool: pool.name,
     address: formatAddress(address),
   }));
   const { value } = encoded;
-  const fields = { name, newName, value, moves, ifRevision };
+  const fields = { name, newName, value, moves: newAddresses, ifRevision };
   const renameId = newName && digestOf({ ...fields, value: value && withSortedKeys(value) });
   const poolCount = Math.min(pools.length, maxRequestsPerBatch);
   const updated = await submitValueCommand(
@@ -54,8 +54,8 @@ export async function updateDurableOnly(
     update,
   );
   if (!updated.ok) return updated;
-  const order = pools.map((pool) => pool.name);
-  return ok(updated.value.toSorted((a, b) => order.indexOf(a.pool) - order.indexOf(b.pool)));
+  const poolOrder = pools.map((pool) => pool.name);
+  return ok(updated.value.toSorted((a, b) => poolOrder.indexOf(a.pool) - poolOrder.indexOf(b.pool)));
 }
 
 function checkUpdate(update: DurableUpdate): Result<unknown> {
@@ -64,11 +64,11 @@ function checkUpdate(update: DurableUpdate): Result<unknown> {
   const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
   if (newName === undefined && value === undefined && requested.length === 0)
     return refuse('bad-option', 'Specify a new value, a new name or a requested address.');
-  const revision = checkRevision(ifRevision);
-  if (!revision.ok) return revision;
+  const revisionCheck = checkRevision(ifRevision);
+  if (!revisionCheck.ok) return revisionCheck;
   if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
-  const named = checkHolderName(name);
-  return named.ok && newName !== undefined ? checkHolderName(newName) : named;
+  const nameCheck = checkHolderName(name);
+  return nameCheck.ok && newName !== undefined ? checkHolderName(newName) : nameCheck;
 }
 
 /** Refuses a number that cannot be a revision. Code: `bad-option`. */

@@ -54,15 +54,15 @@ export async function showConfirmedAddress(
   pool: Pool,
   address: Address,
 ): Promise<Result<ClusterAddressDetail>> {
-  const read = await findDurableOnly(parts, {
+  const lookupResult = await findDurableOnly(parts, {
     pools: [pool.name],
     address: formatAddress(address),
     allowStale: true,
   });
-  if (!read.ok) return read;
+  if (!lookupResult.ok) return lookupResult;
   return ok({
     ...showDurableOnlyAddress(parts, pool, address),
-    ...(read.value.stale && { missing: noQuorumMarker(parts) }),
+    ...(lookupResult.value.stale && { missing: noQuorumMarker(parts) }),
   });
 }
 

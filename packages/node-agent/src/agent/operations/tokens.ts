@@ -56,8 +56,8 @@ export function createToken(
   const signedInvitation = prepared ?? createInvitation(state, options, nowMs);
   const { role, uses } = decodeInvitation(signedInvitation.signed)?.invitation ?? {};
   // A token with a use limit works only on this node, which counts the uses.
-  const others = uses === undefined ? otherSponsorAddresses(parts, role) : [];
-  return makeToken(state, [...ownDialAddresses(parts), ...others], signedInvitation, psk);
+  const sponsorAddresses = uses === undefined ? otherSponsorAddresses(parts, role) : [];
+  return makeToken(state, [...ownDialAddresses(parts), ...sponsorAddresses], signedInvitation, psk);
 }
 
 /** A token names at most this many other sponsors. */
@@ -212,10 +212,10 @@ function revokeToken(parts: Parts, text: string): Result<TokenReport> {
   );
   const [token, ...others] = found;
   if (token === undefined || others.length > 0) {
-    const what = token === undefined ? 'No token' : 'More than one token';
+    const matchCountText = token === undefined ? 'No token' : 'More than one token';
     return refuse(
       'unknown-token',
-      `${what} of this host has an id that starts with "${text}": "hedgerow token ls" lists them. Nothing was changed.`,
+      `${matchCountText} of this host has an id that starts with "${text}": "hedgerow token ls" lists them. Nothing was changed.`,
     );
   }
   const revoked = parts.state.store.revokeToken(token.id);
@@ -272,11 +272,11 @@ export function pruneTokens(
   for (const { id, invitation: signed, isRevoked, members } of tokens.value) {
     const invitation = decodeInvitation(signed)?.invitation;
     if (invitation === undefined) continue;
-    const retired = members.filter(isRetired);
+    const retiredMembers = members.filter(isRetired);
     const isObsolete =
-      nowMs > invitation.expiresAtMs + expiredRetentionMs && retired.length === members.length;
+      nowMs > invitation.expiresAtMs + expiredRetentionMs && retiredMembers.length === members.length;
     if (isObsolete && !isRevoked) ids.push(id);
-    else if (invitation.uses === undefined) for (const member of retired) uses.push([id, member]);
+    else if (invitation.uses === undefined) for (const member of retiredMembers) uses.push([id, member]);
   }
   return ids.length + uses.length === 0 ? ok(undefined) : store.dropTokens(ids, uses);
 }

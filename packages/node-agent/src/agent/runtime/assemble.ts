@@ -28,9 +28,9 @@ import {
   type RunDirectory,
 } from '../../rundir/index.ts';
 import {
-  importedNameNote,
+  importedNameNoteKey,
   type OpenedState,
-  repeatedOverrides,
+  repeatedRecoveryFlags,
   wasCopied,
 } from '../../store/index.ts';
 import { reportBug } from '../../support/bugs.ts';
@@ -61,9 +61,9 @@ export async function assembleParts(
   state: OpenedState,
   createTasks: (parts: Parts) => Tasks,
 ): Promise<Result<Parts>> {
-  const opened = openNode(options, state);
-  if (!opened.ok) return opened;
-  const node = opened.value;
+  const nodeResult = openNode(options, state);
+  if (!nodeResult.ok) return nodeResult;
+  const node = nodeResult.value;
   const { log, env, shell, bootId } = node;
   const currentPools = (): readonly Pool[] => (bootId === noBootId ? [] : containerPools(node));
   const sharedNames = await SharedNames.open(node);
@@ -79,15 +79,15 @@ export async function assembleParts(
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
-  const access = { guests: new GuestTracker(env, shell.state), preSharedKeys: preSharedKeys.value };
-  const transport = await openTransport({ ...node, ...access }, () => parts);
+  const accessControl = { guests: new GuestTracker(env, shell.state), preSharedKeys: preSharedKeys.value };
+  const transport = await openTransport({ ...node, ...accessControl }, () => parts);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
     if (!areSameNetworks(networks, parts.findings.localNetwork.networks)) tasks.host.check();
   };
   const parts: Parts = {
     ...node,
-    ...access,
+    ...accessControl,
     transport,
     durable,
     sharedNames: sharedNames.value,
@@ -118,8 +118,8 @@ function openNode(options: AgentOptions, state: OpenedState): Result<StoredNode>
   const [log, name] = [options.log ?? silentLog, nodeName(options.name || importedName(state))];
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
   const signatures = withRecentSignatures({ signer: signerOf(key), verify });
-  const votes = new VerifiedVoteCache(signatures.verify, store, log);
-  const set = openReplicatedSet({ store, ...signatures }, genesis, votes, log);
+  const voteCache = new VerifiedVoteCache(signatures.verify, store, log);
+  const set = openReplicatedSet({ store, ...signatures }, genesis, voteCache, log);
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
   const env = createEnv(signatures, replica);
@@ -153,7 +153,7 @@ function openNode(options: AgentOptions, state: OpenedState): Result<StoredNode>
     env,
     shell,
     deferredStore,
-    votes,
+    votes: voteCache,
     isCopied: confirmationNeeded.value,
     bootId: bootId.value,
     ranges: ranges.value,
@@ -162,15 +162,15 @@ function openNode(options: AgentOptions, state: OpenedState): Result<StoredNode>
 
 /** True if the state directory is a copy, and no newly set `alone` confirms it. */
 function needsConfirmation(options: AgentOptions, { store }: OpenedState): Result<boolean> {
-  const repeated = repeatedOverrides(store, options);
-  if (!repeated.ok) return repeated;
-  if (options.alone && !repeated.value.includes('alone')) return ok(false);
+  const repeatedOptions = repeatedRecoveryFlags(store, options);
+  if (!repeatedOptions.ok) return repeatedOptions;
+  if (options.alone && !repeatedOptions.value.includes('alone')) return ok(false);
   return wasCopied(options.stateDir, store);
 }
 
 /** Returns the name that this node had in release 0.1.0, if `hedgerow import 623671a` converted it. */
 function importedName({ store }: OpenedState): string | undefined {
-  const note = store.note(importedNameNote);
+  const note = store.note(importedNameNoteKey);
   return note.ok ? note.value : undefined;
 }
 
@@ -214,9 +214,9 @@ function openRunDirectory(
   durable: DurableAddresses,
 ): Result<RunDirectory> {
   if (ranges !== undefined) return ok(ranges.asRunDirectory(orderedDispatcher(shell, scanHost)));
-  const unservedPools = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
+  const listUnservedPools = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
   if (bootId === noBootId)
-    return ok(absentRunDirectory(unservedPools, orderedDispatcher(shell, scanHost)));
+    return ok(absentRunDirectory(listUnservedPools, orderedDispatcher(shell, scanHost)));
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,
@@ -250,10 +250,10 @@ function openRunDirectory(
  * of this host's containers, because it returns the block to the reserve.
  */
 function orderedDispatcher(shell: Shell, scanHost: HostScanner): (event: Input) => void {
-  let last: Promise<unknown> = Promise.resolve();
+  let lastDispatch: Promise<unknown> = Promise.resolve();
   return (event) => {
     const scanDone = event.type === 'withdrawn' ? scanHost(true) : undefined;
-    last = Promise.all([last, scanDone])
+    lastDispatch = Promise.all([lastDispatch, scanDone])
       .then(() => shell.dispatch(event))
       .catch(reportBug);
   };

@@ -11,7 +11,7 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { isOpenedByOpenRanges } from './ownRanges.ts';
 
 /** The note that is set if the latest start had no run directory. */
-const noRunDirNote = 'no run directory';
+const noRunDirNoteName = 'no run directory';
 
 /** Returns the boot id of the run directory, or `noBootId` for none. Codes: `run-directory`, `state-...`, `storage-...`. */
 export function chooseBootId(
@@ -20,15 +20,15 @@ export function chooseBootId(
   hasContainerPools: boolean,
 ): Result<string> {
   if (isOpenedByOpenRanges(options)) return ok(noBootId);
-  const noteResult = store.note(noRunDirNote);
+  const noteResult = store.note(noRunDirNoteName);
   if (!noteResult.ok) return noteResult;
   const wasAbsent = noteResult.value !== undefined;
-  const access = checkPrivate(options.stateDir);
-  if (hasContainerPools && !wasAbsent) return access.ok ? requiredBootId(options) : access;
-  const bootId = access.ok ? optionalBootId(options) : noBootId;
+  const permissionCheck = checkPrivate(options.stateDir);
+  if (hasContainerPools && !wasAbsent) return permissionCheck.ok ? requiredBootId(options) : permissionCheck;
+  const bootId = permissionCheck.ok ? optionalBootId(options) : noBootId;
   const isAbsent = bootId === noBootId;
   if (isAbsent === wasAbsent) return ok(bootId);
-  const stored = store.putNotes({ [noRunDirNote]: isAbsent ? 'yes' : undefined });
+  const stored = store.putNotes({ [noRunDirNoteName]: isAbsent ? 'yes' : undefined });
   return stored.ok ? ok(bootId) : stored;
 }
 

@@ -16,10 +16,10 @@ export class DirectPaths {
 
   /** Records the working next hops that are outside every VPN, and drops the members that `workingHops` omits. */
   update(workingHops: readonly WorkingHop[], isInVpn: (address: string) => boolean): void {
-    const direct = workingHops.flatMap((hop) =>
+    const directHops = workingHops.flatMap((hop) =>
       isInVpn(hop.address) ? (this.#paths.get(keyOf(hop)) ?? []) : hop,
     );
-    this.#paths = new Map(direct.map((hop) => [keyOf(hop), hop]));
+    this.#paths = new Map(directHops.map((hop) => [keyOf(hop), hop]));
   }
 
   /** Returns the member's direct next hop in the family of `address`, or undefined if it never had one. */

@@ -24,7 +24,7 @@ import { noBootId } from '../../rundir/index.ts';
 import type { OpenedState } from '../../store/index.ts';
 import { awaitsImport, isInMigration } from './unavailable.ts';
 
-const heldAddressesNote = 'held-addresses';
+const heldAddressesNoteName = 'held-addresses';
 
 /** What this node knows about its host. */
 interface HostFindings {
@@ -104,7 +104,7 @@ function loadHeldAddresses(
   log: Log,
   bootId: string,
 ): readonly HeldAddress[] {
-  const text = store.note(heldAddressesNote);
+  const text = store.note(heldAddressesNoteName);
   if (text.ok && text.value === undefined) return [];
   try {
     const stored = heldSchema.parse(JSON.parse((text.ok && text.value) || ''));
@@ -127,7 +127,7 @@ export function storeHeldAddresses(
 ): void {
   const held = all.map(({ pool, text, where }) => ({ pool, text, where }));
   const text = held.length === 0 ? undefined : JSON.stringify({ bootId, held });
-  const stored = store.putNotes({ [heldAddressesNote]: text });
+  const stored = store.putNotes({ [heldAddressesNoteName]: text });
   if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
 }
 
@@ -145,7 +145,7 @@ export function effectiveHeldAddresses(
   );
 }
 
-const foreignMachinesNote = 'foreign-machines';
+const foreignMachinesNoteName = 'foreign-machines';
 
 /** The foreign machines that this node knows of. Replaced after each scan of the neighbour table. */
 export interface ForeignMachines {
@@ -156,7 +156,7 @@ export interface ForeignMachines {
 
 /** Loads the stored foreign machines. A damaged note is only logged, because the agent detects the machines again. */
 function loadForeignMachines({ store }: OpenedState, log: Log): ForeignMachines {
-  const text = store.note(foreignMachinesNote);
+  const text = store.note(foreignMachinesNoteName);
   const machines = text.ok ? parseMachines(text.value ?? '[]') : undefined;
   if (machines === undefined)
     log.warn({}, 'cannot read the stored list of foreign machines; it is built again');
@@ -171,7 +171,7 @@ export function storeForeignMachines(
 ): void {
   const dynamicMachines = machines.filter(({ seenAtMs }) => seenAtMs > 0);
   const stored = store.putNotes({
-    [foreignMachinesNote]:
+    [foreignMachinesNoteName]:
       dynamicMachines.length === 0 ? undefined : formatMachines(dynamicMachines),
   });
   if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);

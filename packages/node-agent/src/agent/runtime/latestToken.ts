@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { type DecodedToken, decodeInvitation, decodeToken } from '../../identity/token/index.ts';
 import type { Store } from '../../store/index.ts';
 
-const tokenNote = 'latest token';
+const latestTokenNoteName = 'latest token';
 /** This is enough for the addresses of two tokens. */
 const maxAddresses = 64;
 
@@ -52,14 +52,14 @@ export function mergeTokenContacts(
 ): TokenContacts {
   const { madeAtMs, expiresAtMs } = invitation;
   const keys = new Set([...dial.map(memberInMultiaddr), decodeInvitation(signed)?.issuer]);
-  const named = [...keys].filter((key) => key !== undefined);
+  const membersInToken = [...keys].filter((key) => key !== undefined);
   const stored = loadContacts(store);
   if (stored === undefined || madeAtMs > stored.madeAtMs)
-    return { dial, named, madeAtMs, expiresAtMs };
+    return { dial, named: membersInToken, madeAtMs, expiresAtMs };
   const merged = { ...stored, dial: union(stored.dial, dial) };
   if (madeAtMs < stored.madeAtMs) return merged;
   const untilMs = Math.max(stored.expiresAtMs, expiresAtMs);
-  return { ...merged, named: union(stored.named, named), expiresAtMs: untilMs };
+  return { ...merged, named: union(stored.named, membersInToken), expiresAtMs: untilMs };
 }
 
 function union(first: readonly string[], second: readonly string[]): readonly string[] {
@@ -68,13 +68,13 @@ function union(first: readonly string[], second: readonly string[]): readonly st
 
 /** Stores the contacts for later starts. Codes: `storage-...`. */
 export function storeContacts(store: Store, contacts: TokenContacts): Result<void> {
-  const [text, stored] = [JSON.stringify(contacts), store.note(tokenNote)];
-  return stored.ok && stored.value === text ? ok(undefined) : store.putNotes({ [tokenNote]: text });
+  const [text, stored] = [JSON.stringify(contacts), store.note(latestTokenNoteName)];
+  return stored.ok && stored.value === text ? ok(undefined) : store.putNotes({ [latestTokenNoteName]: text });
 }
 
 /** The stored contacts. Undefined if there are none, or if they are unreadable. */
 export function loadContacts(store: Store): TokenContacts | undefined {
-  const stored = store.note(tokenNote);
+  const stored = store.note(latestTokenNoteName);
   if (!stored.ok || stored.value === undefined) return undefined;
   try {
     return contactsSchema.parse(JSON.parse(stored.value));

@@ -7,10 +7,10 @@ import { detach } from '../../support/bugs.ts';
 import type { Parts } from './parts.ts';
 
 /** The note that marks a member that has left. Its state directory cannot be started again. */
-const leftNote = 'left';
+const hasLeftNoteName = 'left';
 
 /** The note that marks a member that was forgotten or revoked. */
-const membershipEndNote = 'ended';
+const membershipEndNoteName = 'ended';
 
 const hasLeftMessage = refusal('left', 'start', {}).error.message;
 
@@ -25,9 +25,9 @@ export function stopReason({ departures }: Pick<Parts, 'departures'>): string | 
  */
 export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pools'>): Result<void> {
   const { state, runDirectory } = parts;
-  const left = state.store.note(leftNote);
-  if (!left.ok) return left;
-  if (left.value === undefined) return ok(undefined);
+  const hasLeftNote = state.store.note(hasLeftNoteName);
+  if (!hasLeftNote.ok) return hasLeftNote;
+  if (hasLeftNote.value === undefined) return ok(undefined);
   const found = runDirectory.discoverBlocks();
   if (!found.ok) return found;
   const blocks = found.value;
@@ -35,8 +35,8 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
   const inUseText = stillUsed(blocks, true);
   const message = inUseText === '' ? hasLeftMessage : `${hasLeftMessage} ${inUseText}.`;
   const pools = Object.fromEntries(parts.pools.map(({ name }) => [name, { reason: message }]));
-  const confirmed = runDirectory.problems().length === 0;
-  runDirectory.setReadiness({ ready: false, confirmed, reasons: [message], pools });
+  const hasNoProblems = runDirectory.problems().length === 0;
+  runDirectory.setReadiness({ ready: false, confirmed: hasNoProblems, reasons: [message], pools });
   return refuse('left', message);
 }
 
@@ -49,7 +49,7 @@ export function recordMembershipEnd(
   { code }: Alarm,
 ): void {
   if (code !== 'forgotten' && code !== 'revoked') return;
-  const noteResult = state.store.putNotes({ [membershipEndNote]: code });
+  const noteResult = state.store.putNotes({ [membershipEndNoteName]: code });
   if (!noteResult.ok)
     log.warn({ problem: noteResult.error.message }, `cannot record that this host is ${code}`);
 }
@@ -61,10 +61,10 @@ export function recordMembershipEnd(
 export function readMembershipEnd({
   store,
 }: Pick<OpenedState, 'store'>): Result<MembershipEnd | undefined> {
-  const ended = store.note(membershipEndNote);
-  if (!ended.ok) return ended;
-  if (ended.value === 'revoked' || ended.value === 'forgotten') return ok(ended.value);
-  const left = store.note(leftNote);
+  const storedEndNote = store.note(membershipEndNoteName);
+  if (!storedEndNote.ok) return storedEndNote;
+  if (storedEndNote.value === 'revoked' || storedEndNote.value === 'forgotten') return ok(storedEndNote.value);
+  const left = store.note(hasLeftNoteName);
   return left.ok ? ok(left.value === undefined ? undefined : 'left') : left;
 }
 
@@ -76,7 +76,7 @@ export function onLeft({
   log,
   routes,
 }: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'routes'>): void {
-  const noteResult = state.store.putNotes({ [leftNote]: 'yes' });
+  const noteResult = state.store.putNotes({ [hasLeftNoteName]: 'yes' });
   if (!noteResult.ok)
     log.warn({ problem: noteResult.error.message }, 'cannot record that this host left');
   departures.leaveState = 'left';

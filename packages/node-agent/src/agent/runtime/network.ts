@@ -42,7 +42,7 @@ export async function openTransport(
   parts: () => Parts,
 ): Promise<Transport> {
   const { options, state, env, shell, log, guests, preSharedKeys } = node;
-  const requests = (): RequestHandlers | undefined => parts().tasks.requests.handlers();
+  const currentHandlers = (): RequestHandlers | undefined => parts().tasks.requests.handlers();
   const { network, bootstrap } = state.store.identity;
   const mayPublish = createPublishLimitCheck(env, log);
   const transport = await createTransport({
@@ -77,7 +77,7 @@ export async function openTransport(
       onDialFault: (fault) => reportDialFault(parts(), fault),
       rejectionReason: (peer) => explainNonMember(node, peer),
       onKeys: (from, encodedRing) => exchangeKeyRing(preSharedKeys, transport, from, encodedRing),
-      ...requestHandlers(requests),
+      ...requestHandlers(currentHandlers),
       onJoin: (peer, question, remoteAddress) => answerJoin(parts(), peer, question, remoteAddress),
       onMessage: (from, message) => {
         guests.onMessage(from, message);
@@ -111,8 +111,8 @@ function onDemandAddresses(
 }
 
 function reportDialFault({ transport, events, tasks, options }: Parts, fault: DialFault): void {
-  const failed = transport.dials().filter(({ refusal }) => refusal?.code === fault);
-  for (const alarm of otherClusterAlarms(failed)) {
+  const failedDials = transport.dials().filter(({ refusal }) => refusal?.code === fault);
+  for (const alarm of otherClusterAlarms(failedDials)) {
     tasks.statusPublisher.publishSoon();
     events.emit('alarm', rewordAlarm(options, alarm));
   }
@@ -161,8 +161,8 @@ export function updateTransportPeers({
   options,
 }: Pick<Parts, 'env' | 'transport' | 'state' | 'shell' | 'options'>): void {
   const { members, registers, admissions } = env.replica;
-  const known = shell.state.stayConnectedTo?.keys() ?? members.keys();
-  const others = [...known].flatMap((member) => {
+  const membersToConnect = shell.state.stayConnectedTo?.keys() ?? members.keys();
+  const others = [...membersToConnect].flatMap((member) => {
     const body = member === state.key.member ? undefined : members.get(member);
     return body === undefined ? [] : [body];
   });
@@ -170,12 +170,12 @@ export function updateTransportPeers({
     registers.isGone(member) || !admissions.isAdmitted(member);
   // Do not dial retired members either. They are not in the member list, but a token or `peers` may still name them.
   const configuredAddresses = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
-  const retired = configuredAddresses
+  const departedMembers = configuredAddresses
     .flatMap((address) => memberInMultiaddr(address) ?? [])
     .filter((member) => registers.isGone(member));
   transport.setPeers(
     others.filter((each) => !isDeparted(each)).map(({ member, dial }) => ({ member, dial })),
-    new Set([...others.filter(isDeparted).map(({ member }) => member), ...retired]),
+    new Set([...others.filter(isDeparted).map(({ member }) => member), ...departedMembers]),
   );
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;

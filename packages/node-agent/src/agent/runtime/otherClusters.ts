@@ -12,9 +12,9 @@ const causeByDialFault = [
 /** At most one alarm per cause, because a node that missed a key rotation fails to dial every member. */
 export function otherClusterAlarms(dials: readonly DialState[]): readonly Alarm[] {
   return causeByDialFault.flatMap(([fault, cause]) => {
-    const failed = dials.find(({ connected, refusal }) => !connected && refusal?.code === fault);
-    if (failed === undefined) return [];
-    const address = failed.addresses.map((each) => each.replace(/\/p2p\/\w+$/, '')).join(' or ');
+    const failedDial = dials.find(({ connected, refusal }) => !connected && refusal?.code === fault);
+    if (failedDial === undefined) return [];
+    const address = failedDial.addresses.map((each) => each.replace(/\/p2p\/\w+$/, '')).join(' or ');
     return [alarm('other-cluster', cause, { address })];
   });
 }

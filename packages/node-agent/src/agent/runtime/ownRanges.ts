@@ -21,7 +21,7 @@ interface Node {
 }
 
 /** The note that lists the ranges. It marks the state directory of a peer, and is `null` until that has its first ones. */
-const rangesNote = 'ranges';
+const rangesNoteName = 'ranges';
 const rangesShape = z.array(z.object({ pool: z.string(), prefix: z.string() })).nullable();
 
 const openRangesMarker = Symbol('opened by openRanges');
@@ -53,7 +53,7 @@ export function rangesOf(agent: Agent): OwnRanges {
  * other's addresses as unused. `hasRun` says whether any agent has started in it. Codes: `state-kind`, `storage-...`.
  */
 export function checkStateKind(options: AgentOptions, store: Store, hasRun: boolean): Result<void> {
-  const note = store.note(rangesNote);
+  const note = store.note(rangesNoteName);
   if (!note.ok) return note;
   const isRangesPeer = note.value !== undefined;
   if (isRangesPeer === isOpenedByOpenRanges(options)) return ok(undefined);
@@ -67,7 +67,7 @@ export function checkStateKind(options: AgentOptions, store: Store, hasRun: bool
       'state-kind',
       `${options.stateDir} belongs to an agent or to openIpam, whose addresses may be in use. Give openRanges its own \`stateDir\`.`,
     );
-  return store.putNotes({ [rangesNote]: 'null' });
+  return store.putNotes({ [rangesNoteName]: 'null' });
 }
 
 /** Keeps the list of ranges in the database and in the reducer. */
@@ -86,7 +86,7 @@ export class OwnRanges {
 
   /** Loads the ranges. Returns undefined for any other kind of agent. Codes: `state-damaged`, `storage-...`. */
   static open(node: Node): Result<OwnRanges | undefined> {
-    const note = node.state.store.note(rangesNote);
+    const note = node.state.store.note(rangesNoteName);
     if (!note.ok) return note;
     if (note.value === undefined) return ok(undefined);
     try {
@@ -122,8 +122,8 @@ export class OwnRanges {
 
   /** True if all these blocks are pinned, and this start has no reason to doubt them. */
   areUsable(blocks: readonly Piece[]): boolean {
-    const usable = usableChosenBlocks(this.node.shell.state, this.node.env);
-    return blocks.every((block) => includesBlock(usable, block));
+    const usableBlocks = usableChosenBlocks(this.node.shell.state, this.node.env);
+    return blocks.every((block) => includesBlock(usableBlocks, block));
   }
 
   /** Pins open blocks, and stores them as ranges if `untilUsable` succeeds. Otherwise it changes nothing. */
@@ -166,7 +166,7 @@ export class OwnRanges {
   }
 
   #store(ranges: readonly Piece[]): Result<void> {
-    const written = this.node.state.store.putNotes({ [rangesNote]: JSON.stringify(ranges) });
+    const written = this.node.state.store.putNotes({ [rangesNoteName]: JSON.stringify(ranges) });
     if (written.ok) this.#stored = ranges;
     return written;
   }

@@ -43,9 +43,9 @@ export function createPoolFiles(
   const lastInputs = new Map<string, string>();
   const adoptingPrefixes = new Set<Prefix>();
   function notifyReducer({ file: { name }, withheld, held }: PoolPublication): void {
-    const input = [...withheld, ...held.map((each) => `held ${each}`)].join();
-    if (input === (lastInputs.get(name) ?? '')) return;
-    lastInputs.set(name, input);
+    const inputFingerprint = [...withheld, ...held.map((each) => `held ${each}`)].join();
+    if (inputFingerprint === (lastInputs.get(name) ?? '')) return;
+    lastInputs.set(name, inputFingerprint);
     sources().shell.dispatch({ type: 'withheld', pool: name, prefixes: withheld, held });
   }
   function write(): boolean {
@@ -83,12 +83,12 @@ function withAdoptions(
   adoptingPrefixes: readonly Prefix[],
 ): PoolPublication {
   const { file, withheld, held } = publication;
-  const inPool = adoptingPrefixes.filter((each) => covers(prefixOf(file.prefix), each));
-  if (inPool.length === 0) return publication;
+  const adoptedInPool = adoptingPrefixes.filter((each) => covers(prefixOf(file.prefix), each));
+  if (adoptedInPool.length === 0) return publication;
   return {
     file,
-    withheld: withheld.flatMap((each) => subtract(prefixOf(each), inPool)).map(formatPrefix),
-    held: [...held, ...inPool.map(formatPrefix)],
+    withheld: withheld.flatMap((each) => subtract(prefixOf(each), adoptedInPool)).map(formatPrefix),
+    held: [...held, ...adoptedInPool.map(formatPrefix)],
   };
 }
 
@@ -115,13 +115,13 @@ function publicationOf(
   zone: string,
 ): PoolPublication {
   const machines = machinesForPoolFile(pool, unavailable, blocks);
-  const withMachines = poolInZone(withExclusions(pool, machines), zone);
+  const poolExcludingMachines = poolInZone(withExclusions(pool, machines), zone);
   const held = prefixesWithCause(unavailable, 'held');
-  const heldInFile = fitIntoPoolFile(withMachines, mergePrefixes(held), blocks);
+  const heldPrefixesInFile = fitIntoPoolFile(poolExcludingMachines, mergePrefixes(held), blocks);
   const fenced = prefixesWithCause(unavailable, 'fenced');
   return {
-    file: withFence(withExclusions(withMachines, heldInFile), fenced, blocks),
-    withheld: [...machines, ...heldInFile].map(formatPrefix),
+    file: withFence(withExclusions(poolExcludingMachines, heldPrefixesInFile), fenced, blocks),
+    withheld: [...machines, ...heldPrefixesInFile].map(formatPrefix),
     held: held.map(formatPrefix),
   };
 }
@@ -132,10 +132,10 @@ function machinesForPoolFile(
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
   const all = prefixesWithCause(unavailable, 'host-or-router', 'member-host', 'foreign');
-  const needed = mergePrefixes(all.filter((each) => needsListing(pool, each)));
-  if (needed.length <= maxForeignMachines) return needed;
+  const prefixesToList = mergePrefixes(all.filter((each) => needsListing(pool, each)));
+  if (prefixesToList.length <= maxForeignMachines) return prefixesToList;
   const hostAndRouterPrefixes = prefixesWithCause(unavailable, 'host-or-router');
-  return overlappingFirst(hostAndRouterPrefixes, overlappingFirst(blocks, needed)).slice(
+  return overlappingFirst(hostAndRouterPrefixes, overlappingFirst(blocks, prefixesToList)).slice(
     0,
     maxForeignMachines,
   );

@@ -23,10 +23,10 @@ export function withRecentSignatures(
   { signer, verify }: Signatures,
   capacity: number = cacheCapacity,
 ): Signatures {
-  const valid = new Set<string>();
+  const validSignatures = new Set<string>();
   function remember(key: string): void {
-    valid.add(key);
-    if (valid.size > capacity) valid.delete(valid.values().next().value as string);
+    validSignatures.add(key);
+    if (validSignatures.size > capacity) validSignatures.delete(validSignatures.values().next().value as string);
   }
   return {
     signer: {
@@ -39,7 +39,7 @@ export function withRecentSignatures(
     },
     verify(member, bytes, signature) {
       const key = keyOf(member, bytes, signature);
-      if (valid.has(key)) return true;
+      if (validSignatures.has(key)) return true;
       if (!verify(member, bytes, signature)) return false;
       remember(key);
       return true;

@@ -193,10 +193,10 @@ class RouteManager implements Routes {
     Pick<KernelInputs, 'ownForwarding' | 'hostBridges' | 'closedBridges'>
   > {
     if (!this.#managesForwarding()) return {};
-    const routed = this.#deps.pools().filter(({ routes }) => routes !== 'none');
+    const routedPools = this.#deps.pools().filter(({ routes }) => routes !== 'none');
     return {
       ownForwarding: await this.#deps.ownForwarding.claim(
-        routed.map(({ prefix }) => familyOf(prefix)),
+        routedPools.map(({ prefix }) => familyOf(prefix)),
       ),
       hostBridges: await hostBridges(),
       closedBridges: readBridgeRestrictions(this.#deps.options.stateDir),
@@ -212,19 +212,19 @@ class RouteManager implements Routes {
     const otherRoutes = clusterKernelInputs(deps).takeovers.size > 0 ? await hostRoutes() : [];
     const routers = routeModeOf(options).exportsBlocks ? await defaultHops() : [];
     const pools = deps.pools();
-    const allocated = this.tunnel && (await tunnelAddresses({ ...deps, pools }));
-    this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
+    const tunnelAllocation = this.tunnel && (await tunnelAddresses({ ...deps, pools }));
+    this.#lacksTunnelAddress = tunnelAllocation?.isComplete === false && shell.state.booted;
     const ownAddresses = this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [];
     const sessions = await this.#sessions?.inputs(cloneEvidenceOf(shell.state));
     this.#hasExpiredPeers = sessions !== undefined && sessions.expired.length > 0;
-    const paths = await this.#underlay.inputs(networks, ownAddresses);
+    const underlayInputs = await this.#underlay.inputs(networks, ownAddresses);
     return desiredState({
       ...clusterKernelInputs(deps),
       options,
       network,
       pools,
       networks,
-      ...paths,
+      ...underlayInputs,
       ...(sessions && { sessions }),
       hasUsedEncryption: (deps.env.replica.levels?.of(shell.state.member) ?? 0) >= encryptionLevel,
       ...forwarding,
@@ -232,7 +232,7 @@ class RouteManager implements Routes {
       defaultHops: routers,
       hostAddresses: ownAddresses,
       outerInterfaces: forwarding.ownForwarding?.length ? outerInterfaces(networks) : [],
-      tunnelAddresses: allocated?.addresses ?? [],
+      tunnelAddresses: tunnelAllocation?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
       // The level that the cluster needs stays when the property is unset.
       hasUsedIsolation: (deps.env.replica.levels?.needed ?? 0) >= levelOfPool({ isolated: true }),
@@ -293,18 +293,18 @@ export function createRouteRefresher({
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
     const cloneEvidence = cloneEvidenceOf(shell.state);
-    const drain = [internalState(shell.state).drains?.listed, usedWhileDraining(shell)];
-    const current = [
+    const drainInputs = [internalState(shell.state).drains?.listed, usedWhileDraining(shell)];
+    const currentInputs = [
       register.value.estate.holdings,
       booted,
       isLeaving,
       quarantined,
       fences,
       cloneEvidence,
-      ...drain,
+      ...drainInputs,
     ];
-    if (current.some((each, at) => each !== lastInputs[at])) routes?.update();
-    lastInputs = current;
+    if (currentInputs.some((each, at) => each !== lastInputs[at])) routes?.update();
+    lastInputs = currentInputs;
   };
 }
 

@@ -86,14 +86,14 @@ const refusalOf = (code: keyof typeof refusalMessages): BindingsResult =>
 /** Reads the stored rows of the name log in slices. Codes: `storage-...`. */
 export async function loadNameLogRows(store: OpenedState['store']): Promise<Result<NameLogLoader>> {
   const loader = new NameLogLoader();
-  let after = '';
+  let lastRowKey = '';
   for (;;) {
-    const rows = store.loadNameLog(after, rowsPerTurn);
+    const rows = store.loadNameLog(lastRowKey, rowsPerTurn);
     if (!rows.ok) return rows;
     if (rows.value.length === 0) return ok(loader);
     for (const [key, value] of rows.value) {
       loader.add(key, value);
-      after = key;
+      lastRowKey = key;
     }
     await nextTurn();
   }
@@ -223,14 +223,14 @@ export class SharedNames {
     // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
     const derivedSignal = signal && AbortSignal.any([signal]);
     const abort = (): void => this.#cancel(callId, 'aborted');
-    const end = (outcome: BindingsResult): void => {
+    const finishCall = (outcome: BindingsResult): void => {
       derivedSignal?.removeEventListener('abort', abort);
       this.#calls.delete(callId);
       resolve(outcome);
     };
     derivedSignal?.addEventListener('abort', abort);
     const deadlineMs = this.#node.env.nowMs + waitMs;
-    this.#calls.set(callId, { deadlineMs, isRead: command.type === 'read', end });
+    this.#calls.set(callId, { deadlineMs, isRead: command.type === 'read', end: finishCall });
   }
 
   /**
@@ -259,8 +259,8 @@ export class SharedNames {
 
   #cancel(callId: number, code: 'aborted' | 'not-ready'): void {
     const call = this.#calls.get(callId);
-    const mayApply = this.#log.cancel(callId);
-    const outcome = mayApply && !call?.isRead ? 'unconfirmed' : code;
+    const mayStillTakeEffect = this.#log.cancel(callId);
+    const outcome = mayStillTakeEffect && !call?.isRead ? 'unconfirmed' : code;
     if (code === 'not-ready' && this.storageProblem !== undefined) call?.end(refusalOf('storage'));
     else call?.end(refuseNameLogUnanswered(this.#node, this.status(), outcome));
   }
@@ -288,9 +288,9 @@ export class SharedNames {
    */
   #noteConnections(): void {
     const { peers } = this.#node.shell.state;
-    const connected = this.#neededMembers.filter((member) => peers.get(member)?.connected).join();
-    if (connected !== this.#connectedKey || !this.#isRunning) this.#log.wake();
-    this.#connectedKey = connected;
+    const newConnectedKey = this.#neededMembers.filter((member) => peers.get(member)?.connected).join();
+    if (newConnectedKey !== this.#connectedKey || !this.#isRunning) this.#log.wake();
+    this.#connectedKey = newConnectedKey;
   }
 
   #flush(): void {

@@ -27,8 +27,8 @@ function allocatorContext({ options, bootId }: RunDirDeps): AllocatorContext {
 }
 
 function tunnelClaims(node: RunDirDeps): readonly Held[] {
-  const held = list(allocatorContext(node));
-  return held.ok ? held.value : [];
+  const claimsResult = list(allocatorContext(node));
+  return claimsResult.ok ? claimsResult.value : [];
 }
 
 /**
@@ -70,9 +70,9 @@ export async function tunnelAddresses(
   const addresses = held
     .filter((each) => isOwned(each) && pools.some(({ name }) => name === each.pool))
     .map(({ address }) => address);
-  const used = usedWhileDraining(node.shell);
-  if (used !== undefined)
-    return { addresses: used > held.length ? addresses : [], isComplete: true };
+  const usedAddressCount = usedWhileDraining(node.shell);
+  if (usedAddressCount !== undefined)
+    return { addresses: usedAddressCount > held.length ? addresses : [], isComplete: true };
   const isServed = ({ prefix }: Pool): boolean =>
     addresses.some((address) => isIP(address) === familyOf(prefix));
   for (const pool of booted ? pools : []) {

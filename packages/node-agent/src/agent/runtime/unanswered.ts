@@ -26,8 +26,8 @@ export function refuseNameLogUnanswered(
   code: keyof typeof outcomeTexts,
 ): Result<never> {
   const outcome = outcomeTexts[code];
-  const ownCause = quarantineText(node) ?? unconfirmedCopyText(node, log);
-  if (ownCause !== undefined) return refuse(code, `${ownCause}. ${outcome}`);
+  const localCauseText = quarantineText(node) ?? unconfirmedCopyText(node, log);
+  if (localCauseText !== undefined) return refuse(code, `${localCauseText}. ${outcome}`);
   const { status } = adviceTexts(node.options);
   const text = {
     'not-ready': `This host reaches no quorum of the hosts that store the names of this pool. ${outcome} ${status} shows why.`,
@@ -53,9 +53,9 @@ function unconfirmedCopyText(
   node: Dependencies,
   log: NameLogStatus | undefined,
 ): string | undefined {
-  const awaited = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
-  if (awaited.length === 0) return undefined;
-  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaited)} or repair the network. ${startAloneAdvice}`;
+  const awaitedMembers = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
+  if (awaitedMembers.length === 0) return undefined;
+  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaitedMembers)} or repair the network. ${startAloneAdvice}`;
 }
 
 /** Lists each name once, because a replica that lost its volume has the name of its predecessor. */

@@ -77,7 +77,7 @@ export interface PoolFacts {
 export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly UnavailablePrefix[] {
   const { self, zone, fence, holdings } = facts;
   const { prefix: poolPrefix, excluded = [], ranges, statics = [] } = bookPool(pool);
-  const unlisted =
+  const spansOutsideRanges =
     ranges === undefined ? [] : withoutSpans([spanOf(poolPrefix)], [...ranges, ...statics]);
   const held = facts.held
     .filter(({ address }) => !awaitsImport(fence, self, address))
@@ -100,7 +100,7 @@ export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly Unav
     );
   return [
     ...withCause('pool-excluded', excluded),
-    ...withCause('outside-range', unlisted.flatMap(prefixesOf)),
+    ...withCause('outside-range', spansOutsideRanges.flatMap(prefixesOf)),
     ...held,
     ...foreign,
     ...withCause('host-or-router', facts.hostAndRouters.map(hostPrefix)),
@@ -129,12 +129,12 @@ export function causesAt(
   unavailable: readonly UnavailablePrefix[],
   address: Address,
 ): readonly UnavailablePrefix[] {
-  const listed = unavailable.filter(({ prefix }) => contains(prefix, address));
+  const matchingPrefixes = unavailable.filter(({ prefix }) => contains(prefix, address));
   const selectionPool = bookPool(pool);
   const reason = reservedReason(selectionPool, blockOf(selectionPool, address), address);
   if (reason === undefined || reason === 'pool-excluded' || reason === 'outside-range')
-    return listed;
-  return [{ prefix: hostPrefix(address), cause: 'subnet', role: reason }, ...listed];
+    return matchingPrefixes;
+  return [{ prefix: hostPrefix(address), cause: 'subnet', role: reason }, ...matchingPrefixes];
 }
 
 /** Returns the category under which a pool's address totals count an unavailable prefix. */

@@ -170,13 +170,13 @@ export class Underlay {
     if (!this.#hasTunnel || body === undefined) return announced;
     const advertised = preferAdvertised(announced, body);
     if (this.#source !== undefined) return preferVpn(advertised, this.#vpn);
-    const inUse = advertised.filter(
+    const currentIndirectHops = advertised.filter(
       (address) =>
         address === this.#hops.last(member, familyOf(address)) &&
         this.#directPaths.directHop(member, address) === undefined &&
         this.#vpn.some((each) => isInInterfaceNetwork(each, address)),
     );
-    return inUse.length > 0 ? inUse : advertised;
+    return currentIndirectHops.length > 0 ? currentIndirectHops : advertised;
   }
 
   /** Omits the candidates inside a VPN while the member offers its direct address, and ends a detour through one. */
@@ -185,13 +185,13 @@ export class Underlay {
     candidates: readonly string[],
     isInVpn: (address: string) => boolean,
   ): readonly string[] {
-    const direct = candidates.find(
+    const directAddress = candidates.find(
       (address) => address === this.#directPaths.directHop(member, address),
     );
-    if (direct === undefined) return candidates;
-    const last = this.#hops.last(member, familyOf(direct));
-    if (last !== undefined && isInVpn(last)) this.#hops.remember(member, direct);
-    return candidates.filter((address) => address === direct || !isInVpn(address));
+    if (directAddress === undefined) return candidates;
+    const last = this.#hops.last(member, familyOf(directAddress));
+    if (last !== undefined && isInVpn(last)) this.#hops.remember(member, directAddress);
+    return candidates.filter((address) => address === directAddress || !isInVpn(address));
   }
 
   #hasConfiguredVpn(): boolean {

@@ -121,9 +121,9 @@ export class WireguardSessions {
       const peers = await this.#read();
       if (!keys.every((key) => peers.some((peer) => peer.key === key)))
         throw new Error(`${this.#device} has no peer for the former owner yet`);
-      const awaited = keys.filter((key) => !this.has(key) && !isKnownSilent(key));
-      if (awaited.every((key) => performance.now() >= this.#deadlineMs(key, beganMs))) {
-        for (const key of awaited) this.#silentAtMs.set(key, performance.now());
+      const awaitedKeys = keys.filter((key) => !this.has(key) && !isKnownSilent(key));
+      if (awaitedKeys.every((key) => performance.now() >= this.#deadlineMs(key, beganMs))) {
+        for (const key of awaitedKeys) this.#silentAtMs.set(key, performance.now());
         return;
       }
       await new Promise((resolve) => setTimeout(resolve, pollMs).unref());

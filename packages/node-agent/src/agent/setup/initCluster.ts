@@ -90,8 +90,8 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   const pools = parsed.value;
   if (options.isMigrating && pools.some((pool) => pool.durable))
     return refuseDurableOnlyMigration();
-  const unused = checkStateDirUnused(stateDir);
-  if (!unused.ok) return unused;
+  const stateDirCheck = checkStateDirUnused(stateDir);
+  if (!stateDirCheck.ok) return stateDirCheck;
   const key = keyForNewMember(stateDir);
   if (!key.ok) return key;
   const { member } = key.value;

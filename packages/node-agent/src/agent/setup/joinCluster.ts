@@ -77,8 +77,8 @@ export async function joinWithKeyRequest(
   const { stateDir, nowMs = Date.now(), signal } = options;
   // Import the transport on demand, so that a program that never connects to members does not load it.
   const { requestJoin } = await import('../../transport/index.ts');
-  const unused = checkStateDirUnused(stateDir);
-  if (!unused.ok) return unused;
+  const stateDirCheck = checkStateDirUnused(stateDir);
+  if (!stateDirCheck.ok) return stateDirCheck;
   const token = decodeToken(options.token);
   if (!token.ok) return token;
   const foundedMember = resolveStagedCluster(stateDir, token.value.invitation.network);
@@ -91,8 +91,8 @@ export async function joinWithKeyRequest(
   if (invitation.member !== undefined && invitation.member !== member) {
     return refuse('token-member', `${wrongBearerText(invitation, member)}. Nothing was changed.`);
   }
-  const undo = prepareCleanup(stateDir);
-  const welcome = await requestJoin({
+  const cleanUp = prepareCleanup(stateDir);
+  const joinReply = await requestJoin({
     dial: [...new Set([...dial, ...peers])],
     psk,
     key: key.value,
@@ -109,13 +109,13 @@ export async function joinWithKeyRequest(
       return keySaved.ok ? ok(undefined) : keySaved;
     },
   });
-  if (!welcome.ok) {
-    if (!welcome.error.isUnheard) undo();
-    return { ok: false, error: withExpiryHint(welcome.error, invitation.expiresAtMs, nowMs) };
+  if (!joinReply.ok) {
+    if (!joinReply.error.isUnheard) cleanUp();
+    return { ok: false, error: withExpiryHint(joinReply.error, invitation.expiresAtMs, nowMs) };
   }
-  const genesis = decodeGenesis(welcome.value.genesis);
+  const genesis = decodeGenesis(joinReply.value.genesis);
   if (!genesis.ok) return genesis;
-  const proof = welcome.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
+  const proof = joinReply.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
   if (!provesAdmission(genesis.value, member, proof)) {
     return refuse(
       'not-admitted',
@@ -123,7 +123,7 @@ export async function joinWithKeyRequest(
         'was changed; create a new token on a founder or a sponsor.',
     );
   }
-  const { authority } = welcome.value;
+  const { authority } = joinReply.value;
   const stored = authority && request?.store(keyFromSeed(authority));
   if (stored?.ok === false) return stored;
   return createMember(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });

@@ -50,15 +50,15 @@ function lossHandlerFromState(
   }
   const register = store.loadRegister();
   if (!register.ok) return register;
-  const notes = readBlockJournal(store, bootId, files, place);
-  if (!notes.ok) return notes;
+  const blockJournal = readBlockJournal(store, bootId, files, place);
+  if (!blockJournal.ok) return blockJournal;
   const { holdings } = register.value.estate;
   return ok(
     createLossHandler({
       context: {
         files,
         place,
-        notes: notes.value,
+        notes: blockJournal.value,
         poolCooldowns: new Map(),
         restMs: defaultRestMs,
         wallMs: Date.now,

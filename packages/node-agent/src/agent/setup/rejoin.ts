@@ -65,12 +65,12 @@ export function findStoredMember(options: MemberLookupOptions): Result<StoredMem
   const { key, store } = state.value;
   const { member } = key;
   const { network } = store.identity;
-  const end = readMembershipEnd(state.value);
+  const membershipEnd = readMembershipEnd(state.value);
   store.close();
-  if (!end.ok) return end;
-  if (end.value === undefined) return ok({ member, network });
-  if (!replaceableEnds.includes(end.value)) return ok({ member, network, end: end.value });
-  return checkNotInUse(options, end.value);
+  if (!membershipEnd.ok) return membershipEnd;
+  if (membershipEnd.value === undefined) return ok({ member, network });
+  if (!replaceableEnds.includes(membershipEnd.value)) return ok({ member, network, end: membershipEnd.value });
+  return checkNotInUse(options, membershipEnd.value);
 }
 
 function checkNotInUse(options: MemberLookupOptions, end: EndReason): Result<undefined> {

@@ -7,7 +7,7 @@ import { bindingsShape } from '@hedgerow/core/internal/names';
 import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachineIds } from '../../host/machine/machine.ts';
-import { loadClones, repeatedOverrides, type Store } from '../../store/index.ts';
+import { loadClones, repeatedRecoveryFlags, type Store } from '../../store/index.ts';
 import { recordCheckFailure } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -22,7 +22,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   const { alone = false, machine = readMachineIds() } = options;
   // Accept changed machine ids on a node that has neither containers nor ranges, because it may move to another machine
   // with its volume. The node still stores the ids, because it may gain a pool for containers while it runs.
-  const adopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);
+  const shouldAdopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
   const durable = parts.durable.load(register.estate);
@@ -31,9 +31,9 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   if (!offlineBlocks.ok) return offlineBlocks;
   const clones = loadClones(state.store);
   if (!clones.ok) return clones;
-  const repeated = repeatedOverrides(state.store, options);
-  if (!repeated.ok) return repeated;
-  for (const name of repeated.value)
+  const repeatedDiskFlags = repeatedRecoveryFlags(state.store, options);
+  if (!repeatedDiskFlags.ok) return repeatedDiskFlags;
+  for (const name of repeatedDiskFlags.value)
     parts.log.warn(
       {},
       `the previous start had \`${name}\` too, so it overrides no check for a copied state directory or a disowned clone. Remove it. To use it again, start once without it first`,
@@ -42,12 +42,12 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
   const registeredNonce = register.estate.bootNonce;
-  const noteResult = recordStart(state.store, { registeredNonce, next: bootNonce, machine, adopt });
+  const noteResult = recordStart(state.store, { registeredNonce, next: bootNonce, machine, adopt: shouldAdopt });
   if (!noteResult.ok) return noteResult;
-  const offline = offlineInput(parts);
-  if (options.pinBlocks === 'on' && !offline.pinsBlocks)
+  const offlineSettings = offlineInput(parts);
+  if (options.pinBlocks === 'on' && !offlineSettings.pinsBlocks)
     parts.log.warn({}, 'this host pins no blocks, because it has `forgetAfterMs` or no hold-down');
-  const missingIdReason = missingIdWarning(state.store, machine, offline.offlineBlocks);
+  const missingIdReason = missingIdWarning(state.store, machine, offlineSettings.offlineBlocks);
   if (missingIdReason !== undefined && parts.pools.length > 0)
     recordCheckFailure(parts, 'machine', missingIdReason);
   const isUnconfirmed = parts.isCopied || clones.value.isUnconfirmed || clones.value.isClone;
@@ -59,13 +59,13 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
     ...noteResult.value,
     earlierStarts: earlierStarts.value,
     clones: clones.value,
-    isAdopted: options.adopt === true && !repeated.value.includes('adopt'),
+    isAdopted: options.adopt === true && !repeatedDiskFlags.value.includes('adopt'),
     isCopied: parts.isCopied,
-    ...offline,
+    ...offlineSettings,
     ...(offlineBlocks.value === undefined ? {} : { offlineMarks: offlineBlocks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadStickyNames(state.store),
-    ...(alone && !(isUnconfirmed && repeated.value.includes('alone')) ? { isAlone: true } : {}),
+    ...(alone && !(isUnconfirmed && repeatedDiskFlags.value.includes('alone')) ? { isAlone: true } : {}),
   });
 }
 
@@ -78,10 +78,10 @@ function offlineInput({
   const { offlineBlocks, autoOfflineBlocks, forgetAfterMs, tuning } = options;
   const hasHoldDown = (tuning?.forgetRestMs ?? tuning?.restMs) !== 0;
   if (forgetAfterMs || !hasHoldDown) return { offlineBlocks: offlineBlocks ?? 0 };
-  const pins = options.pinBlocks === 'on' && { pinsBlocks: true };
-  if ((autoOfflineBlocks || pins) && offlineBlocks === undefined)
-    return { offlineBlocks: maxOfflineBlocks, fitsOfflineBlocks: true, ...pins };
-  return { offlineBlocks: offlineBlocks ?? 0, ...pins };
+  const pinsBlocksField = options.pinBlocks === 'on' && { pinsBlocks: true };
+  if ((autoOfflineBlocks || pinsBlocksField) && offlineBlocks === undefined)
+    return { offlineBlocks: maxOfflineBlocks, fitsOfflineBlocks: true, ...pinsBlocksField };
+  return { offlineBlocks: offlineBlocks ?? 0, ...pinsBlocksField };
 }
 
 /** The note that holds the table of sticky names. */

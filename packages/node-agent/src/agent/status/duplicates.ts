@@ -46,10 +46,10 @@ type Dependencies = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirect
 export function hostConflictAlarms(parts: Dependencies): readonly Alarm[] {
   const hosts = hostsInOwnBlocks(parts);
   if (hosts.length === 0) return [];
-  const shared = parts.runDirectory.addresses((_, prefix) =>
+  const allocationsNearHosts = parts.runDirectory.addresses((_, prefix) =>
     hosts.some((host) => overlaps(host.prefix, prefix)),
   );
-  return shared.flatMap(({ address, pool, pod, container, durable }) => {
+  return allocationsNearHosts.flatMap(({ address, pool, pod, container, durable }) => {
     const parsed = parseAddress(address);
     // Skip durable addresses. They are meant for other machines, such as a WireGuard peer, which may be a member.
     if (durable || !parsed.ok) return [];

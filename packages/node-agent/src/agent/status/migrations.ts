@@ -79,12 +79,12 @@ function heldByHostField(
   if (held.length === 0) return {};
   const announced =
     body === undefined ? [] : announcedAddressesInPool({ prefix: formatPrefix(pool) }, body);
-  const local = new Set(member === shell.state.member ? addressesOfHost() : []);
-  const found = held.filter(
+  const ownHostAddresses = new Set(member === shell.state.member ? addressesOfHost() : []);
+  const heldHostAddresses = held.filter(
     (each) =>
-      local.has(formatAddress(each)) || announced.some((hostPrefix) => covers(hostPrefix, each)),
+      ownHostAddresses.has(formatAddress(each)) || announced.some((hostPrefix) => covers(hostPrefix, each)),
   );
-  return found.length === 0 ? {} : { heldByHost: found.map(formatAddress) };
+  return heldHostAddresses.length === 0 ? {} : { heldByHost: heldHostAddresses.map(formatAddress) };
 }
 
 function progressOf(

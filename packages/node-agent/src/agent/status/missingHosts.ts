@@ -24,17 +24,17 @@ export function missingHostsText(
   adviseRemoval: (lost: readonly MemberId[]) => string,
 ): string | undefined {
   if (alarms.length > 0 || !waiting.some((each) => waitsForHosts(state, each))) return undefined;
-  const failed = waiting.filter(({ code }) => code === 'connection');
-  if (!failed.every(isUnansweredDial)) return undefined;
-  const targets = new Set(failed.map(({ args }) => String(args?.['target'])));
-  const missing = [...targets].filter((target) => members.has(target));
-  const [first] = missing;
+  const failedConnections = waiting.filter(({ code }) => code === 'connection');
+  if (!failedConnections.every(isUnansweredDial)) return undefined;
+  const targets = new Set(failedConnections.map(({ args }) => String(args?.['target'])));
+  const missingMembers = [...targets].filter((target) => members.has(target));
+  const [first] = missingMembers;
   if (first === undefined) return undefined;
-  const hosts = missing.map((member) => {
+  const hosts = missingMembers.map((member) => {
     const { name, dial } = members.get(member) ?? {};
     return printable(hostText(shellSafeName(name, member), dial));
   });
   const cause = `this host cannot reach ${formatList(hosts, maxNamedHosts)}`;
-  const hostLabel = missing.length > 1 ? 'them' : commandLineName(members, first);
-  return `${cause}. Start ${hostLabel}. ${adviseRemoval(missing)}`;
+  const hostLabel = missingMembers.length > 1 ? 'them' : commandLineName(members, first);
+  return `${cause}. Start ${hostLabel}. ${adviseRemoval(missingMembers)}`;
 }

@@ -46,7 +46,7 @@ export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
   return encode(health);
 }
 
-/** See `Agent.queryHealth`. */
+/** See `Agent.askHealth`. */
 export async function queryHealth(parts: Parts, member: MemberId): Promise<NodeHealth | undefined> {
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;

@@ -57,7 +57,7 @@ export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
   });
 }
 
-/** See `Agent.queryRoutes`. */
+/** See `Agent.askRoutes`. */
 export async function queryRoutes(
   parts: Dependencies & Pick<Parts, 'env' | 'state' | 'transport'>,
   member: MemberId,

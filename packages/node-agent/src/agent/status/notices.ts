@@ -37,10 +37,10 @@ export function noticeFields(
       : []),
   ];
   const warnings = notices.filter(({ severity }) => severity !== 'info');
-  const membership = notices.filter(({ code }) => membershipCodes.has(code));
+  const membershipNotices = notices.filter(({ code }) => membershipCodes.has(code));
   return {
     ...(notices.length > 0 && { notices, warnings: warnings.map(warningText) }),
-    ...(isFullStatus && { membershipWarnings: membership.map(warningText) }),
+    ...(isFullStatus && { membershipWarnings: membershipNotices.map(warningText) }),
   };
 }
 

@@ -33,8 +33,8 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
       poolBlocks.filter((each) => isStaticBlock(state, each)).length
     );
   };
-  const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedBlockCount));
-  if (wanted === 0) return {};
+  const maxWantedBlocks = Math.max(0, ...[...state.pools.keys()].map(wantedBlockCount));
+  if (maxWantedBlocks === 0) return {};
   const pinned = pinnedBlocksOf(state, env);
   const validity =
     blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineValidity(state, env);
@@ -42,7 +42,7 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
   const usableState = isServingOffline(state) ? 'in-use' : 'standby';
   return {
     offline: {
-      wanted,
+      wanted: maxWantedBlocks,
       blocks,
       state: validity.state === 'valid' || pinned.length > 0 ? usableState : validity.state,
       ...(expires && { until: isoTime(validity.untilMs) }),

@@ -67,10 +67,10 @@ function waitingReasonsOf(
   outage: string | undefined,
 ): readonly string[] {
   const entries = waiting.filter(({ code }) => code !== 'space');
-  const phase = isAllocatingState(state) ? [] : [state];
-  if (outage === undefined) return [...phase, ...entries.map(({ message }) => message)];
+  const stateReasons = isAllocatingState(state) ? [] : [state];
+  if (outage === undefined) return [...stateReasons, ...entries.map(({ message }) => message)];
   const others = entries.filter((each) => !isUnansweredDial(each) && !isCausedByOutage(each));
-  return [...(state === 'joining' ? [] : phase), outage, ...others.map(({ message }) => message)];
+  return [...(state === 'joining' ? [] : stateReasons), outage, ...others.map(({ message }) => message)];
 }
 
 /** What agent.json tells plugins. */
@@ -87,10 +87,10 @@ export function readinessOf(
   // A quarantined node gets no more space, so the plugin's error must name the alarms.
   const quarantineReason = shell.state.quarantined ? alarms.join('; ') : '';
   for (const { name } of all) {
-    const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
-    const missing = space && waitsForHosts(status.state, space) ? outage : undefined;
-    const reason = quarantineReason || missing || space?.message;
-    const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
+    const spaceWait = status.waiting.find((each) => each.code === 'space' && each.pool === name);
+    const outageReason = spaceWait && waitsForHosts(status.state, spaceWait) ? outage : undefined;
+    const reason = quarantineReason || outageReason || spaceWait?.message;
+    const isBlocked = spaceWait?.cause === 'no-quorum' || spaceWait?.cause === 'storage';
     const reasonFields =
       reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
     pools[name] = { ...reasonFields, ...poolReadinessEntry(shell.state, name) };
@@ -98,12 +98,12 @@ export function readinessOf(
   for (const { name } of status.sharedNames?.pools ?? [])
     pools[name] = { isDurableOnly: true, reason: noContainersReason };
   const ready = isAllocatingState(status.state);
-  const confirmed = areBlocksConfirmed(shell.state);
+  const hasConfirmedBlocks = areBlocksConfirmed(shell.state);
   const offlineUntilMs = shell.state.offline?.untilMs;
   const pinned = pinnedBlocksOf(shell.state, env).map(({ prefix }) => prefix);
   return {
     ready,
-    confirmed,
+    confirmed: hasConfirmedBlocks,
     ...(pinned.length > 0 && { pinned }),
     ...(shell.state.offline?.hasOpenedPins && { isOnPins: true }),
     ...(reports.allocationLeftMs && { leftMs: reports.allocationLeftMs }),

@@ -96,14 +96,14 @@ export function exemptAnsweringMembers(
     plan.flatMap(({ members }) => members).filter((id) => answering.has(id)),
   );
   if (reachableInPlan.size === 0) return plan;
-  const rest = plan
+  const remainingSteps = plan
     .filter(({ action }) => action !== 'force-forget' && action !== 'power-off')
     .map(({ action, members }) => ({
       action,
       members: members.filter((id) => !reachableInPlan.has(id)),
     }))
     .filter(({ members }) => members.length > 0);
-  return [{ action: 'repair-connection', members: [...reachableInPlan] }, ...rest];
+  return [{ action: 'repair-connection', members: [...reachableInPlan] }, ...remainingSteps];
 }
 
 /** The member's name if it can mean no other member, and otherwise its id. Replaced machines often reuse a name. */

@@ -88,7 +88,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
   const node = shell.state;
   const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
-  const foreign = parts.findings.foreign.reports;
+  const foreignReports = parts.findings.foreign.reports;
   const waitingEntries = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) =>
@@ -129,7 +129,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...pinStatus(parts),
     ...(onlyPeers === undefined && drainStatus(parts)),
     ...(parts.runDirectory.hasExpired() && { areBlocksExpired: true }),
-    ...(foreign.length === 0 ? {} : { foreign }),
+    ...(foreignReports.length === 0 ? {} : { foreign: foreignReports }),
   };
 }
 

@@ -25,13 +25,13 @@ export function waitingForDials(dials: Dials, isLastMember: boolean = false): St
       waiting('connection', 'failed', { target, fault: refusal.code, detail: refusal.message }),
     ];
   });
-  const haveMoved =
+  const areAllHostsAbsent =
     dials.length > 0 &&
     dials.every(
       ({ connected, refusal }) => !connected && absentHostDialFaults.has(refusal?.code ?? ''),
     );
   const distinct = new Map(failed.map((each) => [diagnosticKey(each), each]));
-  return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
+  return [...(areAllHostsAbsent ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
 }
 
 /**

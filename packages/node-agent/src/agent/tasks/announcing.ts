@@ -53,7 +53,7 @@ export function announceAddresses(
   let isRunning = false;
   let hosts: readonly string[] = [];
   let lastBodyJson = '';
-  let lastOfferJson = '';
+  let lastLevelJson = '';
   let lastReplicaFingerprint = '';
   let levelTimer: NodeJS.Timeout | undefined;
   let lastPoolAddresses: readonly Cidr[] = [];
@@ -62,23 +62,23 @@ export function announceAddresses(
    * True if the announcement has a new host address inside a pool. Such an announcement skips the rate limit, because
    * other members could allocate that address until they learn of it.
    */
-  const isUrgent = ({ inPools = [] }: AnnouncementBody): boolean =>
+  const hasNewPoolAddress = ({ inPools = [] }: AnnouncementBody): boolean =>
     inPools.some((prefix) => !lastPoolAddresses.includes(prefix));
   const announce = (): void => {
     hosts = readHostAddresses();
     const body = buildAnnouncement(parts, withVpnAddresses(parts, hosts), readPoolAddresses());
     const text = JSON.stringify(body);
-    const offer = prepareLevelAnnouncement(parts);
-    const hasNewAddresses = text !== lastBodyJson && (isUrgent(body) || mayAnnounce());
-    if (!hasNewAddresses && JSON.stringify(offer) === lastOfferJson) return;
+    const levelAnnouncement = prepareLevelAnnouncement(parts);
+    const hasNewAddresses = text !== lastBodyJson && (hasNewPoolAddress(body) || mayAnnounce());
+    if (!hasNewAddresses && JSON.stringify(levelAnnouncement) === lastLevelJson) return;
     if (lastBodyJson !== '' && text !== lastBodyJson) {
       const { nodeAddresses, dial, inPools } = body;
       parts.log.info({ nodeAddresses, dial, inPools }, 'the addresses of this host changed');
     }
     lastBodyJson = text;
-    lastOfferJson = JSON.stringify(offer);
+    lastLevelJson = JSON.stringify(levelAnnouncement);
     lastPoolAddresses = body.inPools ?? [];
-    const { level, ...key } = offer;
+    const { level, ...key } = levelAnnouncement;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...key }, level });
     parts.routes?.update();
     parts.poolFiles.write();
@@ -94,7 +94,7 @@ export function announceAddresses(
       lastReplicaFingerprint = replicaFingerprint;
       levelTimer ??= setTimeout(() => {
         levelTimer = undefined;
-        if (JSON.stringify(prepareLevelAnnouncement(parts)) !== lastOfferJson) announce();
+        if (JSON.stringify(prepareLevelAnnouncement(parts)) !== lastLevelJson) announce();
       }, levelDebounceMs).unref();
     },
     start() {
@@ -118,10 +118,10 @@ export function announceAddresses(
  * bridge may be left from an earlier range.
  */
 function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
-  const routed = ranges ? containerPools({ env }).filter(({ subnet }) => subnet === 'block') : [];
+  const blockSubnetPools = ranges ? containerPools({ env }).filter(({ subnet }) => subnet === 'block') : [];
   return hostAddresses(pools).filter(
     (address) =>
-      !routed.some(({ prefix }) => contains(prefixOf(prefix), must(parseAddress(address)))),
+      !blockSubnetPools.some(({ prefix }) => contains(prefixOf(prefix), must(parseAddress(address)))),
   );
 }
 
@@ -148,8 +148,8 @@ function createRateLimit(): () => boolean {
 /** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
 function withVpnAddresses({ tunnel }: Dependencies, hosts: readonly string[]): readonly string[] {
   if (hosts.length === 0) return hosts;
-  const inVpn = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
-  return [...new Set([...hosts, ...inVpn])].slice(0, maxAnnouncedAddresses);
+  const vpnAddresses = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
+  return [...new Set([...hosts, ...vpnAddresses])].slice(0, maxAnnouncedAddresses);
 }
 
 /**
@@ -163,20 +163,20 @@ function buildAnnouncement(
 ): AnnouncementBody {
   const { options, state, transport, name, env } = parts;
   const { advertise = [], nodeAddresses = [], zone = '' } = options;
-  const last = env.replica.members.get(state.key.member);
+  const lastAnnouncement = env.replica.members.get(state.key.member);
   const listen = listenAddresses(options);
   const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
-  const detected = parts.tunnel ? announcedEndpoints(advertise, hosts, last?.nodeAddresses) : hosts;
-  const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detected;
+  const detectedEndpoints = parts.tunnel ? announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses) : hosts;
+  const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
-  const inPools = isCutOff ? (last?.inPools ?? []) : poolAddresses;
+  const addressesInPools = isCutOff ? (lastAnnouncement?.inPools ?? []) : poolAddresses;
   return {
     name,
     zone,
     store: state.store.storeId,
-    nodeAddresses: endpoints.length > 0 ? endpoints : (last?.nodeAddresses ?? []),
-    dial: dial.length > 0 ? dial : (last?.dial ?? []),
+    nodeAddresses: endpoints.length > 0 ? endpoints : (lastAnnouncement?.nodeAddresses ?? []),
+    dial: dial.length > 0 ? dial : (lastAnnouncement?.dial ?? []),
     // Always announce the host's addresses inside pools, whatever is configured, so that no node allocates them.
-    ...(inPools.length === 0 ? {} : { inPools }),
+    ...(addressesInPools.length === 0 ? {} : { inPools: addressesInPools }),
   };
 }

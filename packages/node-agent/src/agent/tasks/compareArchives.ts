@@ -19,16 +19,16 @@ export function compareArchives(parts: Parts): Task {
   const timer = intervalTask(compareIntervalMs, () => detach(compareOnce()));
 
   async function compare(): Promise<void> {
-    const before = reports.archived?.names.length;
+    const previousCount = reports.archived?.names.length;
     // A replica that has just joined may still lack names that the cluster has.
-    if (before === undefined && !(await sharedNames.call({ type: 'read' })).ok) return;
-    const missing = archives.map((each) => withoutKnownNames(parts, each));
-    const count = missing.flatMap(({ names }) => names).length;
-    if (count === before) return;
+    if (previousCount === undefined && !(await sharedNames.call({ type: 'read' })).ok) return;
+    const archivesOfMissingNames = archives.map((each) => withoutKnownNames(parts, each));
+    const count = archivesOfMissingNames.flatMap(({ names }) => names).length;
+    if (count === previousCount) return;
     // After a failed write, the next start compares the same names again.
-    writeArchives(options.stateDir, missing);
-    report(missing);
-    if (before === undefined && count > 0)
+    writeArchives(options.stateDir, archivesOfMissingNames);
+    report(archivesOfMissingNames);
+    if (previousCount === undefined && count > 0)
       events.emit('alarm', rewordAlarm(options, alarm('names-forked', 'archived', { count })));
   }
 

@@ -31,11 +31,11 @@ export function maintainContacts({
   const unknownInRoster = (): readonly RosterMember[] =>
     currentRoster().filter(({ member }) => !isKnownKey(env, member));
   function unknownMembers(): readonly MemberId[] {
-    const named =
+    const membersInToken =
       tokenContacts !== undefined && Date.now() < tokenContacts.expiresAtMs
         ? tokenContacts.named
         : [];
-    const unknownInToken = named.filter((member) => !isKnownKey(env, member));
+    const unknownInToken = membersInToken.filter((member) => !isKnownKey(env, member));
     return [
       ...new Set([...unknownInToken, ...unknownInRoster().map(({ member }) => member)]),
     ].sort();
@@ -47,10 +47,10 @@ export function maintainContacts({
     const rosterAddresses = currentRoster()
       .filter(({ member }) => !hasMembershipEnded(env, member))
       .flatMap(({ member, address }) => (address ? withMemberId(address, member) : []));
-    const missing = currentRoster().flatMap((each) =>
+    const membersWithNewAddress = currentRoster().flatMap((each) =>
       hasUnannouncedAddress(env, each) ? each.member : [],
     );
-    transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)], missing);
+    transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)], membersWithNewAddress);
   }
   return {
     start() {

@@ -13,7 +13,7 @@ import {
   membersAwaitedToConfirmCopy,
 } from '@hedgerow/core/internal/copies';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
-import { renewMarker, storeClones, storeOverrides } from '../../store/index.ts';
+import { renewMarker, storeClones, storeRecoveryFlags } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -84,7 +84,7 @@ class CloneAndCopyWatcher {
       this.#isMarkerRenewed ||= this.#checkWrite(renewMarker(options.stateDir, state.store));
     // An override counts as used only once its effect is stored, so that a failed start can be repeated.
     if (!this.#pendingRecord && (this.#isMarkerRenewed || !this.#isConfirmed))
-      this.#areOverridesStored ||= this.#checkWrite(storeOverrides(state.store, options));
+      this.#areOverridesStored ||= this.#checkWrite(storeRecoveryFlags(state.store, options));
     const isDone = !this.#pendingRecord && this.#isMarkerRenewed && this.#areOverridesStored;
     if (this.#isRunning && !isDone) this.#timer.start();
     else this.#timer.stop();
@@ -94,16 +94,16 @@ class CloneAndCopyWatcher {
   #checkPeers(): boolean {
     const { shell, env, reports, sharedNames } = this.#parts;
     const { state } = shell;
-    const awaited = new Set([
+    const awaitedMembers = new Set([
       ...membersAwaitedToConfirmCopy({ state, env }),
       ...(sharedNames.status()?.unconfirmedBy ?? []),
     ]);
     // The name log lists this node itself until it has stored the confirmation.
-    const others = [...awaited].filter((member) => member !== state.member);
+    const others = [...awaitedMembers].filter((member) => member !== state.member);
     const members = others.map((member) => withMemberNames(this.#parts, member));
     const isWaiting = state.booted && !state.isInDoubt && members.length > 0;
     reports.copyWarnings = isWaiting ? [warning('state-copied', 'unconfirmed', { members })] : [];
-    return !isUnconfirmedCopy(state) && awaited.size === 0;
+    return !isUnconfirmedCopy(state) && awaitedMembers.size === 0;
   }
 
   /** Logs the first failed write only, because the task retries several times a second. */

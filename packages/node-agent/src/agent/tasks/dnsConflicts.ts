@@ -41,8 +41,8 @@ export function conflictWarnings(
       });
     });
   };
-  const inUse = [...withheld].filter(([, claims]) => mayClientsNeedName(claims));
-  return [...describe(new Map(inUse), 'shared'), ...describe(reassigned, 'passed')];
+  const neededWithheldNames = [...withheld].filter(([, claims]) => mayClientsNeedName(claims));
+  return [...describe(new Map(neededWithheldNames), 'shared'), ...describe(reassigned, 'passed')];
 }
 
 /** True if clients may miss a withheld name. Projects with networks of their own find their services there. */
@@ -108,15 +108,15 @@ export function duplicateServiceWarnings(
 ): readonly Condition[] {
   const byContainer = new Map<string, Condition>();
   for (const { name, project, copies, chosen } of all) {
-    const served = copies.find(({ member }) => member === chosen);
-    const others = copies.filter((each) => each !== served && each.state === 'running');
-    if (served === undefined || others.length === 0) continue;
-    const key = `${chosen} ${served.container}`;
+    const servedCopy = copies.find(({ member }) => member === chosen);
+    const others = copies.filter((each) => each !== servedCopy && each.state === 'running');
+    if (servedCopy === undefined || others.length === 0) continue;
+    const key = `${chosen} ${servedCopy.container}`;
     if (byContainer.has(key) && !name.endsWith(`.${project}`)) continue;
-    const containers = [served, ...others]
+    const containers = [servedCopy, ...others]
       .map(({ member, container }) => ({ host: hostOf(member), container }))
       .sort((a, b) => a.host.localeCompare(b.host));
-    const { container, runtime = 'docker', state } = served;
+    const { container, runtime = 'docker', state } = servedCopy;
     const hosts = containers.map(({ host }) => host);
     const args = { name, hosts, chosen: hostOf(chosen), container, runtime, containers };
     byContainer.set(key, warning('dns-copies', state === 'running' ? 'volume' : state, args));

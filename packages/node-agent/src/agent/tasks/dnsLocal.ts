@@ -79,24 +79,24 @@ export function localNames(
     names.map((name): NameRecord => [name.toLowerCase(), address]),
   );
   const all = groupByName(records);
-  const listed = new Set([...truncateToLimits(all).values()].flat());
+  const listedAddresses = new Set([...truncateToLimits(all).values()].flat());
   const containers = docker.details?.containers;
   const traits = containerTraits(containers ?? [], isInPool);
-  const running = named
-    .filter(({ address }) => listed.has(address))
+  const runningAddresses = named
+    .filter(({ address }) => listedAddresses.has(address))
     .map((each) => ({ ...each, ...traits.get(each.address) }));
-  const projects = docker.details && projectsOf(running, stoppedNames(docker, rows, isInPool));
-  const list = truncateToLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
+  const projects = docker.details && projectsOf(runningAddresses, stoppedNames(docker, rows, isInPool));
+  const truncatedNames = truncateToLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
-  if (list.size < all.size)
-    warnings.push(warning('dns-incomplete', 'names', { count: all.size, limit: list.size }));
-  const attached = named.flatMap(({ identity, project, address }) =>
+  if (truncatedNames.size < all.size)
+    warnings.push(warning('dns-incomplete', 'names', { count: all.size, limit: truncatedNames.size }));
+  const attachedContainers = named.flatMap(({ identity, project, address }) =>
     identity ? { ...identity, project, address } : [],
   );
   const isPending = named.some((each) => each.isPending);
-  return { list, projects, containers, attached, isPending, warnings };
+  return { list: truncatedNames, projects, containers, attached: attachedContainers, isPending, warnings };
 }
 
 function namedAddresses(
@@ -120,11 +120,11 @@ function namedAddresses(
       const labels = readPodmanLabels(place.root, container);
       if (labels === 'pending')
         return [{ address, names: [], project: noProject, isPending: true }];
-      const own = pod === undefined ? [] : [displayNameToDnsName(pod)];
+      const podDnsNames = pod === undefined ? [] : [displayNameToDnsName(pod)];
       const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
       const traits = aliases.length > 0 ? readPodmanTraits(place.root, container) : undefined;
       const identity = pod === undefined ? undefined : { id: container, name: pod };
-      return [{ address, identity, ...traits, ...projectAndNamesOf(labels, [...own, ...aliases]) }];
+      return [{ address, identity, ...traits, ...projectAndNamesOf(labels, [...podDnsNames, ...aliases]) }];
     },
   );
 }
@@ -174,16 +174,16 @@ function projectsOf(
   dockerProjects: readonly Pick<Project, 'name' | 'stopped'>[],
 ): readonly Project[] {
   // Containers outside Compose come last, because a host may have any number of stopped ones.
-  const known = dockerProjects
+  const limitedProjects = dockerProjects
     .toSorted((a, b) => Number(a.name === noProject) - Number(b.name === noProject))
     .slice(0, maxStoppedNames);
-  const stopped = known
+  const stoppedServiceNames = limitedProjects
     .flatMap(({ name, stopped }) => stopped.map((each) => [name, each.toLowerCase()] as const))
     .filter(([, name]) => isDnsName(name))
     .slice(0, maxStoppedNames);
-  const stoppedByProject = Map.groupBy(stopped, ([project]) => project);
+  const stoppedByProject = Map.groupBy(stoppedServiceNames, ([project]) => project);
   const runningByProject = Map.groupBy(running, ({ project }) => project);
-  return [...new Set([...runningByProject.keys(), ...known.map(({ name }) => name)])]
+  return [...new Set([...runningByProject.keys(), ...limitedProjects.map(({ name }) => name)])]
     .filter((name) => name.length <= 253)
     .sort()
     .map((name) => {

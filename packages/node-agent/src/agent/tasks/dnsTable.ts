@@ -73,7 +73,7 @@ function createNameLookup(
 export function nameTable(inputs: NameTableInputs): NameTable {
   const { byMember, hostOf } = inputs;
   const { claims, withheld, reassigned } = resolveClaims(inputs.claims, inputs, inputs.received);
-  const undisputed = new Map(
+  const unconflictedRecords = new Map(
     [...byMember].map(([member, { records }]) => [
       member,
       records.filter(([name]) => !withheld.has(name)),
@@ -85,22 +85,22 @@ export function nameTable(inputs: NameTableInputs): NameTable {
       all.flatMap(({ member }) => (member === chosen ? [] : `${member} ${name}`)),
     ),
   );
-  const chosen = new Map(
-    [...undisputed].map(([member, records]) => [
+  const chosenRecords = new Map(
+    [...unconflictedRecords].map(([member, records]) => [
       member,
       records.filter(([name]) => !unchosenCopies.has(`${member} ${name}`)),
     ]),
   );
-  const served = servedRecords(chosen, inputs.isReachable);
-  const published = createNameLookup(served, byMember);
-  const ambiguities = findAmbiguities(inputs.containers, { isInPool: inputs.isInPool, published });
-  const records = [...undisputed.values()].flat();
+  const served = servedRecords(chosenRecords, inputs.isReachable);
+  const lookUpServedName = createNameLookup(served, byMember);
+  const ambiguities = findAmbiguities(inputs.containers, { isInPool: inputs.isInPool, published: lookUpServedName });
+  const records = [...unconflictedRecords.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
     ...conflictWarnings({ withheld, reassigned }, records, hostOf),
     ...ambiguityWarnings(ambiguities, withheld),
-    ...fallbackWarnings(findFallbackNames(inputs.podmanClients ?? [], published)),
+    ...fallbackWarnings(findFallbackNames(inputs.podmanClients ?? [], lookUpServedName)),
     ...duplicateServiceWarnings(
       copies.filter(({ name }) => !withheld.has(name)),
       hostOf,
@@ -108,12 +108,12 @@ export function nameTable(inputs: NameTableInputs): NameTable {
   ];
   const rowsOf = ([member, own]: [MemberId, MemberNames]): DnsName[] => {
     const projectOf = projectsByAddress(own.projects ?? []);
-    const isServed = new Set(served.get(member));
+    const ownServedRecords = new Set(served.get(member));
     return own.records.map((record) => {
       const [name, address] = record;
       const project = projectOf.get(address);
       const reason = withheld.has(name) ? 'conflict' : 'omitted';
-      const state = isServed.has(record) ? 'served' : reason;
+      const state = ownServedRecords.has(record) ? 'served' : reason;
       return { name, address, member, host: hostOf(member), ...(project && { project }), state };
     });
   };

@@ -264,10 +264,10 @@ function pruneAfterCheckpoint(parts: Dependencies): void {
   parts.compact();
   parts.votes.prune();
   for (const peer of parts.guests.takeAdmitted()) detach(parts.transport.disconnect(peer));
-  const retired = (member: MemberId): boolean => isRetired(env.replica, member);
-  parts.preSharedKeys.prune(retired);
+  const isRetiredMember = (member: MemberId): boolean => isRetired(env.replica, member);
+  parts.preSharedKeys.prune(isRetiredMember);
   for (const member of departures.forgets.keys())
-    if (retired(member)) departures.forgets.delete(member);
-  const pruned = pruneTokens(state.store, retired, env.wallMs ?? Date.now());
+    if (isRetiredMember(member)) departures.forgets.delete(member);
+  const pruned = pruneTokens(state.store, isRetiredMember, env.wallMs ?? Date.now());
   if (!pruned.ok) log.warn({ problem: pruned.error.message }, 'cannot remove old join tokens');
 }

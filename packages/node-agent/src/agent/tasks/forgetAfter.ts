@@ -48,14 +48,14 @@ interface ForgetTaskState {
 export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
   const forgetAfterMs = parts.options.forgetAfterMs;
   if (forgetAfterMs === undefined) return {};
-  const watch = { gone: {}, forgotten: loadRecentForgets(parts) };
-  const storedKeys = Object.keys(watch.forgotten).join();
+  const watchState = { gone: {}, forgotten: loadRecentForgets(parts) };
+  const storedKeys = Object.keys(watchState.forgotten).join();
   const taskState: ForgetTaskState = {
     parts,
     forgetAfterMs,
     ordered: new Set(),
     refused: [],
-    watch,
+    watch: watchState,
     storedKeys,
   };
   const onEnd = ({ member, outcome, message }: ForgottenEvent): void => {
@@ -69,13 +69,13 @@ export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
   const check = (): void => {
     const nowMs = performance.now();
     lastMs ??= nowMs;
-    const paused = observeAndForget(
+    const pauseWarning = observeAndForget(
       taskState,
       Math.min(nowMs - lastMs, maxCountedIntervals * intervalMs),
     );
-    if (paused !== undefined && paused.cause !== parts.reports.forgetPaused?.cause)
-      parts.log.warn({ code: paused.code }, warningText(paused));
-    parts.reports.forgetPaused = paused;
+    if (pauseWarning !== undefined && pauseWarning.cause !== parts.reports.forgetPaused?.cause)
+      parts.log.warn({ code: pauseWarning.code }, warningText(pauseWarning));
+    parts.reports.forgetPaused = pauseWarning;
     lastMs = nowMs;
   };
   const timer = intervalTask(intervalMs, check);
@@ -177,7 +177,7 @@ export function watchIsolation(
     return { start };
   }
   let [lastQuorumMs, writtenMs] = [0, 0];
-  const store = (): void => {
+  const storeQuorumTime = (): void => {
     if (writtenMs === lastQuorumMs) return;
     writtenMs = lastQuorumMs;
     const wallMs = Math.floor(Date.now() - (performance.now() - lastQuorumMs));
@@ -188,7 +188,7 @@ export function watchIsolation(
   const check = (): void => {
     const hasQuorum = hasConfirmedQuorum(shell.state);
     if (hasQuorum) lastQuorumMs = performance.now();
-    if (!hasQuorum || lastQuorumMs - writtenMs >= Math.min(forgetAfterMs / 10, 300_000)) store();
+    if (!hasQuorum || lastQuorumMs - writtenMs >= Math.min(forgetAfterMs / 10, 300_000)) storeQuorumTime();
     if (performance.now() - lastQuorumMs >= forgetAfterMs && !isIsolated(shell.state))
       shell.dispatch({ type: 'isolated', afterMs: forgetAfterMs });
   };
@@ -213,7 +213,7 @@ export function watchIsolation(
     },
     stop() {
       timer.stop();
-      store();
+      storeQuorumTime();
     },
   };
 }

@@ -19,18 +19,18 @@ export function logAllocations(parts: Parts): Task {
   const place = runLocation(parts);
   const log = new AllocationLog(place, parts.log);
   let [seconds, lastAuditMs, isFailing] = [0, Date.now(), false];
-  let report: Steps<void> | undefined;
-  let running: Steps<void> | undefined;
+  let auditReportSteps: Steps<void> | undefined;
+  let runningSteps: Steps<void> | undefined;
   function* tick(): Steps<void> {
     if (seconds === 0) yield* log.open();
-    const phase = seconds++ % auditIntervalSeconds;
+    const secondOfCycle = seconds++ % auditIntervalSeconds;
     yield* log.drain();
-    if (phase === 1) {
+    if (secondOfCycle === 1) {
       const sinceMs = lastAuditMs;
       lastAuditMs = Date.now();
-      report = yield* auditAllocationLog(place, log, sinceMs);
+      auditReportSteps = yield* auditAllocationLog(place, log, sinceMs);
     }
-    if (phase === 4 && report) yield* report;
+    if (secondOfCycle === 4 && auditReportSteps) yield* auditReportSteps;
   }
   function* catchErrors(steps: Steps<void>): Steps<void> {
     try {
@@ -42,8 +42,8 @@ export function logAllocations(parts: Parts): Task {
     }
   }
   const run = skipIfRunning(() => {
-    running = catchErrors(tick());
-    return runInTurns(running);
+    runningSteps = catchErrors(tick());
+    return runInTurns(runningSteps);
   });
   const timer = intervalTask(1000, run);
   return {
@@ -54,7 +54,7 @@ export function logAllocations(parts: Parts): Task {
     stop() {
       timer.stop();
       // Log all queued changes before stopping, because a reboot would discard the queue.
-      for (const steps of [running, log.drain(), log.drain()])
+      for (const steps of [runningSteps, log.drain(), log.drain()])
         if (steps) runAllSteps(catchErrors(steps));
     },
   };

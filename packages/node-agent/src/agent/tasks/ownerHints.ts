@@ -109,10 +109,10 @@ export function watchGrantObstacles({ shell, env }: Parts, changed: () => void):
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
-  const requests = () => [...internalState(shell.state).requests.values()];
+  const spaceRequests = () => [...internalState(shell.state).requests.values()];
   function compare(): void {
     timer = undefined;
-    const current = requests()
+    const current = spaceRequests()
       .map(({ pool, block, owner, obstacle }) => JSON.stringify([pool, block, owner, obstacle]))
       .join();
     if (current !== lastReported) changed();
@@ -124,7 +124,7 @@ export function watchGrantObstacles({ shell, env }: Parts, changed: () => void):
       if (!isIdle && !isStopped) timer ??= setTimeout(compare, checkDelayMs);
     },
     hints: (name) =>
-      requests().flatMap(({ pool, block, owner, obstacle }) => {
+      spaceRequests().flatMap(({ pool, block, owner, obstacle }) => {
         if (pool !== name || owner === undefined || obstacle === undefined) return [];
         const { kind, ...detail } = pinnedBlockObstacle(env, pool, block) ?? obstacle;
         const node = shellSafeName(env.replica.members.get(owner)?.name, owner);

@@ -46,13 +46,13 @@ export function keepPreviousAddresses(parts: Parts): Task {
     if (fingerprint === lastFingerprint && performance.now() - updatedMs < refreshIntervalMs)
       return;
     [lastFingerprint, updatedMs] = [fingerprint, performance.now()];
-    const claimed = yield* blocksByClaimedAddress(files, place);
+    const claimedBlocks = yield* blocksByClaimedAddress(files, place);
     for (const pool of pools) {
       const record = recordOf(pool.name);
-      yield* record.update(pool, claimed);
+      yield* record.update(pool, claimedBlocks);
       parts.runDirectory.setPrevious(pool.name, record.countByBlock(pool));
     }
-    pauseSeconds = Math.floor(claimed.size / addressesPerSecond);
+    pauseSeconds = Math.floor(claimedBlocks.size / addressesPerSecond);
   }
   const timer = intervalTask(
     1000,

@@ -115,9 +115,9 @@ export function probeHoldDowns(parts: Dependencies): Task {
     const hosts = writesRoutes ? formerHosts() : {};
     pruneExemptions(parts);
     if (shell.state.rests.size === 0) return results.clear();
-    const due = running === undefined ? holdingsToProbe(shell.state, env.nowMs) : [];
+    const dueHoldings = running === undefined ? holdingsToProbe(shell.state, env.nowMs) : [];
     // Pools take turns, so that one whose addresses keep answering delays no other.
-    const byPool = [...Map.groupBy(due, ({ pool }) => pool)].sort(
+    const byPool = [...Map.groupBy(dueHoldings, ({ pool }) => pool)].sort(
       ([one], [other]) =>
         (lastRoundMs.get(one) ?? neverProbedMs) - (lastRoundMs.get(other) ?? neverProbedMs),
     );
@@ -180,10 +180,10 @@ function chooseBatches(
   const exclusions = (pool.exclude ?? []).map(prefixOf);
   const priorityPrefixes = prefixesToProbeFirst(shell.state, pool);
   const candidates = due.flatMap((holding) => {
-    const whole = prefixOf(holding.prefix);
+    const holdingPrefix = prefixOf(holding.prefix);
     // The hold-down of a block with durable addresses ends only as a whole.
     const all =
-      holding.durableKeys === undefined ? batchesOf(pool, versions, hosts, whole) : [whole];
+      holding.durableKeys === undefined ? batchesOf(pool, versions, hosts, holdingPrefix) : [holdingPrefix];
     return all.flatMap((prefix) => {
       const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? neverProbedMs;
       if (env.nowMs - probedAtMs < shell.state.tuning.heartbeatMs) return [];
@@ -198,10 +198,10 @@ function chooseBatches(
     total += addresses.length;
     if (total > batchSize && chosen.length > 0) break;
     // Skip inherited durable addresses. Their devices keep running, and no container can get those addresses.
-    const durable = new Set(bindingsOf(holding).map(addressOf));
+    const durableAddresses = new Set(bindingsOf(holding).map(addressOf));
     const targets = addresses
       .map((address) => targetOf(address, ''))
-      .filter(({ text }) => !parts.probeExempt.has(text) && !durable.has(text));
+      .filter(({ text }) => !parts.probeExempt.has(text) && !durableAddresses.has(text));
     const overlapping = exclusions.filter((each) => overlaps(each, prefix));
     const excluded = new Set(
       targets
@@ -234,11 +234,11 @@ async function runRound(round: ProbeRound): Promise<void> {
     // stay in hold-down too.
     if (isSample && answered.size > 0)
       batch.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
-    const failed = batch.failure === undefined ? undefined : { failure: batch.failure };
+    const failureField = batch.failure === undefined ? undefined : { failure: batch.failure };
     const result = `the hold-down of ${prefix} ${resultText(batch)}`;
     if (round.results.get(prefix)?.text !== result) log.info({ pool }, result);
     round.results.set(prefix, { text: result, atMs: env.nowMs });
-    shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failed });
+    shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failureField });
   }
 }
 
@@ -307,11 +307,11 @@ async function probeLinks(round: ProbeRound, localNetwork: LocalNetwork): Promis
   );
   for (const { text } of targets) misrouted.delete(text);
   for (const batch of round.batches) {
-    const text = batch.targets.find(
+    const misroutedAddress = batch.targets.find(
       (each) => misrouted.has(each.text) && !batch.excluded.has(each.text),
     )?.text;
-    if (text !== undefined)
-      batch.failure = `${text} is on the network of ${misrouted.get(text)}, but \`ip route get ${text}\` shows another route`;
+    if (misroutedAddress !== undefined)
+      batch.failure = `${misroutedAddress} is on the network of ${misrouted.get(misroutedAddress)}, but \`ip route get ${misroutedAddress}\` shows another route`;
   }
   recordAnswers(round, targets, await probe(targets, links, round.signal));
 }
@@ -320,14 +320,14 @@ async function probeFormerHosts(round: ProbeRound, localNetwork: LocalNetwork): 
   const { parts, pool, batches, hosts } = round;
   const paths = batches.map((batch) => {
     const { targets, prefix, holding } = batch;
-    const former = [...(hosts[holding.prefix] ?? []), ...(hosts[holding.record] ?? [])];
-    if (former.length === 0 && batch.paths.size === 0 && targets.length > 0)
+    const formerHostEntries = [...(hosts[holding.prefix] ?? []), ...(hosts[holding.record] ?? [])];
+    if (formerHostEntries.length === 0 && batch.paths.size === 0 && targets.length > 0)
       batch.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
-    const routes = former.flatMap(
+    const routes = formerHostEntries.flatMap(
       (hostEntry) => routeTo(parts, hostEntry, prefix, localNetwork) ?? [],
     );
-    const wanted = { routes, unroutable: [] };
-    return { routes: filterRoutable(wanted, [pool], localNetwork.networks).routes, targets };
+    const wantedRoutes = { routes, unroutable: [] };
+    return { routes: filterRoutable(wantedRoutes, [pool], localNetwork.networks).routes, targets };
   });
   try {
     for (let at = 0; paths.some(({ routes }) => at < routes.length); at++) {
@@ -423,33 +423,33 @@ type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 /** Returns a function that updates and returns the stored host addresses of the former owners of space in hold-down. */
 function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () => FormerHosts {
   const stored = state.store.note(formerHostsNote);
-  let known: FormerHosts = formerHostsSchema.parse(JSON.parse((stored.ok && stored.value) || '{}'));
+  let knownFormerHosts: FormerHosts = formerHostsSchema.parse(JSON.parse((stored.ok && stored.value) || '{}'));
   let lastInputs = '';
   return () => {
     const next: Record<RecordId, FormerHosts[RecordId]> = {};
     const { holdings } = shell.state.register.value.estate;
-    const held = holdings.filter(({ use, promisedTo }) => use === 'resting' || promisedTo);
+    const holdingsToTrack = holdings.filter(({ use, promisedTo }) => use === 'resting' || promisedTo);
     // Search for former owners only if something has changed, because the search reads the whole replicated set.
-    const inputs = `${env.replica.size} ${JSON.stringify(held)}`;
-    if (inputs === lastInputs) return known;
+    const inputs = `${env.replica.size} ${JSON.stringify(holdingsToTrack)}`;
+    if (inputs === lastInputs) return knownFormerHosts;
     lastInputs = inputs;
     let transfers: TransferRecords | undefined;
-    for (const { prefix, record, use, promisedTo } of held) {
+    for (const { prefix, record, use, promisedTo } of holdingsToTrack) {
       // Also remember the host of a handover's target. If the target is forgotten, the VM's address enters hold-down,
       // and no record names the target as a former owner.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target ? [memberHostEntry(target, tunnel)] : known[prefix];
+      const targets = target ? [memberHostEntry(target, tunnel)] : knownFormerHosts[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
-      if (known[record] === undefined) transfers ??= transfersIn(env.replica);
-      const hosts = known[record] ?? formerOwnerHosts(env.replica, transfers, record, tunnel);
+      if (knownFormerHosts[record] === undefined) transfers ??= transfersIn(env.replica);
+      const hosts = knownFormerHosts[record] ?? formerOwnerHosts(env.replica, transfers, record, tunnel);
       if (hosts.length > 0) next[record] = hosts;
     }
-    if (JSON.stringify(next) === JSON.stringify(known)) return known;
-    known = next;
+    if (JSON.stringify(next) === JSON.stringify(knownFormerHosts)) return knownFormerHosts;
+    knownFormerHosts = next;
     const written = state.store.putNotes({ [formerHostsNote]: JSON.stringify(next) });
     if (!written.ok) log.warn({}, `cannot store the ${formerHostsNote}: ${written.error.message}`);
-    return known;
+    return knownFormerHosts;
   };
 }
 

@@ -28,9 +28,9 @@ export function addressesToProbe(
   prefix: Prefix,
 ): ProbeAddresses {
   const spans = spansToProbe(versions, hosts, prefix);
-  const selectionPool = bookPool({ ...pool, exclude: [] });
+  const poolWithoutExclusions = bookPool({ ...pool, exclude: [] });
   const isUnreserved = (address: Address): boolean => {
-    const reason = reservedReason(selectionPool, blockOf(selectionPool, address), address);
+    const reason = reservedReason(poolWithoutExclusions, blockOf(poolWithoutExclusions, address), address);
     return reason === undefined || reason === 'outside-range';
   };
   const isSample = countSpans(spans) > maxFullProbeSize;
@@ -60,13 +60,13 @@ function spansToProbe(
   prefix: Prefix,
 ): readonly Span[] {
   const whole = [spanOf(prefix)];
-  const listed = versions.map(bookPool).flatMap(({ ranges = whole, statics = [] }) => {
+  const listedSpans = versions.map(bookPool).flatMap(({ ranges = whole, statics = [] }) => {
     return [...ranges, ...statics];
   });
-  const notExcluded = versions.flatMap(({ exclude = [] }) =>
+  const unexcludedSpans = versions.flatMap(({ exclude = [] }) =>
     withoutSpans(whole, exclude.map(prefixOf).map(spanOf)),
   );
-  const neverAllocated = [...withoutSpans(whole, listed), ...withoutSpans(whole, notExcluded)];
+  const neverAllocated = [...withoutSpans(whole, listedSpans), ...withoutSpans(whole, unexcludedSpans)];
   return withoutSpans(whole, [...neverAllocated, ...hosts.map(spanOf)]);
 }
 

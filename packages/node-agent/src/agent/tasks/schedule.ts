@@ -36,16 +36,16 @@ export function skipIfRunning(work: () => Promise<void>): () => Promise<void> {
 export function serializeRuns(
   work: (flag: boolean) => Promise<void>,
 ): (flag: boolean) => Promise<void> {
-  let last = Promise.resolve();
-  let next: { flag: boolean } | undefined;
+  let lastRun = Promise.resolve();
+  let queuedRun: { flag: boolean } | undefined;
   const run = (): Promise<void> => {
-    const flag = next?.flag ?? false;
-    next = undefined;
+    const flag = queuedRun?.flag ?? false;
+    queuedRun = undefined;
     return work(flag);
   };
   return (flag) => {
-    if (next === undefined) last = last.then(run, run);
-    next = { flag: flag || next?.flag === true };
-    return last;
+    if (queuedRun === undefined) lastRun = lastRun.then(run, run);
+    queuedRun = { flag: flag || queuedRun?.flag === true };
+    return lastRun;
   };
 }

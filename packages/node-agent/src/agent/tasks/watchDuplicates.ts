@@ -39,19 +39,19 @@ export function watchDuplicates(
     statusPublisher.publishSoon();
   }
   async function check(): Promise<void> {
-    const removed = connectedDepartedMembers(parts);
-    emptyMembers = emptyMembers.filter((member) => removed.includes(member));
+    const departedMembers = connectedDepartedMembers(parts);
+    emptyMembers = emptyMembers.filter((member) => departedMembers.includes(member));
     const others = [
-      ...removed.filter((member) => !emptyMembers.includes(member)),
+      ...departedMembers.filter((member) => !emptyMembers.includes(member)),
       ...ownDuplicates.flatMap(({ members }) => members),
       ...(await heirsOfOwnAddresses(parts)),
     ];
     if (others.length === 0) return;
     const before = ownDuplicates;
     const listing = await listAllocations(parts, [...new Set([self, ...others])]);
-    const active = new Set([...listing.addresses.values()].flatMap(({ members }) => [...members]));
-    for (const { member } of listing.missing) active.add(member);
-    emptyMembers = removed.filter((member) => !active.has(member));
+    const activeMembers = new Set([...listing.addresses.values()].flatMap(({ members }) => [...members]));
+    for (const { member } of listing.missing) activeMembers.add(member);
+    emptyMembers = departedMembers.filter((member) => !activeMembers.has(member));
     const found = await confirmDuplicates(parts, listing);
     // A comparison of all members may have found more meanwhile.
     if (ownDuplicates === before) report(found);

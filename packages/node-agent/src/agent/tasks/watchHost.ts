@@ -24,7 +24,7 @@ import {
   readLocalNetwork,
   withDriverBridges,
 } from '../../host/network/index.ts';
-import { noBootId, openBlockCheck } from '../../rundir/index.ts';
+import { noBootId, createOpenBlockCheck } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { recordCheckFailure } from '../runtime/findings.ts';
@@ -101,7 +101,7 @@ export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
   };
   // Batch the changes: many nodes can join at once, and a Byzantine member could announce itself constantly.
   const scheduleUpdate = (members: readonly MemberBody[]): void => {
-    if (mayChangeWithheld(parts, members))
+    if (affectsWithheldAddresses(parts, members))
       debounceTimer ??= setTimeout(updateReports, debounceMs).unref();
   };
   const timer = intervalTask(scanIntervalMs, scanNow);
@@ -132,7 +132,7 @@ export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
  * cluster does it only for an announced address inside a pool. An address that a host has dropped then becomes usable
  * at the next periodic scan.
  */
-function mayChangeWithheld(
+function affectsWithheldAddresses(
   { shell, pools }: Dependencies,
   members: readonly MemberBody[],
 ): boolean {
@@ -169,7 +169,7 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     parts.findings.setLocalNetwork(localNetwork);
     recordCheckFailure(parts, 'networks', undefined);
     const { pools } = parts;
-    const isOpen = openBlockCheck(parts.options.runDir, parts.bootId);
+    const isOpen = createOpenBlockCheck(parts.options.runDir, parts.bootId);
     const networks = withDriverBridges(localNetwork.networks, parts.options.stateDir).filter(
       (network) =>
         !pools.some(
@@ -177,10 +177,10 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
         ),
     );
     const fences = [...(parts.shell.state.fences ?? [])];
-    const migrating = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
-    const migrated = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
+    const migratingPools = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
+    const migratedPools = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
-      ...overlapWarnings(pools, { ...localNetwork, networks }, routes, migrating, migrated),
+      ...overlapWarnings(pools, { ...localNetwork, networks }, routes, migratingPools, migratedPools),
       ...(await orphanedRouteWarnings(pools)),
     ];
   } catch (error) {

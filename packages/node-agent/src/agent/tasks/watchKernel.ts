@@ -116,21 +116,21 @@ async function updateHeldAddresses(
   isFresh: boolean,
 ): Promise<void> {
   let observed = await read(isFresh);
-  const first = await findUnclaimedAddresses(parts, observed);
+  const firstScanResult = await findUnclaimedAddresses(parts, observed);
   let held: readonly HeldAddress[] | undefined;
   if (
-    first.size !== parts.findings.held.length ||
-    parts.findings.held.some(({ text }) => !first.has(text))
+    firstScanResult.size !== parts.findings.held.length ||
+    parts.findings.held.some(({ text }) => !firstScanResult.has(text))
   ) {
     // Read the namespaces again after a pause. The task holds or releases an address only if both readings agree.
     await sleep(pluginSettleMs);
     observed = await read(true);
-    const second = await findUnclaimedAddresses(parts, observed);
-    const stillHeld = parts.findings.held.filter(({ text }) => first.has(text) || second.has(text));
+    const secondScanResult = await findUnclaimedAddresses(parts, observed);
+    const stillHeld = parts.findings.held.filter(({ text }) => firstScanResult.has(text) || secondScanResult.has(text));
     const known = new Set(stillHeld.map(({ text }) => text));
     held = [
       ...stillHeld,
-      ...[...second.values()].filter(({ text }) => first.has(text) && !known.has(text)),
+      ...[...secondScanResult.values()].filter(({ text }) => firstScanResult.has(text) && !known.has(text)),
     ];
   }
   if (!watch.isRunning) return;
@@ -194,9 +194,9 @@ async function findUnclaimedAddresses(
     poolsWithoutHosts ??= withHostsExcluded(parts, pools);
     // Do not hold gateways, hosts or excluded addresses, because they are never allocated. Do hold an address outside
     // the pool's ranges, because an operator may widen the ranges at any time.
-    const selectionPool = bookPool(poolsWithoutHosts[at] ?? pool);
+    const parsedPool = bookPool(poolsWithoutHosts[at] ?? pool);
     if (
-      (reservedReason(selectionPool, blockOf(selectionPool, address), address) ??
+      (reservedReason(parsedPool, blockOf(parsedPool, address), address) ??
         'outside-range') === 'outside-range'
     )
       found.set(text, { pool: pool.name, address, text, where });

@@ -9,7 +9,7 @@ import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import {
   type AddressUsage,
-  containerMacs,
+  createContainerMacLookup,
   createSurvey,
   hostNeighbourTable,
   type LanFindings,
@@ -139,9 +139,9 @@ function createLanSurvey(
   links: () => readonly PoolLink[],
   onFindings: (findings: LanFindings) => void,
 ): Survey {
-  const macsOf = containerMacs();
+  const macsOf = createContainerMacLookup();
   const { bootNonce, holdings } = parts.register.estate;
-  const isUnused = bootNonce === '' && holdings.every(({ use }) => use === 'reserve');
+  const isNeverUsedNode = bootNonce === '' && holdings.every(({ use }) => use === 'reserve');
   return createSurvey(
     {
       kernel: hostNeighbourTable,
@@ -156,7 +156,7 @@ function createLanSurvey(
       onFindings,
     },
     remembered,
-    isUnused && links().length > 0,
+    isNeverUsedNode && links().length > 0,
   );
 }
 

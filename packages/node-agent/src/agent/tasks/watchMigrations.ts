@@ -76,24 +76,24 @@ function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonl
  * this node, and once more when the migration ends.
  */
 export function watchOrphans(parts: Dependencies): Tasks['orphans'] {
-  const watched = new Map<string, readonly Prefix[]>();
+  const watchedPrefixesByPool = new Map<string, readonly Prefix[]>();
   let lastScanMs = performance.now();
   async function check(): Promise<void> {
     const isDue = performance.now() - lastScanMs >= scanIntervalMs;
     if (isDue) lastScanMs = performance.now();
     for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
       const range = oldAllocatorRange(parts, pool);
-      if (range.length > 0) watched.set(pool, range);
+      if (range.length > 0) watchedPrefixesByPool.set(pool, range);
       if (fence.state !== 'ended') {
         if (isDue) await holdOrphans(parts, pool);
         continue;
       }
-      const last = watched.get(pool) ?? [];
-      watched.delete(pool);
+      const last = watchedPrefixesByPool.get(pool) ?? [];
+      watchedPrefixesByPool.delete(pool);
       await holdRemainingOrphans(parts, pool, last);
     }
     const fences = [...(parts.shell.state.fences?.values() ?? [])];
-    if (watched.size === 0 && fences.every(({ state }) => state !== 'open')) timer.stop();
+    if (watchedPrefixesByPool.size === 0 && fences.every(({ state }) => state !== 'open')) timer.stop();
   }
   const timer = intervalTask(tickMs, skipIfRunning(check));
   let isRunning = false;

@@ -98,9 +98,9 @@ export class History {
 
   /** The snapshot at that time, or the oldest one if the history does not reach back that far. */
   at(timeMs: number): Snapshot {
-    const after = this.#changes.findIndex(({ atMs }) => atMs > timeMs);
-    if (after < 0) return this.#latest;
-    return applyChanges(this.#start, this.#changes.slice(0, after));
+    const firstLaterIndex = this.#changes.findIndex(({ atMs }) => atMs > timeMs);
+    if (firstLaterIndex < 0) return this.#latest;
+    return applyChanges(this.#start, this.#changes.slice(0, firstLaterIndex));
   }
 
   /** Appends a change, and folds those beyond the age or size limit into the initial snapshot. */

@@ -47,8 +47,8 @@ export class HistoryRecorder {
   constructor(agent: RecordedAgent, isKeyStored: () => boolean = () => false) {
     this.#isKeyStored = isKeyStored;
     this.#agent = agent;
-    const start = { ...mapTables(agent.map()), ...this.#status() };
-    this.#history = new History({ start, startMs: Date.now(), changes: [] });
+    const initialSnapshot = { ...mapTables(agent.map()), ...this.#status() };
+    this.#history = new History({ start: initialSnapshot, startMs: Date.now(), changes: [] });
     agent.on('ownership', this.#onOwnership);
     agent.on('members', this.#onMembers);
     this.#scheduleSample();
@@ -137,10 +137,10 @@ export class HistoryRecorder {
 
   /** The steps that `hedgerow status` would print. */
   #recoverySteps(status: Status, members: readonly MemberReport[]): readonly RecoveryStatus[] {
-    const roster = outageMembersOf(status, members);
-    if (roster === undefined) return status.recovery ?? [];
-    const plan = this.#agent.planRemoval({ lost: roster.unreachable.map(({ member }) => member) });
+    const outageMembers = outageMembersOf(status, members);
+    if (outageMembers === undefined) return status.recovery ?? [];
+    const plan = this.#agent.planRemoval({ lost: outageMembers.unreachable.map(({ member }) => member) });
     const removals = plan.ok ? advisedSteps(plan.value) : [];
-    return outageSteps(roster, removals, { isKeyStored: this.#isKeyStored() });
+    return outageSteps(outageMembers, removals, { isKeyStored: this.#isKeyStored() });
   }
 }

@@ -63,11 +63,11 @@ const addrLs: CommandSpec = {
     }
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
-    const named: typeof local.value = await withDockerNames(local.value);
-    const shared = await listSharedNames(run);
-    if (!shared.ok) return shared;
-    if (shared.value.stale) context.io.err(`warning: ${staleDurableNamesText}`);
-    const rows = [...named, ...shared.value.allocations.map(durableOnlyAddressRow)].filter((row) =>
+    const namedRows: typeof local.value = await withDockerNames(local.value);
+    const durableOnlyNames = await listSharedNames(run);
+    if (!durableOnlyNames.ok) return durableOnlyNames;
+    if (durableOnlyNames.value.stale) context.io.err(`warning: ${staleDurableNamesText}`);
+    const rows = [...namedRows, ...durableOnlyNames.value.allocations.map(durableOnlyAddressRow)].filter((row) =>
       matchesName(row, name ?? ''),
     );
     const noMatchText = (): string =>
@@ -342,8 +342,8 @@ function droppedNameText({ address, pool, wasInUse }: DroppedName): string {
 
 /** Text of `addr gc`. */
 function gcText({ dryRun, leaks, swept }: GcReport): string {
-  const freed = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
-  const countText = `${plural(freed, 'address')} of containers that are gone`;
+  const freedCount = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
+  const countText = `${plural(freedCount, 'address')} of containers that are gone`;
   const head = dryRun ? `would release ${countText}` : `released ${countText}`;
   const sweptText = dryRun
     ? ''

@@ -2,10 +2,10 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent, Log } from '../../agent/index.ts';
-import { apiSocketPath, type DiskOverride } from '../../api/index.ts';
+import { apiSocketPath, type DiskConfirmation } from '../../api/index.ts';
 import { nextTurn } from '../../support/turns.ts';
 import { type Config, daemonOptions, nodeOptions, saveRecordedRoutes } from '../config/index.ts';
-import { checkOverride } from '../diskOverride.ts';
+import { checkDiskConfirmation } from '../diskOverride.ts';
 import { agentOptions } from '../flagNames.ts';
 import { forgottenRefusal, rejoinIfForgotten, waitUntilRejoinable } from '../joining.ts';
 import { watchTokenFile } from '../reconnect.ts';
@@ -19,13 +19,13 @@ const exitAfterLeaveDelayMs = 2000;
  * The operator's confirmations for a single start of the agent. They exist only as command-line flags, so that no
  * configuration can make them permanent.
  */
-interface DiskOverrides {
+interface DiskConfirmationFlags {
   readonly adopt?: boolean;
   readonly alone?: boolean;
 }
 
 /** `hedgerow agent` runs the agent in the foreground. It logs to stderr, one JSON object per line. */
-export const agent: CommandSpec = {
+export const agentCommand: CommandSpec = {
   usage: 'agent',
   help: 'run the agent of this host in the foreground',
   options: [...nodeOptions, ...daemonOptions],
@@ -52,7 +52,7 @@ export const agent: CommandSpec = {
         import('../../api/socket.ts'),
         import('../createLog.ts'),
       ]);
-    const { adopt = false, alone = false } = command.opts<DiskOverrides>();
+    const { adopt = false, alone = false } = command.opts<DiskConfirmationFlags>();
     const socket = apiSocketPath(config.run);
     // Check for a running agent before writing anything: two agents in one run directory would undo each other's work.
     const socketCleared = await clearSocket(
@@ -73,28 +73,28 @@ export const agent: CommandSpec = {
       if (!accepted.ok) return accepted;
     }
     await nextTurn();
-    let overrides: DiskOverrides = { adopt, alone };
+    let diskFlags: DiskConfirmationFlags = { adopt, alone };
     let stopped: Promise<string> | undefined;
     // Listen for signals only once, so that none is lost while the node restarts.
     const untilStopped = (): Promise<string> => (stopped ??= io.untilStopped());
     for (;;) {
-      const created = await createAgent({ ...agentOptions(config, log), ...overrides });
+      const created = await createAgent({ ...agentOptions(config, log), ...diskFlags });
       if (!created.ok) return created;
       const ended = await runUntilEnd(config, untilStopped, created.value, log);
       if (!ended.ok || ended.value === undefined) return ended;
-      const cleared = await clearOverrides(config.state);
+      const cleared = await clearDiskFlags(config.state);
       if (!cleared.ok) return cleared;
-      overrides = { [ended.value]: true };
+      diskFlags = { [ended.value]: true };
     }
   },
 };
 
 /** Lets the next start's override count, even if the previous start had it too. */
-async function clearOverrides(stateDir: string): Promise<Result<void>> {
-  const { openState, storeOverrides } = await import('../../store/index.ts');
+async function clearDiskFlags(stateDir: string): Promise<Result<void>> {
+  const { openState, storeRecoveryFlags } = await import('../../store/index.ts');
   const state = openState(stateDir);
   if (!state.ok) return state;
-  const cleared = storeOverrides(state.value.store, {});
+  const cleared = storeRecoveryFlags(state.value.store, {});
   state.value.store.close();
   return cleared;
 }
@@ -109,10 +109,10 @@ async function runUntilEnd(
   untilStopped: () => Promise<string>,
   runningAgent: Agent,
   log: Log,
-): Promise<Result<DiskOverride | undefined>> {
+): Promise<Result<DiskConfirmation | undefined>> {
   const failed = new Promise<Error>((resolve) => runningAgent.on('failed', resolve));
   // Delay the exit, so that a waiting `hedgerow leave` can read the result.
-  const left = new Promise<string>((resolve) =>
+  const leftCluster = new Promise<string>((resolve) =>
     runningAgent.on('left', () => setTimeout(resolve, exitAfterLeaveDelayMs, 'left the cluster')),
   );
   runningAgent.on('ready', () => {
@@ -122,15 +122,15 @@ async function runUntilEnd(
     (process as NodeJS.EventEmitter).emit('hedgerow:started');
   });
   const readyToRejoin = waitUntilRejoinable(runningAgent, config);
-  let restartWith: (override: DiskOverride) => void;
-  const diskConfirmed = new Promise<DiskOverride>((resolve) => {
+  let restartWith: (override: DiskConfirmation) => void;
+  const diskConfirmed = new Promise<DiskConfirmation>((resolve) => {
     restartWith = resolve;
   });
   const daemon = {
     ...runningAgent,
-    confirmDisk(override: DiskOverride) {
-      const allowed = checkOverride(runningAgent.status(), override);
-      if (!allowed.ok) return allowed;
+    confirmDisk(override: DiskConfirmation) {
+      const confirmationCheck = checkDiskConfirmation(runningAgent.status(), override);
+      if (!confirmationCheck.ok) return confirmationCheck;
       log.warn({ override }, 'an operator confirmed the disk, so the agent restarts');
       restartWith(override);
       return ok({});
@@ -144,7 +144,7 @@ async function runUntilEnd(
     return servers;
   }
   log.info({ member: runningAgent.member, listening: runningAgent.listening }, 'running');
-  const reason = await Promise.race([untilStopped(), failed, left, readyToRejoin, diskConfirmed]);
+  const reason = await Promise.race([untilStopped(), failed, leftCluster, readyToRejoin, diskConfirmed]);
   log.info({ reason: String(reason) }, 'stopping');
   stopWatching?.();
   await Promise.all(servers.value.map((server) => server.close()));

@@ -1,5 +1,5 @@
 import { addressCommands } from './addresses.ts';
-import { agent } from './agent.ts';
+import { agentCommand } from './agent.ts';
 import { authorityCommands } from './authority.ts';
 import { checkpointCommands } from './checkpoints.ts';
 import { confirmDisk } from './confirmDisk.ts';
@@ -24,14 +24,14 @@ import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
 import { acceptLoss } from './runDir.ts';
-import { eventsCommand, map, status } from './status.ts';
+import { eventsCommand, mapCommand, statusCommand } from './status.ts';
 import { tokenCommands } from './tokens.ts';
 import type { CommandSpec } from './types.ts';
 import { downCommand, upCommand } from './up.ts';
 
 /** The commands under each heading of `hedgerow --help`, in order. */
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
-  'Common commands': [upCommand, status, doctor, ...tokenCommands, forget, downCommand],
+  'Common commands': [upCommand, statusCommand, doctor, ...tokenCommands, forget, downCommand],
   'Pools and addresses': [
     ...poolCommands,
     poolAdd,
@@ -40,7 +40,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     ...durableFileCommands,
     ...addressCommands,
     namesCommand,
-    map,
+    mapCommand,
   ],
   'Hosts and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
   'Migrate from another allocator': [...importCommands, importV010, ...migrationCommands],
@@ -53,7 +53,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
   ],
   'Set up without "up"': [init, join, ...installCommands],
   'Services, which systemd or Kubernetes runs': [
-    agent,
+    agentCommand,
     dns,
     docker,
     podmanRestart,

@@ -1,15 +1,15 @@
 // `hedgerow confirm-disk`: the operator confirms a state directory that the agent takes for a copy.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { callAgent, type DiskOverride } from '../../api/index.ts';
-import { neededOverride } from '../diskOverride.ts';
+import { callAgent, type DiskConfirmation } from '../../api/index.ts';
+import { neededDiskConfirmation } from '../diskOverride.ts';
 import { confirm, printResult } from '../output.ts';
 import type { CommandSpec } from './types.ts';
 
 /** How long the command waits for the restarted node to answer, and how often it asks. Milliseconds. */
 const [restartTimeoutMs, pollIntervalMs] = [120_000, 250];
 
-const questions: Readonly<Record<DiskOverride, string>> = {
+const confirmationPrompts: Readonly<Record<DiskConfirmation, string>> = {
   adopt: [
     'This state directory may be a copy from another machine. You confirm that no other machine runs with it, or ever will.',
     'If one does, both allocate the same addresses.',
@@ -31,16 +31,16 @@ export const confirmDisk: CommandSpec = {
     const { command, config, io } = context;
     const status = await callAgent(config.run, 'GET /v1/status');
     if (!status.ok) return status;
-    const needed = neededOverride(status.value);
-    if (!needed.ok) return needed;
-    const override = needed.value;
+    const neededKind = neededDiskConfirmation(status.value);
+    if (!neededKind.ok) return neededKind;
+    const override = neededKind.value;
     if (override === undefined)
       return printResult(
         context,
         { confirmed: false },
         () => 'This disk needs no confirmation; nothing was changed.',
       );
-    io.err(questions[override]);
+    io.err(confirmationPrompts[override]);
     if (!command.opts<{ yes?: boolean }>().yes) {
       const confirmation = await confirm(io, 'confirm-disk');
       if (!confirmation.ok) return confirmation;

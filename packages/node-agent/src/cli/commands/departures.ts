@@ -111,10 +111,10 @@ export const forget: CommandSpec = {
     const { unsafe = false, timeout } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
-    const durable = parseReleaseDurable(context);
-    if (!durable.ok) return durable;
+    const releaseDurableOption = parseReleaseDurable(context);
+    if (!releaseDurableOption.ok) return releaseDurableOption;
     const hasSeveralTargets = command.args.length > 1;
-    if (hasSeveralTargets && !unsafe && 'releaseDurable' in durable.value) {
+    if (hasSeveralTargets && !unsafe && 'releaseDurable' in releaseDurableOption.value) {
       return refuse(
         'usage',
         '--release-durable counts the addresses of one host. Run "hedgerow forget" once for each host.',
@@ -122,7 +122,7 @@ export const forget: CommandSpec = {
     }
     const plans = await fetchForgetPlans(context, command.args);
     if (!plans.ok) return plans;
-    const removals = await confirmRemovals(context, plans.value, durable.value);
+    const removals = await confirmRemovals(context, plans.value, releaseDurableOption.value);
     if (!removals.ok) return removals;
     const reports = await removeAll(context, removals.value, timeoutMs);
     if (!reports.ok) return reports;
@@ -164,17 +164,17 @@ async function confirmRemovals(
       request: { member: targets[0].member, now, ...durable, ...orders.value },
     });
   }
-  const affected = plans.filter(({ isGone }) => unsafe || now || !isGone);
+  const affectedPlans = plans.filter(({ isGone }) => unsafe || now || !isGone);
   if (unsafe) io.err(forceForgetPlanText(plans, now, await remainingMembersText(context, plans)));
   else
-    for (const each of affected)
+    for (const each of affectedPlans)
       io.err(
         each.isGone
           ? alreadyForgottenPlanText(each)
           : forgetPlanText(each, now, durable.releaseDurable),
       );
-  if (yes || affected.length === 0) return ok(removals);
-  const confirmation = await confirm(io, affected.map(nameOrId).join(' '));
+  if (yes || affectedPlans.length === 0) return ok(removals);
+  const confirmation = await confirm(io, affectedPlans.map(nameOrId).join(' '));
   return confirmation.ok ? ok(removals) : confirmation;
 }
 
@@ -232,16 +232,16 @@ async function prepareOrders(
 ): Promise<Result<ForgetOrders>> {
   const { yes = false, unsafe = false, now = false } = context.command.opts<Flags>();
   const [first] = targets;
-  const quorum = unsafe ? ok(undefined) : await checkQuorum(context, first);
-  if (!quorum.ok) return quorum;
+  const quorumCheck = unsafe ? ok(undefined) : await checkQuorum(context, first);
+  if (!quorumCheck.ok) return quorumCheck;
   const orders: Result<ForgetOrders> = unsafe
     ? await signForceForgetOrders(context, targets)
     : await signOrderIfKeyGiven(context, first.member, 'forget');
   if (!orders.ok) return orders;
   const signer = (orders.value.order ?? orders.value.unsafe?.orders[0])?.by;
   if (signer === undefined && (now || !first.isGone)) {
-    const allowed = await checkOperator(context, first);
-    if (!allowed.ok) return allowed;
+    const operatorCheck = await checkOperator(context, first);
+    if (!operatorCheck.ok) return operatorCheck;
   }
   // With `--yes`, skip the other checks: there is no prompt, and the agent's own refusal is more complete.
   if (yes) return orders;
@@ -375,11 +375,11 @@ export const leave: CommandSpec = {
     if (!confirmation.ok) return confirmation;
     const left = await leaveCluster(context, timeout, durable.value);
     if (!left.ok) return left;
-    const key = await storedKeyPath(context);
+    const keyFilePath = await storedKeyPath(context);
     return printResult(context, left.value, () =>
-      key === undefined
+      keyFilePath === undefined
         ? `${leftClusterText}.`
-        : `${leftClusterText}, but first copy the authority key ${key} to a safe place. ${keyLossWarning}.`,
+        : `${leftClusterText}, but first copy the authority key ${keyFilePath} to a safe place. ${keyLossWarning}.`,
     );
   },
 };
@@ -448,9 +448,9 @@ async function checkLeaveCanFinish(
   member: string,
 ): Promise<Result<void>> {
   if (command.opts<{ force?: boolean }>().force) return ok(undefined);
-  const roster = await readRoster(config.run);
-  if (!roster.ok) return ok(undefined);
-  const leaveCheck = checkRemoteLeave(roster.value, member);
+  const outageMembers = await readRoster(config.run);
+  if (!outageMembers.ok) return ok(undefined);
+  const leaveCheck = checkRemoteLeave(outageMembers.value, member);
   if (leaveCheck.ok) return leaveCheck;
   return refuse(
     leaveCheck.error.code,
@@ -478,13 +478,13 @@ async function confirmLeave(
   const nodes = await callAgent(config.run, 'GET /v1/nodes');
   if (!nodes.ok) return nodes;
   const node = nodes.value.find((each) => each.member === (member ?? status.value.member));
-  const used = node?.told?.pools.reduce((sum, pool) => sum + pool.used, 0) ?? 0;
-  if (node === undefined || used === 0) return ok(undefined);
+  const usedCount = node?.told?.pools.reduce((sum, pool) => sum + pool.used, 0) ?? 0;
+  if (node === undefined || usedCount === 0) return ok(undefined);
   // The count includes addresses that do not delay a leave, such as the tunnel's.
   if (member === undefined && (await hasNoContainers(config.run))) return ok(undefined);
   const who = nameOrId(node);
   io.err(
-    `Containers on ${who} use ${plural(used, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
+    `Containers on ${who} use ${plural(usedCount, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
       `these have stopped. This cannot be undone: the machine can return only as a new member.${rightsWarning === undefined ? '' : ` Also, ${rightsWarning}`}`,
   );
   return confirm(io, who);

@@ -123,11 +123,11 @@ async function importCni(
 ): Promise<Result<unknown>> {
   const { conf, ippools, subnet, network: name, undo } = context.command.opts<Flags>();
   if (conf === undefined) return refuse('usage', "Name the network's file with --conf.");
-  const original = conf.replace(/(\.before-hedgerow)+$/, '');
-  if (original !== conf) {
+  const originalConfPath = conf.replace(/(\.before-hedgerow)+$/, '');
+  if (originalConfPath !== conf) {
     return refuse(
       'usage',
-      `${conf} is the backup that an import made, and --undo needs it unchanged. Use --conf ${original}. Nothing was changed.`,
+      `${conf} is the backup that an import made, and --undo needs it unchanged. Use --conf ${originalConfPath}. Nothing was changed.`,
     );
   }
   const network = { allocator, conf, options: { ippools, subnets: subnet, name } };
@@ -165,8 +165,8 @@ async function runImport(
   if (!localPlan.ok) return localPlan;
   const plan = await withRemoteDuplicates(site, localPlan.value);
   const refusalCount = partly ? 0 : countRefusals(plan);
-  const problems = refusalCount === 1 ? 'the problem' : `the ${refusalCount} problems`;
-  const refusal = `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`;
+  const problemsText = refusalCount === 1 ? 'the problem' : `the ${refusalCount} problems`;
+  const refusal = `Nothing was changed. Resolve ${problemsText} marked REFUSE, or add --partly to do the rest.`;
   const lastLine = refusalCount > 0 ? `${refusal} Then add --yes.` : dryRunText;
   if (!yes) return printResult(context, plan, (each) => `${planText(each)}\n${lastLine}`);
   if (refusalCount > 0) {

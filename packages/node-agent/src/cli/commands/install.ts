@@ -117,13 +117,13 @@ const uninstall: CommandSpec = {
     const targets = installTargets(context, false);
     if (!targets.ok) return targets;
     const { confDir } = context.command.opts<Flags>();
-    const network = targets.value.find(({ program }) => program === undefined);
+    const networkFileTarget = targets.value.find(({ program }) => program === undefined);
     const removed: string[] = [];
     for (const { targetPath, program } of targets.value
       .filter(({ targetPath }) => existsSync(targetPath))
       .reverse()) {
       const dependentNetworks =
-        program === undefined ? [] : networkFilesUsing(program, confDir, network?.targetPath);
+        program === undefined ? [] : networkFilesUsing(program, confDir, networkFileTarget?.targetPath);
       if (dependentNetworks.length > 0) {
         context.io.err(
           `kept ${targetPath}: ${dependentNetworks.join(', ')} ${dependentNetworks.length > 1 ? 'need' : 'needs'} it`,

@@ -50,11 +50,11 @@ export const podmanRestart: CommandSpec = {
     let waiting = found.value;
     log.info({ containers: waiting.map(({ Name }) => Name) }, 'containers to start');
     const startLog = new StartLog(log);
-    const attempt = async (): Promise<boolean> => {
+    const tryStartingContainers = async (): Promise<boolean> => {
       waiting = await startWaitingContainers(exec, waiting, startLog);
       return waiting.length === 0;
     };
-    const retry = new Retry(() => blockAvailability(config.run), attempt);
+    const retry = new Retry(() => blockAvailability(config.run), tryStartingContainers);
     while (waiting.length > 0) {
       await retry.tick();
       await sleep(retryTickMs);

@@ -30,12 +30,12 @@ export const acceptLoss: CommandSpec = {
     );
   },
   async run(context) {
-    const source = await openLostBlocksAccess(context);
-    if (!source.ok) return source;
+    const lostBlocksAccess = await openLostBlocksAccess(context);
+    if (!lostBlocksAccess.ok) return lostBlocksAccess;
     try {
-      return await acceptLostBlocks(context, source.value);
+      return await acceptLostBlocks(context, lostBlocksAccess.value);
     } finally {
-      source.value.close();
+      lostBlocksAccess.value.close();
     }
   },
 };

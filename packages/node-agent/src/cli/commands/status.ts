@@ -27,7 +27,7 @@ interface Flags {
 }
 
 /** `hedgerow status` describes this node. It exits with 0 in any state of the node, unless `--wait` is given. */
-export const status: CommandSpec = {
+export const statusCommand: CommandSpec = {
   usage: 'status',
   help: 'show the state of this host, its alarms and pools, and all known hosts',
   setUp: (command) => {
@@ -101,7 +101,7 @@ async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
 }
 
 /** `hedgerow map` draws which member owns each part of the pools, as wide as the terminal. */
-export const map: CommandSpec = {
+export const mapCommand: CommandSpec = {
   usage: 'map',
   help: 'draw the address space: which host owns each part, and how full it is',
   setUp: (command) => {

@@ -73,7 +73,7 @@ interface Flags {
 }
 
 /** Returns the flags of `token create`, with a full member id in `for`. */
-async function resolvedFlags({ command, config, io }: CommandContext): Promise<Result<Flags>> {
+async function resolveFlags({ command, config, io }: CommandContext): Promise<Result<Flags>> {
   const flags = command.opts<Flags>();
   if (flags.for === undefined || memberIdPattern.test(flags.for)) return ok(flags);
   const members = await callAgent(config.run, 'GET /v1/members');
@@ -106,7 +106,7 @@ const tokenCreate: CommandSpec = {
   },
   async run(context) {
     const { maxTokenTtlMs, tokenWarnings } = await import('../../identity/token/index.ts');
-    const flags = await resolvedFlags(context);
+    const flags = await resolveFlags(context);
     if (!flags.ok) return flags;
     const options = parseTokenOptions(flags.value, maxTokenTtlMs);
     if (!options.ok) return options;

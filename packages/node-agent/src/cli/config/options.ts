@@ -104,7 +104,7 @@ const maxHostNameLength = 253;
 export const commonOptions: readonly OptionSpec[] = [
   {
     key: 'state',
-    ...types.stateDirectory,
+    ...types.stateDirType,
     help: 'state directory: host key, genesis and database (mode 0700)',
     default: defaultStateDir,
     field: 'state',
@@ -112,7 +112,7 @@ export const commonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'run',
-    ...types.runDirectory,
+    ...types.runDirType,
     help: 'run directory, shared with the CNI plugin',
     default: defaultRunDir,
     field: 'run',
@@ -120,7 +120,7 @@ export const commonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'log-level',
-    ...types.logLevel,
+    ...types.logLevelType,
     help: 'debug, info, warn, error or silent',
     default: 'info',
     field: 'logLevel',
@@ -139,7 +139,7 @@ export const commonOptions: readonly OptionSpec[] = [
 export const initOptions: readonly OptionSpec[] = [
   {
     key: 'pool',
-    ...types.list('spec', z.array(z.string())),
+    ...types.listType('spec', z.array(z.string())),
     help: 'a pool, as NAME=CIDR[,KEY=VALUE...] (repeatable); "hedgerow pool add --help" lists the keys',
     separator: ' ',
     field: 'newCluster.pools',
@@ -160,13 +160,13 @@ export const initOptions: readonly OptionSpec[] = [
   },
   {
     key: 'members',
-    ...types.count(1, 1_000_000),
+    ...types.countType(1, 1_000_000),
     help: 'expected number of hosts; warns if a pool is too small for them',
     field: 'newCluster.members',
   },
   {
     key: 'authority',
-    ...types.list('key', z.array(z.string())),
+    ...types.listType('key', z.array(z.string())),
     help: 'an additional authority key, as printed by "hedgerow authority create" (repeatable)',
     field: 'newCluster.authorities',
   },
@@ -176,7 +176,7 @@ export const initOptions: readonly OptionSpec[] = [
 export const nodeOptions: readonly OptionSpec[] = [
   {
     key: 'listen',
-    ...types.list(
+    ...types.listType(
       'multiaddr',
       z.array(types.multiaddrSchema, 'must be a list, such as [0.0.0.0:4710]').min(1),
     ),
@@ -187,7 +187,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'advertise',
-    ...types.announcedList('multiaddr', types.multiaddrSchema),
+    ...types.announcedListType('multiaddr', types.multiaddrSchema),
     help: 'address that other hosts connect to and tokens contain, as HOST:PORT or a multiaddr (repeatable)',
     otherwise: 'every routable address of this host',
     field: 'advertise',
@@ -195,7 +195,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'name',
-    ...types.label('name', maxHostNameLength),
+    ...types.labelType('name', maxHostNameLength),
     help: 'display name of this host',
     otherwise: 'the host name',
     default: '',
@@ -204,7 +204,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'zone',
-    ...types.label('zone', 63),
+    ...types.labelType('zone', 63),
     help: 'failure domain of this host',
     default: '',
     field: 'zone',
@@ -212,7 +212,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'node-address',
-    ...types.announcedList('address', types.address),
+    ...types.announcedListType('address', types.address),
     help: 'address of this host that other hosts use as the next hop to its containers (repeatable)',
     otherwise: 'with a tunnel, the advertised address; otherwise detected from the interfaces',
     field: 'nodeAddress',
@@ -224,7 +224,7 @@ export const nodeOptions: readonly OptionSpec[] = [
 export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'peer',
-    ...types.list('multiaddr', z.array(types.multiaddrSchema)),
+    ...types.listType('multiaddr', z.array(types.multiaddrSchema)),
     help: 'address of a host to connect to if all known addresses are outdated, as HOST:PORT or a multiaddr (repeatable)',
     field: 'peer',
     agent: 'peers',
@@ -240,7 +240,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'tunnel-port',
-    ...types.count(...routingLimits.tunnelPort),
+    ...types.countType(...routingLimits.tunnelPort),
     help: 'with routes vxlan or wireguard: the UDP port, the same on all hosts',
     otherwise: String(defaultTunnelPort),
     field: 'tunnelPort',
@@ -248,7 +248,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'tunnel-mtu',
-    ...types.count(...routingLimits.tunnelMtu),
+    ...types.countType(...routingLimits.tunnelMtu),
     help: 'with routes vxlan or wireguard: the MTU of the tunnel device',
     otherwise: "the uplink's MTU less the headers",
     field: 'tunnelMtu',
@@ -256,7 +256,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'export-table',
-    ...types.count(...routingLimits.exportTable),
+    ...types.countType(...routingLimits.exportTable),
     help: 'with routes export: the kernel table that lists the blocks of this host',
     otherwise: String(defaultExportTable),
     field: 'exportTable',
@@ -264,7 +264,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'preserve-source',
-    ...types.onOff,
+    ...types.onOffType,
     help: 'on or off: exempt traffic between routed pools from masquerading; needs nft',
     otherwise: 'leave the firewall alone',
     field: 'preserveSource',
@@ -272,7 +272,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'forwarding',
-    ...types.forwarding,
+    ...types.forwardingType,
     help: 'on, accept or off: turn on IP forwarding, let routed pools through the firewall, and masquerade their outbound traffic; accept only lets packets from and to them through; needs iptables',
     otherwise: 'leave the firewall alone',
     field: 'forwarding',
@@ -280,7 +280,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'dns',
-    ...types.onOff,
+    ...types.onOffType,
     help: 'on or off: resolve containers as NAME.hedgerow.internal; needs iptables and dnsmasq',
     otherwise: 'off',
     field: 'dns',
@@ -288,7 +288,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'leak-collection',
-    ...types.onOff,
+    ...types.onOffType,
     help: 'on or off: release addresses whose network namespace no longer exists',
     default: 'on',
     field: 'leakCollection',
@@ -296,7 +296,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'probe-addresses',
-    ...types.onOff,
+    ...types.onOffType,
     help: 'on or off: before a block on a host network opens, look for other machines on its addresses with ARP or NDP',
     otherwise: 'off',
     field: 'probeAddresses',
@@ -304,7 +304,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'hold-down-probe',
-    ...types.onOff,
+    ...types.onOffType,
     help: "on or off: before a hold-down ends, probe the forgotten host's addresses, and extend it for blocks that answer",
     otherwise: 'on',
     field: 'holdDownProbe',
@@ -312,43 +312,43 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'http',
-    ...types.listener,
+    ...types.listenEndpointType,
     help: 'serve /healthz, /readyz and /metrics on this address, or off',
     field: 'http',
   },
   {
     key: 'ui',
-    ...types.listener,
+    ...types.listenEndpointType,
     // Add a host to a bare port, because the agent prints the URL of the live map.
-    normalize: (text) => types.listener.normalize?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
+    normalize: (text) => types.listenEndpointType.normalize?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
     help: 'serve the live map on this address (such as 127.0.0.1:4711), or off; the agent logs its secret URL',
     field: 'ui',
   },
   {
     key: 'low-free',
     // The minimum is 1. With 0, a node would open its first block only on request, and so never be ready.
-    ...types.count(1, highestWatermarks.lowFree),
+    ...types.countType(1, highestWatermarks.lowFree),
     help: 'open another block when fewer addresses of a pool are free; overrides the pool property',
     otherwise: `${defaultTuning.lowFree}`,
     field: 'tuning.lowFree',
   },
   {
     key: 'high-free',
-    ...types.count(0, highestWatermarks.highFree),
+    ...types.countType(0, highestWatermarks.highFree),
     help: 'close empty blocks when more addresses of a pool are free; overrides the pool property',
     otherwise: `${defaultTuning.highFree}`,
     field: 'tuning.highFree',
   },
   {
     key: 'reserve-blocks',
-    ...types.count(0, highestWatermarks.reserveBlocks),
+    ...types.countType(0, highestWatermarks.reserveBlocks),
     help: 'spare blocks of each pool to keep in reserve; overrides the pool property',
     otherwise: `${defaultTuning.reserveBlocks}`,
     field: 'tuning.reserveBlocks',
   },
   {
     key: 'offline-blocks',
-    ...types.countOrAuto(maxOfflineBlocks),
+    ...types.countOrAutoType(maxOfflineBlocks),
     help: 'blocks of each pool to keep open and to use after a reboot without reaching any host, for half the hold-down unless they are pinned. "auto" keeps as many as the containers of this host have needed, and none of a small pool or with forget-after. Can duplicate addresses if this host is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
     otherwise: '0; "up" sets auto on a new host',
     field: 'offlineBlocks',
@@ -356,7 +356,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'pin-blocks',
-    ...types.onOff,
+    ...types.onOffType,
     help: 'on or off: pin the offline blocks, so that this host uses them with no time limit and whatever its clock says. If it is forgotten, they stay unused until "forget --now". Implies offline-blocks auto unless that is set. No effect with forget-after',
     otherwise: 'off; "up" sets on for a new host',
     field: 'pinBlocks',
@@ -371,7 +371,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'container-node',
-    ...types.onOff,
+    ...types.onOffType,
     help: 'on or off: this host is itself a container, as in kind. Each start accepts a new machine id, and a lost run directory unless a container still has one of its addresses. A copy of this host is then not detected by its machine id',
     otherwise: 'off',
     field: 'containerNode',
@@ -401,7 +401,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'hold-down',
-    ...types.holdDown,
+    ...types.holdDownType,
     help: 'how long the addresses of a forgotten host are not allocated again',
     sameAs: 'rest',
     otherwise: durationText(defaultTuning.forgetRestMs),
@@ -409,14 +409,14 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'rest',
-    ...types.holdDown,
+    ...types.holdDownType,
     help: 'another name for hold-down',
     otherwise: durationText(defaultTuning.forgetRestMs),
     field: 'tuning.forgetRestMs',
   },
   {
     key: 'checkpoint-entries',
-    ...types.count(1, 1_000_000),
+    ...types.countType(1, 1_000_000),
     help: 'a checkpoint is due at this many log entries plus one per host, and at least four per host; at most 1000000',
     otherwise: `${checkpointTuning({}).checkpointEntries}`,
     field: 'tuning.checkpointEntries',

@@ -74,8 +74,8 @@ function findConflicts(options: InterdependentOptions): readonly OptionConflict[
         `${heartbeat / 1000}s: a few lost messages would make a live host look dead. Raise reclaim-delay or lower heartbeat`,
     });
   }
-  const tooShort = forgetAfterProblem(options['forget-after'], heartbeat);
-  if (tooShort !== undefined) conflicts.push({ key: 'forget-after', message: tooShort });
+  const forgetAfterError = forgetAfterProblem(options['forget-after'], heartbeat);
+  if (forgetAfterError !== undefined) conflicts.push({ key: 'forget-after', message: forgetAfterError });
   if (low > high) {
     conflicts.push({
       key: options['low-free'] === undefined ? 'high-free' : 'low-free',

@@ -85,61 +85,61 @@ export function singleValueType<T>(value: string, schema: z.ZodType<T>): ValueTy
 }
 
 /** A repeatable option. */
-export function list(value: string, schema: z.ZodType<string[]>): ValueType<string[]> {
+export function listType(value: string, schema: z.ZodType<string[]>): ValueType<string[]> {
   return { kind: 'list', value, schema };
 }
 
 /** A whole number from `min` to `max`. */
-export function count(min: number, max: number): ValueType<number> {
+export function countType(min: number, max: number): ValueType<number> {
   return { kind: 'count', value: 'n', schema: z.int().min(min).max(max) };
 }
 
 /** A whole number from 0 to `max`, or `auto`. */
-export function countOrAuto(max: number): ValueType<number | 'auto'> {
+export function countOrAutoType(max: number): ValueType<number | 'auto'> {
   const problem = `must be "auto" or a whole number from 0 to ${max}`;
-  const schema = z.union([count(0, max).schema, z.literal('auto')], problem);
+  const schema = z.union([countType(0, max).schema, z.literal('auto')], problem);
   return { kind: 'count', value: 'n', schema };
 }
 
 /** A name of at most `max` characters. */
-export function label(value: string, max: number): ValueType<string> {
+export function labelType(value: string, max: number): ValueType<string> {
   const problem = `must be at most ${max} letters, digits, ".", "_" or "-"`;
   return singleValueType(value, z.string().regex(new RegExp(`^[\\w.-]{0,${max}}$`), problem));
 }
 
 /** A list that this node announces. Other members reject one with more than 64 entries. */
-export function announcedList(value: string, entry: z.ZodType<string>): ValueType<string[]> {
-  return list(value, z.array(entry).max(64, 'must have at most 64 entries'));
+export function announcedListType(value: string, entry: z.ZodType<string>): ValueType<string[]> {
+  return listType(value, z.array(entry).max(64, 'must have at most 64 entries'));
 }
 
-export const stateDirectory: ValueType<string> = singleValueType('dir', directorySchema);
-export const runDirectory: ValueType<string> = singleValueType(
+export const stateDirType: ValueType<string> = singleValueType('dir', directorySchema);
+export const runDirType: ValueType<string> = singleValueType(
   'dir',
   directorySchema.refine((path) => Buffer.byteLength(path) <= maxRunDirBytes, {
     error: tooLongText,
   }),
 );
 export const durationType: ValueType<number> = singleValueType('time', durationSchema);
-export const holdDown: ValueType<number> = singleValueType(
+export const holdDownType: ValueType<number> = singleValueType(
   'time',
   durationSchema.refine(
     (ms) => ms >= minHoldDownMs,
     `must be at least ${minHoldDownMs / 1000}s: the plugin stops allocating when the agent has been silent for half of the hold-down`,
   ),
 );
-export const listener: ValueType<string> = {
+export const listenEndpointType: ValueType<string> = {
   ...singleValueType('host:port', endpointSchema),
   normalize: normalizeEndpoint,
 };
-export const onOff: ValueType<'on' | 'off'> = {
+export const onOffType: ValueType<'on' | 'off'> = {
   ...singleValueType('mode', z.enum(['on', 'off'])),
   normalize: normalizeOnOff,
 };
-export const forwarding: ValueType<'on' | 'accept' | 'off'> = {
+export const forwardingType: ValueType<'on' | 'accept' | 'off'> = {
   ...singleValueType('mode', z.enum(['on', 'accept', 'off'])),
   normalize: normalizeOnOff,
 };
-export const logLevel: ValueType<LogLevel> = {
+export const logLevelType: ValueType<LogLevel> = {
   ...singleValueType('level', z.enum(['debug', 'info', 'warn', 'error', 'silent'])),
   normalize: (text) =>
     undefinedIfOff(text)

@@ -39,25 +39,25 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     return [faultFinding('agent-down', 'no-answer', { detail, ...downDetails })];
   }
   const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
-  const slow = noticesOf(status).host.filter(({ code }) => code === 'slow');
+  const slowNotices = noticesOf(status).host.filter(({ code }) => code === 'slow');
   const faults = [
     ...allocationFaults(status, agent),
     ...(status.state === 'isolated' && !hasOnlyNames ? [faultFinding('peer', 'isolated', {})] : []),
     ...unreachableSpaceFaults(status, agent),
     ...status.alarms.map((alarm) => toFinding('problem', alarm)),
     ...status.waiting.filter(({ code }) => !codesCheckedElsewhere.has(code)).map(waitingFinding),
-    ...slow.map((each) => toFinding('warning', each)),
+    ...slowNotices.map((each) => toFinding('warning', each)),
   ];
   if (status.version !== version) {
     faults.push(faultFinding('version', 'agent', { version: status.version, ownVersion: version }));
   }
-  const healthy = okFinding(
+  const healthyFinding = okFinding(
     `${status.name} is ${status.state}, up ${roundedDurationText(status.upMs)}`,
   );
-  const disabled = status.pools
+  const disabledPoolFindings = status.pools
     .filter((pool) => pool.disabled === true)
     .map(({ name }) => faultFinding('pool-disabled', 'disabled', { pool: name }));
-  return [...(faults.length > 0 ? faults : [healthy]), ...disabled];
+  return [...(faults.length > 0 ? faults : [healthyFinding]), ...disabledPoolFindings];
 }
 
 /**
@@ -159,17 +159,17 @@ function lastDialError({ status, nodes = [] }: Facts['agent'], name: string): st
 
 /** Compares the members' clocks, which decide when tokens expire. */
 export function checkClocks({ agent }: Facts): readonly Finding[] {
-  const reporting = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
-  if (reporting.length === 0) return [skippedFinding('no other host has reported its time')];
-  const skewed = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
+  const reportingNodes = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
+  if (reportingNodes.length === 0) return [skippedFinding('no other host has reported its time')];
+  const skewed = reportingNodes.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
   if (skewed.length === 0)
-    return [okFinding(`the clock agrees with that of ${plural(reporting.length, 'other host')}`)];
+    return [okFinding(`the clock agrees with that of ${plural(reportingNodes.length, 'other host')}`)];
   const offsets = skewed.map(({ name, told }) => {
     const clockAheadMs = told?.clockAheadMs ?? 0;
     return `${name} is ${roundedDurationText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
   });
   // The majority decides which clock is wrong. This node's own clock counts too, so two hosts always tie.
-  const agreeingClockCount = reporting.length - skewed.length + 1;
+  const agreeingClockCount = reportingNodes.length - skewed.length + 1;
   if (skewed.length === agreeingClockCount)
     return [faultFinding('clock', 'undecided', { offsets })];
   return [faultFinding('clock', 'skewed', { offsets, isOwn: skewed.length > agreeingClockCount })];

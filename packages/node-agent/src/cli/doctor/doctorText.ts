@@ -25,12 +25,12 @@ export function doctorText(
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
   const hasCommands = recovery?.some(({ commands }) => commands.length > 0) ?? false;
-  const folded = withOutageEffectsMerged(
+  const mergedFindings = withOutageEffectsMerged(
     findings.filter((each) => !isMembershipAdvice(each)),
     hasCommands,
   );
-  const shown = withShortagesMerged(folded);
-  const shownWarningCount = warnings - (folded.length - shown.length);
+  const shown = withShortagesMerged(mergedFindings);
+  const shownWarningCount = warnings - (mergedFindings.length - shown.length);
   const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
     const [sign, tone] = levelLabels[level === 'ok' && code !== undefined ? 'advice' : level];
     // `nodes` is a released value of the JSON.
@@ -89,18 +89,18 @@ function withOutageEffectsMerged(
   findings: readonly FindingWithCheckName[],
   hasCommands: boolean,
 ): readonly FindingWithCheckName[] {
-  const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
-  const effects = findings.filter((each) => each.level === 'warning' && isOutageEffect(each));
-  if (host === undefined || effects.length === 0) return findings;
+  const unreachableFinding = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
+  const outageFindings = findings.filter((each) => each.level === 'warning' && isOutageEffect(each));
+  if (unreachableFinding === undefined || outageFindings.length === 0) return findings;
   // Refer to `up` only if the recovery steps have no command. After a removal, `forget` says how to go on.
-  const isIsolated = effects.some(({ code, cause }) => code === 'peer' && cause === 'isolated');
+  const isIsolated = outageFindings.some(({ code, cause }) => code === 'peer' && cause === 'isolated');
   const summary: FindingWithCheckName = {
     level: 'warning',
-    check: host.check,
-    message: `this causes ${plural(effects.length, 'more warning')}, which --json lists`,
+    check: unreachableFinding.check,
+    message: `this causes ${plural(outageFindings.length, 'more warning')}, which --json lists`,
     ...(isIsolated && !hasCommands && { todo: replaceHostAdvice }),
   };
   return findings
-    .filter((each) => !effects.includes(each))
-    .flatMap((each) => (each === host ? [each, summary] : each));
+    .filter((each) => !outageFindings.includes(each))
+    .flatMap((each) => (each === unreachableFinding ? [each, summary] : each));
 }

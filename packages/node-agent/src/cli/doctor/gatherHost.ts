@@ -28,7 +28,7 @@ import {
 } from '../../host/network/index.ts';
 import {
   nodeFiles,
-  openBlockCheck,
+  createOpenBlockCheck,
   readBootId,
   readUptimeSeconds,
   rootProblem,
@@ -111,7 +111,7 @@ export async function hostOverlapWarnings(
 ): Promise<Facts['overlaps']> {
   try {
     const hostNetworks = await readLocalNetwork();
-    const isOpen = openBlockCheck(run, readBootId());
+    const isOpen = createOpenBlockCheck(run, readBootId());
     const networks = withDriverBridges(hostNetworks.networks, stateDir).filter(
       (one) =>
         !pools.some((pool) => isPodBridge(one, pool) || isBridgeOfOpenBlock(one, pool, isOpen)),

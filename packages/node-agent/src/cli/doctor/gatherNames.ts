@@ -26,7 +26,7 @@ const dockerDnsServer = '127.0.0.11';
 export async function gatherDnsFacts(facts: Facts, host: Host): Promise<DnsNameFacts | undefined> {
   if (facts.lookup === undefined) return undefined;
   const directory = dnsHostsPath(facts.config.run);
-  const isConfined =
+  const isDeniedByAppArmor =
     /^(\S*\/)?dnsmasq \(enforce\)/m.test(host.read('/sys/kernel/security/apparmor/profiles')) &&
     !host.read('/etc/apparmor.d/local/usr.sbin.dnsmasq').includes(directory);
   // firewalld has this chain only while the setting is in effect.
@@ -40,7 +40,7 @@ export async function gatherDnsFacts(facts: Facts, host: Host): Promise<DnsNameF
   );
   return {
     containers: facts.lookup.failure === undefined ? await lookUpWithRetries(facts, host) : [],
-    apparmorDeniedDir: isConfined ? directory : undefined,
+    apparmorDeniedDir: isDeniedByAppArmor ? directory : undefined,
     hasStrictForwardPorts: firewalldChain.ok,
   };
 }
@@ -72,7 +72,7 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
   );
   if (unnamed && !isDnsIncomplete)
     return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
-  const samples = new Map<string, Promise<ContainerLookup>>();
+  const lookupsByResolver = new Map<string, Promise<ContainerLookup>>();
   const clients = running
     .filter(usesExternalResolver)
     .sort((a, b) => Number(a.isInternal) - Number(b.isInternal));
@@ -81,10 +81,10 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
     const ownName = namesByAddress.get(allocation.address)?.find(({ state }) => state === 'served');
     // On an internal network the result depends on each container's `--dns`, which Docker's own server hides.
     const key = isInternal ? allocation.address : `${gateway} ${servers}`;
-    if (ownName !== undefined && !samples.has(key) && samples.size < maxLookups)
-      samples.set(key, lookUpInContainer(container, [ownName.name, ownName.address], host));
+    if (ownName !== undefined && !lookupsByResolver.has(key) && lookupsByResolver.size < maxLookups)
+      lookupsByResolver.set(key, lookUpInContainer(container, [ownName.name, ownName.address], host));
   }
-  return Promise.all(samples.values());
+  return Promise.all(lookupsByResolver.values());
 }
 
 /** False for a container that has no name server, or runs its own. */

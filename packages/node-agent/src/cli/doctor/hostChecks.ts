@@ -72,16 +72,16 @@ export function checkRoutes({
 /** Suggests a firewall rule that limits the tunnel to members, if the agent cannot write its own. */
 function checkTunnelFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
   if (status?.tunnel?.warning === undefined) return [];
-  const barred = new Set(
+  const removedMembers = new Set(
     status.peers.flatMap((peer) => (peer.gone || peer.revoked ? peer.member : [])),
   );
   const hosts = nodes.flatMap(({ member, nodeAddresses = [] }) =>
-    barred.has(member) ? [] : nodeAddresses,
+    removedMembers.has(member) ? [] : nodeAddresses,
   );
   const family = hosts.some((host) => isIP(host) === 4) ? 4 : 6;
   const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${status.tunnel.port}`;
-  const members = hosts.filter((host) => isIP(host) === family).join();
-  const command = `${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
+  const memberAddressList = hosts.filter((host) => isIP(host) === family).join();
+  const command = `${rule} -j DROP && ${rule} -s ${memberAddressList} -j ACCEPT`;
   return [faultFinding('tunnel-open', 'no-filter', { detail: status.tunnel.warning, command })];
 }
 
@@ -94,7 +94,7 @@ function checkProbe(
 ): Finding[] {
   const { name, addresses } = probe;
   // Also count answers to the packet probe: a container without a default route answers containers, but not this host.
-  const answered = [probe, ...paths.flatMap(({ members }) => members)].flatMap(
+  const answeredAddresses = [probe, ...paths.flatMap(({ members }) => members)].flatMap(
     (each) => each.answered,
   );
   const modeText = (mode: string, port?: number): string =>
@@ -115,11 +115,11 @@ function checkProbe(
     hint = `check that both firewalls accept UDP port ${innerVxlanPort(tunnel.port)} on ${wireguardDeviceName(tunnel.device)}. firewalld needs StrictForwardPorts=no`;
   if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
-  const underlay = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;
-  const chains = firewall.filter(({ families }) => families.includes(underlay));
+  const underlayFamily = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;
+  const chains = firewall.filter(({ families }) => families.includes(underlayFamily));
   return [...Map.groupBy(addresses, isIP).values()].map((probedAddresses) => {
-    const reached = probedAddresses.find((address) => answered.includes(address));
-    if (reached !== undefined) return okFinding(`${reached} on ${name} answers through ${ownMode}`);
+    const reachedAddress = probedAddresses.find((address) => answeredAddresses.includes(address));
+    if (reachedAddress !== undefined) return okFinding(`${reachedAddress} on ${name} answers through ${ownMode}`);
     if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
       return faultFinding('routing', 'ufw-blocks', { name, port: tunnel.port });
     return faultFinding('routing', 'no-answer', {
@@ -133,11 +133,11 @@ function checkProbe(
 
 /** Checks proxy ARP. Containers on a bridge treat the whole pool as on-link, so the host must answer for other nodes. */
 export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[] {
-  const bridged = cni.networks.flatMap(({ bridge, pools: names }) => {
-    const shared = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
-    return bridge === undefined ? [] : [{ bridge, shared: shared.filter((p) => !p.routes) }];
+  const bridgedNetworks = cni.networks.flatMap(({ bridge, pools: names }) => {
+    const wholeSubnetPools = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
+    return bridge === undefined ? [] : [{ bridge, shared: wholeSubnetPools.filter((p) => !p.routes) }];
   });
-  return bridged.flatMap(({ bridge, shared }) => {
+  return bridgedNetworks.flatMap(({ bridge, shared }) => {
     const { arp, delay } = bridgeSysctls(bridge);
     const ipv6Pools = shared.filter((pool) => familyOf(pool.prefix) === 6);
     const findings = ipv6Pools.map(({ name }) =>
@@ -184,14 +184,14 @@ function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
     ? predictVerdict(chain, prefix)
     : 'accepted';
   if (verdict === 'accepted') return [];
-  const restriction = verdict === 'dropped' ? findBlockingDropRule(chain, prefix) : undefined;
-  if (restriction) return [faultFinding('firewall', 'rule-drops', { ...restriction, pool: name })];
+  const blockingRule = verdict === 'dropped' ? findBlockingDropRule(chain, prefix) : undefined;
+  if (blockingRule) return [faultFinding('firewall', 'rule-drops', { ...blockingRule, pool: name })];
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
-  const ip = prefix.family === 4 ? 'ip' : 'ip6';
+  const nftFamily = prefix.family === 4 ? 'ip' : 'ip6';
   const insertCommand =
     program === 'nft'
-      ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
+      ? `nft insert rule ${label} ${nftFamily} saddr ${text} ${nftFamily} daddr ${text} accept`
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
   const remedy = firewalldCommand(chain, text) ?? { command: insertCommand };
   const cause = verdict === 'dropped' ? 'drops' : 'may-drop';

@@ -12,9 +12,9 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
     ...cni.networks.map(({ file, pools: names }) => ({ label: file, pools: names })),
   ];
   const faults = networks.flatMap(({ label: network, pools: names }) => {
-    const closed = names.find((name) => isolated.includes(name));
-    const open = pools.find(({ name }) => names.includes(name) && !isolated.includes(name))?.name;
-    return closed && open ? faultFinding('isolation', 'open-pool', { network, closed, open }) : [];
+    const isolatedPool = names.find((name) => isolated.includes(name));
+    const unisolatedPool = pools.find(({ name }) => names.includes(name) && !isolated.includes(name))?.name;
+    return isolatedPool && unisolatedPool ? faultFinding('isolation', 'open-pool', { network, closed: isolatedPool, open: unisolatedPool }) : [];
   });
   if (agent.status?.routes === 'none' && kernel === undefined)
     faults.push(faultFinding('isolation', 'unmanaged', { pools: isolated }));

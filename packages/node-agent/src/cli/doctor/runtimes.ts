@@ -17,7 +17,7 @@ export async function gatherRuntimes(
 ): Promise<readonly RuntimeFacts[]> {
   const { runtimes } = await gatherNetworks(host, recordedRuntimes(host, 'skipped'));
   const configured = recordedRuntimes(host, 'configured');
-  const gathered = runtimes.map(
+  const pendingFacts = runtimes.map(
     async ({ id, name, obstacle, isUnreachable = false, stored, networks = [], hasFile }) => ({
       id,
       name,
@@ -30,7 +30,7 @@ export async function gatherRuntimes(
       iptables: id === 'docker' && !obstacle ? await gatherDockerIptables(host) : undefined,
     }),
   );
-  return Promise.all(gathered);
+  return Promise.all(pendingFacts);
 }
 
 function networkFacts(
@@ -50,23 +50,23 @@ function networkFacts(
  * unreadable.
  */
 async function gatherDockerIptables(host: Host): Promise<RuntimeFacts['iptables']> {
-  const settings = [
+  const settingsTexts = [
     '/etc/docker/daemon.json',
     '/var/snap/docker/current/config/daemon.json',
     `/proc/${host.read('/run/docker.pid').trim()}/cmdline`,
   ].map((path) => host.read(path));
   const optOutPattern = /\biptables\W+(false|0)|firewall-backend\W+nftables/;
-  if (settings.some((text) => optOutPattern.test(text))) return undefined;
+  if (settingsTexts.some((text) => optOutPattern.test(text))) return undefined;
   // Try every backend of iptables, because Docker may not use the host's default.
   const programs = ['iptables-save', 'iptables-nft-save', 'iptables-legacy-save'];
   const saved = await Promise.all(programs.map((program) => host.exec(program)));
   if (!saved.some(({ ok }) => ok)) return undefined;
   const rules = saved.map((each) => (each.ok ? each.value : '')).join('\n');
-  const jumps = await Promise.all([
+  const jumpChecks = await Promise.all([
     /^-A PREROUTING .*-j DOCKER$/m.test(rules) || jumpsToDocker(host, 'nat', 'PREROUTING'),
     /^-A FORWARD .*-j DOCKER/m.test(rules) || jumpsToDocker(host, 'filter', 'FORWARD'),
   ]);
-  return { hasChains: jumps.every(Boolean), restart: dockerRestartCommand(host) };
+  return { hasChains: jumpChecks.every(Boolean), restart: dockerRestartCommand(host) };
 }
 
 /** Asks nft, because iptables does not list a table that has a rule which only nft understands. */
@@ -116,9 +116,9 @@ function checkStoppedContainers(runtime: RuntimeFacts): readonly Finding[] {
 
 function checkRuntimeNetwork(runtime: RuntimeFacts): Finding {
   const { id, name, obstacle, isUnreachable = false, hasNetwork, wasConfigured } = runtime;
-  const isSetUp = isUnreachable && wasConfigured;
+  const isSetUpButUnreachable = isUnreachable && wasConfigured;
   if (obstacle !== undefined)
-    return faultFinding('runtime', 'unusable', { name, detail: obstacle, isSetUp });
+    return faultFinding('runtime', 'unusable', { name, detail: obstacle, isSetUp: isSetUpButUnreachable });
   if (hasNetwork) return okFinding(`${name} has a Hedgerow network`);
   if (wasConfigured) return faultFinding('runtime', 'network-removed', { name });
   return faultFinding('runtime', 'no-network', { name, id });

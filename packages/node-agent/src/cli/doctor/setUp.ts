@@ -9,15 +9,15 @@ import type { FindingWithCheckName } from './findings.ts';
  * On a host that `hasAgentRun` before, so is a difference in encryption, because a cluster switches one host at a time.
  */
 export function diagnoseSetUp(facts: Facts, hasAgentRun = false): Diagnosis {
-  const all = diagnose(facts);
-  const findings = all.findings
+  const fullDiagnosis = diagnose(facts);
+  const findings = fullDiagnosis.findings
     .filter((each) => each.level === 'problem' || each.level === 'warning')
     .map(
       (each): FindingWithCheckName =>
         isOnlyWarningDuringUp(each, hasAgentRun) ? { ...each, level: 'warning' } : each,
     );
   const problems = findings.filter(({ level }) => level === 'problem').length;
-  return { ...all, findings, problems, warnings: findings.length - problems };
+  return { ...fullDiagnosis, findings, problems, warnings: findings.length - problems };
 }
 
 function isOnlyWarningDuringUp(

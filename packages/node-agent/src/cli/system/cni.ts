@@ -61,14 +61,14 @@ export async function cniRuntime(
     ({ path, name }) => dirname(path) === directory && name === networkName,
   );
   const version = await commonCniVersion(host, cniVersions);
-  const unsupported = version.ok ? undefined : version.error.message;
+  const versionProblem = version.ok ? undefined : version.error.message;
   return {
     ...identity,
     hasFile:
       host.exists(join(directory, ownConflistName)) ||
       files.networks.some(({ path, usesHedgerow }) => usesHedgerow && dirname(path) === directory),
     ranges: [],
-    obstacle: existing?.usesHedgerow === false ? nameTakenText : unsupported,
+    obstacle: existing?.usesHedgerow === false ? nameTakenText : versionProblem,
     async create(target, wanted) {
       if (!version.ok) return version;
       const links = standardPlugins.map((plugin) =>
@@ -98,13 +98,13 @@ export function ptpPlugin(pools: readonly Pick<PoolReport, 'name' | 'prefix'>[])
 
 function networkText({ pools, hasDns, mtu }: NewNetwork, cniVersion: string): string {
   const ptp = ptpPlugin(pools);
-  const main = { ...ptp, mtu, ipam: { ...ptp.ipam, previousAddress: true } };
+  const mainPlugin = { ...ptp, mtu, ipam: { ...ptp.ipam, previousAddress: true } };
   const dnsSettings = {
-    capabilities: { ...main.capabilities, aliases: true },
-    ipam: { ...main.ipam, dns: { search: [dnsDomain] } },
+    capabilities: { ...mainPlugin.capabilities, aliases: true },
+    ipam: { ...mainPlugin.ipam, dns: { search: [dnsDomain] } },
   };
   const plugins = [
-    hasDns ? { ...main, ...dnsSettings } : main,
+    hasDns ? { ...mainPlugin, ...dnsSettings } : mainPlugin,
     { type: 'portmap', capabilities: { portMappings: true } },
     // Add the loopback plugin, because Nomad does not bring up a container's loopback interface itself.
     { type: 'loopback' },

@@ -57,20 +57,20 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   if (!hasDaemon(host)) return [];
   const listed = await inspectNetworks(host);
   const networks = listed.ok ? parseJsonRows<DockerNetwork>(listed.value) : [];
-  const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
-  const ownNetworks = networks.filter((each) => !others.includes(each));
+  const otherNetworks = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
+  const ownNetworks = networks.filter((each) => !otherNetworks.includes(each));
   const stored = await Promise.all(ownNetworks.map((each) => toStoredNetwork(host, each)));
   const existing = findNetworkOfUp(
     ownNetworks,
     ownNetworks.length > 0 ? await chosenPools(host) : undefined,
   );
-  const nameConflict = others.some(({ Name }) => Name === networkName) ? nameTakenText : undefined;
+  const nameConflict = otherNetworks.some(({ Name }) => Name === networkName) ? nameTakenText : undefined;
   const createdByUp = networks.filter(isCreatedByUp).map(({ Name }) => Name);
   return [
     {
       id: 'docker',
       name: 'Docker',
-      ranges: others.flatMap(rangesOf),
+      ranges: otherNetworks.flatMap(rangesOf),
       obstacle: listed.ok ? nameConflict : listed.error.message,
       isUnreachable: !listed.ok,
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
@@ -80,11 +80,11 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
         const driver = await installDriver(target);
         if (!driver.ok) return driver;
         const reused = findNetworkOfUp(ownNetworks, network.pools);
-        const ready = await (reused
+        const networkResult = await (reused
           ? checkNetworkFitsBackend(target, reused)
           : createNetwork(target, network));
-        if (ready.ok) await reconnectContainers(target);
-        return ready;
+        if (networkResult.ok) await reconnectContainers(target);
+        return networkResult;
       },
       ...(createdByUp.length > 0 && {
         remove: (target: Host) => target.exec('docker', 'network', 'rm', ...createdByUp),
@@ -106,8 +106,8 @@ function findNetworkOfUp(
   pools: readonly PoolReport[] | undefined,
 ): DockerNetwork | undefined {
   const bridges = ownNetworks.filter(({ Driver }) => Driver === 'bridge');
-  const named = bridges.find((each) => each.Name === networkName || bridgeOf(each) === bridgeName);
-  return named ?? bridges.find((each) => pools?.some((pool) => usesPool(each, pool)) ?? true);
+  const namedNetwork = bridges.find((each) => each.Name === networkName || bridgeOf(each) === bridgeName);
+  return namedNetwork ?? bridges.find((each) => pools?.some((pool) => usesPool(each, pool)) ?? true);
 }
 
 /** Returns the pools for the networks of `up`, or undefined if the agent does not answer. */
@@ -160,15 +160,15 @@ function rangesOf({ Name, IPAM }: DockerNetwork): readonly UsedRange[] {
 }
 
 async function installDriver(host: Host): Promise<Result<unknown>> {
-  const isKnown = ['/usr/lib', '/etc'].some((root) =>
+  const hasPluginSpec = ['/usr/lib', '/etc'].some((root) =>
     host.exists(`${root}/docker/plugins/hedgerow.spec`),
   );
-  const spec = '/etc/docker/plugins/hedgerow.spec';
-  const address = `unix://${defaultSocket}\n`;
+  const specPath = '/etc/docker/plugins/hedgerow.spec';
+  const socketUrl = `unix://${defaultSocket}\n`;
   const written = writeOwnFiles(host, {
-    ...(!isKnown && { [spec]: address }),
+    ...(!hasPluginSpec && { [specPath]: socketUrl }),
     // Write a second copy for Docker's snap, which has an /etc/docker of its own.
-    ...(host.exists(snapCommand) && { [`/var/snap/docker/current${spec}`]: address }),
+    ...(host.exists(snapCommand) && { [`/var/snap/docker/current${specPath}`]: socketUrl }),
   });
   if (!written.ok) return written;
   return systemctl(host, 'enable', '--now', 'hedgerow-docker.socket');

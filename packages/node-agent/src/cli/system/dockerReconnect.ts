@@ -40,11 +40,11 @@ export async function reconnectContainers(host: Host): Promise<void> {
     const { name, staleNetworks, networks } = container;
     const targets = staleNetworks.length > 0 ? staleNetworks : networks;
     const description = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${formatList(targets)}`;
-    const done = await repairContainer(host, container, placeholders);
+    const repairResult = await repairContainer(host, container, placeholders);
     host.notify(
-      done.ok
+      repairResult.ok
         ? `note: reconnected ${description}`
-        : `warning: cannot reconnect ${description}: ${done.error.message}. Create the container again`,
+        : `warning: cannot reconnect ${description}: ${repairResult.error.message}. Create the container again`,
     );
   }
   for (const name of found.value.unusedPlaceholders) {
@@ -89,9 +89,9 @@ async function reconnectToNetwork(
   const major = Number.parseInt(daemon.value.Version, 10);
   // API 1.52 no longer shows the chosen MAC address of a stopped container.
   const path = `${major >= 29 ? '/v1.51' : ''}/containers/${id}/json`;
-  const before = await host.callDocker<InspectedContainer>(path);
-  if (!before.ok) return before;
-  const { Config, HostConfig, NetworkSettings } = before.value;
+  const inspectedBefore = await host.callDocker<InspectedContainer>(path);
+  if (!inspectedBefore.ok) return inspectedBefore;
+  const { Config, HostConfig, NetworkSettings } = inspectedBefore.value;
   const endpoint = NetworkSettings.Networks[network] ?? {};
   const mac = HostConfig.NetworkMode === network ? Config.MacAddress : undefined;
   const settings = Object.fromEntries(
@@ -113,6 +113,6 @@ async function reconnectToNetwork(
 /** Docker 24 and older store the MAC address outside the endpoint. Docker 25 to 28 drop it, but may still show it. */
 async function hasLostMac(host: Host, major: number, path: string): Promise<boolean> {
   if (major < 29) return major >= 25;
-  const after = await host.callDocker<InspectedContainer>(path);
-  return after.ok && !after.value.Config.MacAddress;
+  const inspectedAfter = await host.callDocker<InspectedContainer>(path);
+  return inspectedAfter.ok && !inspectedAfter.value.Config.MacAddress;
 }

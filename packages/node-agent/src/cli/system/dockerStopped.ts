@@ -82,8 +82,8 @@ function toStoppedContainer(container: Container, all: readonly Network[]): Stop
     networks,
     staleNetworks: networks.filter((name) => {
       // An endpoint that has never started has no id yet, and finds its network by name.
-      const stored = endpoints[name]?.NetworkID;
-      return stored && !hasId(stored);
+      const storedNetworkId = endpoints[name]?.NetworkID;
+      return storedNetworkId && !hasId(storedNetworkId);
     }),
     staleNetworkMode: isModeMissing && networks.length > 0 && !isOtherDriver ? mode : undefined,
     removed: names.filter((name) => !networkByName(name) && !isNetworkId(name)),

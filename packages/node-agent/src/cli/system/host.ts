@@ -106,10 +106,10 @@ export const searchPath: string = `${process.env['PATH'] ?? systemPath}:${system
 
 /** True if systemd runs and has the agent's unit, which the npm package lacks. */
 export function hasService(host: Host): boolean {
-  const units = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'];
+  const unitRoots = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'];
   return (
     host.exists('/run/systemd/system') &&
-    units.some((root) => host.exists(`${root}/systemd/system/hedgerow.service`))
+    unitRoots.some((root) => host.exists(`${root}/systemd/system/hedgerow.service`))
   );
 }
 

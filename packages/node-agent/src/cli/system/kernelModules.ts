@@ -55,10 +55,10 @@ export async function missingModules(
 }
 
 function remedyFor(host: Host, module: string): string {
-  const installed = host.list('/lib/modules');
-  const running = host.read('/proc/sys/kernel/osrelease').trim();
-  if (installed.length > 0 && !installed.includes(running))
-    return `reboot, because the modules of the running kernel ${running} are no longer installed`;
+  const installedKernels = host.list('/lib/modules');
+  const runningKernel = host.read('/proc/sys/kernel/osrelease').trim();
+  if (installedKernels.length > 0 && !installedKernels.includes(runningKernel))
+    return `reboot, because the modules of the running kernel ${runningKernel} are no longer installed`;
   return `run "modprobe ${module}". If the module is not found, ${installAdvice(host, ['kernel-modules'])}`;
 }
 

@@ -42,8 +42,8 @@ export function writeOwnFiles(
   for (const [path, content] of Object.entries(files)) {
     if (host.read(path) === content || warnIfUserFile(host, path)) continue;
     const lines = new Set([...recordedChecksums(host), checksumLine(path, content)]);
-    const listed = host.write(checksumsFile, `${[...lines].join('\n')}\n`);
-    if (!listed.ok) return listed;
+    const checksumsWritten = host.write(checksumsFile, `${[...lines].join('\n')}\n`);
+    if (!checksumsWritten.ok) return checksumsWritten;
     const written = host.write(path, content);
     if (!written.ok) return written;
   }

@@ -50,12 +50,12 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   if (!listed.ok) return [unreachableRuntime(listed.error.message)];
   const networks = parseJsonRows<PodmanNetwork>(listed.value);
   if (/^4\.[0-4]\./.test(version)) return [netavarkRuntime(networks, podmanTooOldText)];
-  const isTaken = networks.some(
+  const isNameTaken = networks.some(
     ({ name, driver }) => name === networkName && driver !== 'hedgerow',
   );
-  if (isTaken) return [netavarkRuntime(networks, nameTakenText)];
-  const plugins = await commonCniVersion(host, ['1.0.0']);
-  return [netavarkRuntime(networks, plugins.ok ? undefined : plugins.error.message)];
+  if (isNameTaken) return [netavarkRuntime(networks, nameTakenText)];
+  const cniVersionCheck = await commonCniVersion(host, ['1.0.0']);
+  return [netavarkRuntime(networks, cniVersionCheck.ok ? undefined : cniVersionCheck.error.message)];
 }
 
 function unreachableRuntime(why: string): Runtime {

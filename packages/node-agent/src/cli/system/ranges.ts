@@ -82,10 +82,10 @@ const defaultPoolCandidates = [
 
 /** Chooses the default pool: the first of `defaultPoolCandidates` that overlaps none of the ranges. Code: `usage`. */
 export function chooseFreePool(used: readonly UsedRange[]): Result<string> {
-  const free = defaultPoolCandidates.find(
+  const freePrefix = defaultPoolCandidates.find(
     (cidr) => !used.some(({ prefix }) => overlaps(prefix, prefixOf(cidr))),
   );
-  if (free !== undefined) return ok(free);
+  if (freePrefix !== undefined) return ok(freePrefix);
   return refuse(
     'usage',
     'Every default pool overlaps a network of this host. Choose one with --pool default=CIDR.',

@@ -24,7 +24,7 @@ export async function commonCniVersion(
   host: Host,
   wanted: readonly string[],
 ): Promise<Result<string>> {
-  let common = wanted;
+  let commonVersions = wanted;
   for (const name of standardPlugins) {
     const path = findPlugin(host, name);
     if (path === undefined)
@@ -35,12 +35,12 @@ export async function commonCniVersion(
     const reply = await host.exec('env', 'CNI_COMMAND=VERSION', path);
     if (!reply.ok) return refuse('install', `${reply.error.message}. Reinstall that plugin`);
     const supported = /"supportedVersions":\s*\[([^\]]*)/.exec(reply.value)?.[1] ?? '';
-    common = common.filter((version) => supported.includes(`"${version}"`));
-    if (common.length === 0)
+    commonVersions = commonVersions.filter((version) => supported.includes(`"${version}"`));
+    if (commonVersions.length === 0)
       return refuse(
         'install',
         `${path} is too old for CNI ${wanted.join(' or ')}. Put release 1.0 or later of the standard CNI plugins into ${binDir}`,
       );
   }
-  return ok(common[0] ?? '');
+  return ok(commonVersions[0] ?? '');
 }

@@ -21,9 +21,9 @@ export function drainsText(report: DrainReport | undefined, self: string): reado
 }
 
 function remainingHandoverText({ owned, guards }: DrainedMember): string {
-  const remaining = [
+  const remainingDuties = [
     ...(owned > 0 ? [`owns ${addressCountText(owned)}`] : []),
     ...(guards > 0 ? [`guards ${plural(guards, 'host')}`] : []),
   ];
-  return remaining.length > 0 ? `still ${remaining.join(' and ')}` : 'has handed over everything';
+  return remainingDuties.length > 0 ? `still ${remainingDuties.join(' and ')}` : 'has handed over everything';
 }

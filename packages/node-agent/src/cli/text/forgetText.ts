@@ -75,8 +75,8 @@ export function replacementHostAdvice(members: readonly MemberReport[], self: st
     operators.find(isFounder) ?? operators.find(({ member }) => member === self) ?? operators[0];
   if (host === undefined)
     return 'To replace it, run "hedgerow up" here, which prints the next step.';
-  const place = host.member === self ? 'here' : `on ${nameOrId(host)}`;
-  return `To replace it, run "hedgerow up" ${place}, which prints the line for the new host.`;
+  const whereText = host.member === self ? 'here' : `on ${nameOrId(host)}`;
+  return `To replace it, run "hedgerow up" ${whereText}, which prints the line for the new host.`;
 }
 
 /** The result of `--now` for a member that was forgotten earlier. */
@@ -90,8 +90,8 @@ export function memberLabel({ name, member }: NamedMember): string {
 }
 
 function powerOffConfirmationText(subject: string, now: boolean): string {
-  const disk = now ? ', and that its disk will never boot again' : '';
-  return `you confirm that ${subject} is permanently off${disk}.`;
+  const diskText = now ? ', and that its disk will never boot again' : '';
+  return `you confirm that ${subject} is permanently off${diskText}.`;
 }
 
 /** A reason to doubt that the member is off, if there is one. */

@@ -84,20 +84,20 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
     const first = addressAt(prefix, (sizeOf(prefix) / BigInt(cells.length)) * BigInt(at));
     const row = cells.slice(at, at + columns).map((cell) => letterOf(cell, badges, colour));
     rows.push([first === undefined ? '' : formatAddress(first), row.join('')]);
-    const usageRow = usageSigns.slice(at, at + columns).join('');
-    if (usageRow.trim() !== '') rows.push(['', usageRow]);
+    const usageSignRow = usageSigns.slice(at, at + columns).join('');
+    if (usageSignRow.trim() !== '') rows.push(['', usageSignRow]);
   }
-  const cell = `one cell is a /${prefix.length + Math.log2(cells.length)}`;
-  const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'prefix')}, ${cell}`;
-  const legend = [...pool.shares].sort(
+  const cellSizeText = `one cell is a /${prefix.length + Math.log2(cells.length)}`;
+  const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'prefix')}, ${cellSizeText}`;
+  const sortedShares = [...pool.shares].sort(
     (a, b) => legendSortKey(a, badges) - legendSortKey(b, badges),
   );
-  const shares = legend.map((share) => shareRow(share, pool, report, badges, colour));
+  const shareRows = sortedShares.map((share) => shareRow(share, pool, report, badges, colour));
   return [
     title,
     table(rows),
     ...legendLines(usageSigns, cells),
-    table(shares),
+    table(shareRows),
     ...rangeNote(pool),
   ].join('\n');
 }
@@ -204,12 +204,12 @@ function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []
     .filter((p) => p.pool === pool.name);
   const blocks = sortedByRange(poolUsages.flatMap((each) => each.blocks));
   const pieces = sortedByRange(pool.pieces);
-  const nextPieces = createRangeScanner(pieces);
-  const nextBlocks = createRangeScanner(blocks);
+  const piecesInRange = createRangeScanner(pieces);
+  const blocksInRange = createRangeScanner(blocks);
   return Array.from({ length: count }, (_, index) => {
     const start = prefix.value + size * BigInt(index);
     const end = start + size;
-    return { ...ownerOf(nextPieces(start, end), start, end), ...cellUsage(nextBlocks(start, end)) };
+    return { ...ownerOf(piecesInRange(start, end), start, end), ...cellUsage(blocksInRange(start, end)) };
   });
 }
 
@@ -242,12 +242,12 @@ function ownerOf(
   from: bigint,
   to: bigint,
 ): Pick<Cell, 'owner' | 'disputed'> {
-  const amounts = new Map<MemberId, bigint>();
+  const sizeByOwner = new Map<MemberId, bigint>();
   for (const { start, end, item } of pieces) {
-    const part = (end < to ? end : to) - (start > from ? start : from);
-    amounts.set(item.owner, (amounts.get(item.owner) ?? 0n) + part);
+    const overlapSize = (end < to ? end : to) - (start > from ? start : from);
+    sizeByOwner.set(item.owner, (sizeByOwner.get(item.owner) ?? 0n) + overlapSize);
   }
-  const [largest] = [...amounts].sort(([, a], [, b]) => (a > b ? -1 : a < b ? 1 : 0));
+  const [largest] = [...sizeByOwner].sort(([, a], [, b]) => (a > b ? -1 : a < b ? 1 : 0));
   return { owner: largest?.[0], disputed: pieces.some(({ item }) => item.disputed) };
 }
 
@@ -255,11 +255,11 @@ function cellUsage(
   blocks: readonly WithAddressRange<BlockUse>[],
 ): Omit<Cell, 'owner' | 'disputed'> {
   const committed = blocks.filter(({ item }) => item.use === 'committed');
-  const open = committed.filter(({ item }) => item.used <= item.usable);
+  const allocatableBlocks = committed.filter(({ item }) => item.used <= item.usable);
   return {
-    isWithheld: open.length < committed.length,
-    used: open.reduce((sum, { item }) => sum + item.used, 0),
-    usable: open.reduce((sum, { item }) => sum + item.usable, 0),
+    isWithheld: allocatableBlocks.length < committed.length,
+    used: allocatableBlocks.reduce((sum, { item }) => sum + item.used, 0),
+    usable: allocatableBlocks.reduce((sum, { item }) => sum + item.usable, 0),
     isInHoldDown: blocks.some(({ item }) => item.use === 'resting'),
   };
 }

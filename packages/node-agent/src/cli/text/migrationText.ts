@@ -18,15 +18,15 @@ export function migrationsText(reports: readonly MigrationReport[]): string {
 /** Text of one migration, without a final newline. */
 export function migrationText(report: MigrationReport): string {
   const { pool, state, range, fencedAddresses, members } = report;
-  const count =
+  const fencedCountText =
     fencedAddresses === 1 ? '1 address is' : `${formatCount(fencedAddresses)} addresses are`;
-  const fenced = fencedAddresses === 0 ? 'nothing is' : count;
+  const fencedText = fencedAddresses === 0 ? 'nothing is' : fencedCountText;
   const isOpen = state === 'open';
   const rows = members
     .filter(({ held }) => isOpen || held.length > 0)
     .map((each) => memberRow(each, isOpen));
   return [
-    `migration of pool ${pool}  ${state}: ${fenced} fenced on this host`,
+    `migration of pool ${pool}  ${state}: ${fencedText} fenced on this host`,
     ...(isOpen ? [`  The old allocator may still use ${formatList(range)}.`] : []),
     ...(rows.length === 0 ? [] : [table(rows)]),
     ...adviceFor(report).map((line) => `  ${line}`),
@@ -36,14 +36,14 @@ export function migrationText(report: MigrationReport): string {
 function memberRow(member: MigratingMember, isOpen: boolean): readonly string[] {
   const { stage, isConfirmed, isGone, own, heldByHost } = member;
   const held = heldByContainers(member);
-  const facts = [
+  const detailTexts = [
     ...(isGone ? ['left or forgotten'] : isOpen ? [stageTexts[stage]] : []),
     ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
     ...(own.length === 0 ? [] : [`allocates in ${formatList(own)}`]),
     ...(held.length === 0 ? [] : [`old containers hold ${formatList(held)}`]),
     ...(heldByHost === undefined ? [] : [`its host has ${formatList(heldByHost)}`]),
   ];
-  return [nameOrId(member), facts.join('; ')];
+  return [nameOrId(member), detailTexts.join('; ')];
 }
 
 function heldByContainers({ held, heldByHost }: MigratingMember): readonly string[] {
@@ -52,39 +52,39 @@ function heldByContainers({ held, heldByHost }: MigratingMember): readonly strin
 
 function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
   const endCommand = `"hedgerow migration end ${pool}" on an operator host`;
-  const names = (matches: (member: MigratingMember) => boolean): string =>
+  const formatNamesWhere = (matches: (member: MigratingMember) => boolean): string =>
     formatList(members.filter(matches).map(nameOrId));
-  const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
-  const notImported = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
-  const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
-  const departed = names(({ isGone }) => isGone);
-  const isHeld = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
-  const isOnHost = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
-  const next =
-    notImported === ''
+  const unconfirmedNames = formatNamesWhere(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
+  const notImportedNames = formatNamesWhere(({ stage, isGone }) => stage !== 'imported' && !isGone);
+  const reimportingNames = formatNamesWhere(({ stage, held }) => stage === 'importing' && held.length > 0);
+  const departedNames = formatNamesWhere(({ isGone }) => isGone);
+  const containersHoldAddresses = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
+  const hostsHoldAddresses = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
+  const nextStepText =
+    notImportedNames === ''
       ? 'When no other machine uses'
-      : `Import on ${notImported}. When no machine uses`;
+      : `Import on ${notImportedNames}. When no machine uses`;
   const lines: readonly (readonly [boolean, string])[] = [
     [
-      unconfirmed !== '',
-      `No space of this pool goes to ${unconfirmed} without a confirmation. If none arrives, start or upgrade the agent there.`,
+      unconfirmedNames !== '',
+      `No space of this pool goes to ${unconfirmedNames} without a confirmation. If none arrives, start or upgrade the agent there.`,
     ],
     [
-      state === 'open' && resumed !== '',
-      `If the import on ${resumed} had finished, the old allocator has allocated there since. Check that the runtime reads the rewritten file, then import again.`,
+      state === 'open' && reimportingNames !== '',
+      `If the import on ${reimportingNames} had finished, the old allocator has allocated there since. Check that the runtime reads the rewritten file, then import again.`,
     ],
-    [state === 'open', `${next} the old allocator, run ${endCommand}.`],
+    [state === 'open', `${nextStepText} the old allocator, run ${endCommand}.`],
     [
-      isHeld,
+      containersHoldAddresses,
       'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their host.',
     ],
     [
-      state === 'ended' && isOnHost,
+      state === 'ended' && hostsHoldAddresses,
       `A host's address, such as the gateway on a bridge, stays fenced while the host has it. If it is permanent, run "hedgerow pool set ${pool} exclude+=ADDRESS", then "hedgerow migration release ADDRESS" on its host.`,
     ],
     [
-      state === 'ended' && departed !== '',
-      `If the containers of ${departed} have ended, run ${endCommand}.`,
+      state === 'ended' && departedNames !== '',
+      `If the containers of ${departedNames} have ended, run ${endCommand}.`,
     ],
   ];
   return lines.filter(([applies]) => applies).map(([, line]) => line);

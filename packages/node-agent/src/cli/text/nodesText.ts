@@ -52,12 +52,12 @@ function nodesFromStatus({ peers, member, name }: PeerView): readonly NodeReport
 }
 
 function totalUsageText(nodes: readonly NodeReport[]): string {
-  const reporting = nodes.filter((node) => node.told !== undefined);
-  if (!reporting.some(totalUsage)) return '';
-  const used = reporting.reduce((sum, node) => sum + (totalUsage(node)?.used ?? 0), 0);
-  const where =
-    reporting.length === nodes.length ? '' : ` on the ${reporting.length} that reported`;
-  return `, ${plural(used, 'address')} in use${where}`;
+  const reportingNodes = nodes.filter((node) => node.told !== undefined);
+  if (!reportingNodes.some(totalUsage)) return '';
+  const used = reportingNodes.reduce((sum, node) => sum + (totalUsage(node)?.used ?? 0), 0);
+  const scopeText =
+    reportingNodes.length === nodes.length ? '' : ` on the ${reportingNodes.length} that reported`;
+  return `, ${plural(used, 'address')} in use${scopeText}`;
 }
 
 function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {

@@ -31,10 +31,10 @@ export function scatteredFreeSpaceText(
     return undefined;
   const isPartial = nodes.some((node) => !reachable.includes(node) && ownsSpaceInPool(node, pool));
   const subject = isPartial ? 'no connected host' : 'no host';
-  const free = usages.filter((each) => each.free > 0);
-  const count = free.reduce((sum, each) => sum + each.free, 0);
+  const usagesWithFreeSpace = usages.filter((each) => each.free > 0);
+  const count = usagesWithFreeSpace.reduce((sum, each) => sum + each.free, 0);
   if (count === 0) return `  ${subject} has a free address or a block in reserve`;
-  const where = `scattered over open blocks of ${plural(free.length, 'host')}`;
+  const where = `scattered over open blocks of ${plural(usagesWithFreeSpace.length, 'host')}`;
   return `  ${subject} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
 }
 

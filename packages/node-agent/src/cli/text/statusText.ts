@@ -194,13 +194,13 @@ function poolNotes(
  * a single row summarizes them.
  */
 function holdingRows(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
-  const summarized = (['committed', 'resting', 'reserve'] as const)
+  const summarizedGroups = (['committed', 'resting', 'reserve'] as const)
     .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
     .filter(({ use, all }) => all.length > maxRows[use]);
-  const listedSingly = holdings.filter((each) => !summarized.some(({ use }) => use === each.use));
+  const listedSingly = holdings.filter((each) => !summarizedGroups.some(({ use }) => use === each.use));
   return [
     ...listedSingly.map(holdingRow),
-    ...summarized.map(({ use, all }) => holdingsSummaryRow(use, all)),
+    ...summarizedGroups.map(({ use, all }) => holdingsSummaryRow(use, all)),
   ];
 }
 
@@ -219,13 +219,13 @@ function holdingsSummaryRow(
   all: readonly HoldingStatus[],
 ): readonly string[] {
   if (use === 'committed') {
-    const closed = all.filter((each) => each.closed).length;
-    const inUse = `${all.filter(({ used }) => used > 0).length} of them in use`;
-    const closedText = closed === 0 ? '' : `, ${closed} closed to new allocations`;
+    const closedCount = all.filter((each) => each.closed).length;
+    const inUseText = `${all.filter(({ used }) => used > 0).length} of them in use`;
+    const closedText = closedCount === 0 ? '' : `, ${closedCount} closed to new allocations`;
     return [
       `${all.length} prefixes`,
       use,
-      `${inUse}${closedText}; hedgerow status --json lists all`,
+      `${inUseText}${closedText}; hedgerow status --json lists all`,
     ];
   }
   const lengths = [...new Set(all.map(({ prefix }) => Number(prefix.split('/')[1])))];
@@ -251,11 +251,11 @@ function guardianText({ guardians }: Status, colour: boolean): string {
     const memberName = name || shortId(member);
     return connected ? memberName : colourByTone(`${memberName} (unreachable)`, 'doubtful', colour);
   });
-  const needed =
+  const quorumText =
     reachable < quorum
       ? colourByTone(`TOO FEW: ${quorum} needed`, 'bad', colour)
       : `${quorum} needed`;
-  return `guardians  ${reachable} of ${members.length} reachable, ${needed} (epoch ${epoch})\n  ${names.join(', ')}`;
+  return `guardians  ${reachable} of ${members.length} reachable, ${quorumText} (epoch ${epoch})\n  ${names.join(', ')}`;
 }
 
 function holdDownEndText(
@@ -267,11 +267,11 @@ function holdDownEndText(
     return 'they stay unused while that host may boot again, or its containers may still run';
   if (leftMs === 0)
     return 'the first are usable once this host has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses while too few hosts answer';
-  const end = `the first are usable in ${roundedDurationText(leftMs)} at the earliest`;
-  if (holdDownCommands === undefined) return end;
+  const endText = `the first are usable in ${roundedDurationText(leftMs)} at the earliest`;
+  if (holdDownCommands === undefined) return endText;
   if (holdDownCommands.every((each) => pins.some(({ command }) => command === each)))
-    return `${end}. To reuse them now, see "addresses of forgotten hosts" below`;
-  return `${end}. If it will never run again, reuse them now with: ${holdDownCommands.join('; ')}\n  Risk: If it boots after that, two containers can get the same address.`;
+    return `${endText}. To reuse them now, see "addresses of forgotten hosts" below`;
+  return `${endText}. If it will never run again, reuse them now with: ${holdDownCommands.join('; ')}\n  Risk: If it boots after that, two containers can get the same address.`;
 }
 
 /** The most offline blocks to list for one pool. */
@@ -288,15 +288,15 @@ function offlineBlocksText(status: StatusWithNodes, isVerbose: boolean): readonl
         ? [`and ${prefixes.length - maxListedOfflineBlocks} more`]
         : [];
     const list = [...prefixes.slice(0, maxListedOfflineBlocks), ...more].join(', ');
-    const target = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
-    return isVerbose ? [name, `${prefixes.length} ${target}`, list] : [name, list || 'none'];
+    const wantedCountText = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
+    return isVerbose ? [name, `${prefixes.length} ${wantedCountText}`, list] : [name, list || 'none'];
   });
   const title = isVerbose ? 'offline blocks' : 'offline addresses';
   if (awaitsConfirmDisk(status))
     return [`${title}  not usable until you confirm this disk\n${table(rows)}`];
   const { pinAwaits = [] } = offline;
-  const effect = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
-  const waitText = `\n  ${effect} once this host gets a confirmation from ${formatList(pinAwaits, maxListedOfflineBlocks)}${pinAdvice(status, pinAwaits)}`;
+  const effectText = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
+  const waitText = `\n  ${effectText} once this host gets a confirmation from ${formatList(pinAwaits, maxListedOfflineBlocks)}${pinAdvice(status, pinAwaits)}`;
   const validity = offline.pinned?.length
     ? pinnedBlocksText(offline, isVerbose)
     : offlineValidityText(offline);
@@ -310,11 +310,11 @@ function pinAdvice(
 ): string {
   const awaitedAmong = (hosts: readonly NamedMember[]): readonly string[] =>
     awaited.filter((each) => hosts.some(({ name, member }) => each === name || each === member));
-  const isOlder = ({ told }: NodeReport): boolean =>
+  const runsOlderVersion = ({ told }: NodeReport): boolean =>
     told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
-  const absent = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
-  if (absent.length > 0) return `: start Hedgerow on ${formatList(absent, maxListedOfflineBlocks)}`;
-  const outdatedHosts = awaitedAmong(nodes.filter(isOlder));
+  const absentHosts = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
+  if (absentHosts.length > 0) return `: start Hedgerow on ${formatList(absentHosts, maxListedOfflineBlocks)}`;
+  const outdatedHosts = awaitedAmong(nodes.filter(runsOlderVersion));
   return outdatedHosts.length > 0
     ? `: upgrade Hedgerow on ${formatList(outdatedHosts, maxListedOfflineBlocks)}`
     : '';
@@ -326,11 +326,11 @@ function pinnedBlocksText(
   { state, blocks, pinned = [] }: OfflineStatus,
   isVerbose: boolean,
 ): string {
-  const use = state === 'in-use' ? startedAloneText : 'usable after a reboot';
+  const usabilityText = state === 'in-use' ? startedAloneText : 'usable after a reboot';
   const isPartial = pinned.length < blocks.length;
-  if (!isVerbose) return `${isPartial ? 'some of these: ' : ''}${use}, with no time limit`;
+  if (!isVerbose) return `${isPartial ? 'some of these: ' : ''}${usabilityText}, with no time limit`;
   const countPrefix = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
-  return `${countPrefix}pinned: ${use}, with no time limit`;
+  return `${countPrefix}pinned: ${usabilityText}, with no time limit`;
 }
 
 function offlineValidityText({ state, until }: OfflineStatus): string {

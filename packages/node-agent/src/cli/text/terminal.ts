@@ -47,8 +47,8 @@ export function tableWithHeader(
   titles: readonly string[],
   rows: readonly (readonly string[])[],
 ): string {
-  const used = titles.map((_, column) => rows.some((row) => (row[column] ?? '') !== ''));
-  return table([titles, ...rows].map((row) => row.filter((_, column) => used[column])));
+  const isColumnUsed = titles.map((_, column) => rows.some((row) => (row[column] ?? '') !== ''));
+  return table([titles, ...rows].map((row) => row.filter((_, column) => isColumnUsed[column])));
 }
 
 function pad(cell: string, width: number): string {
@@ -69,8 +69,8 @@ export function eventLineText({
   readonly level: string;
 }): string {
   const at = new Date(time);
-  const clock = [at.getHours(), at.getMinutes(), at.getSeconds()]
+  const timeOfDay = [at.getHours(), at.getMinutes(), at.getSeconds()]
     .map((part) => `${part}`.padStart(2, '0'))
     .join(':');
-  return `${clock}  ${level.padEnd(5)}  ${message}`;
+  return `${timeOfDay}  ${level.padEnd(5)}  ${message}`;
 }

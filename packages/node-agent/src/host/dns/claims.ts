@@ -88,27 +88,27 @@ export function resolveClaims(
   received: readonly NameClaim[],
 ): ResolvedClaims {
   const snapshot = takeSnapshot(facts);
-  const all = new Map(previous.map((claim) => [keyOf(claim), renewClaim(claim, snapshot)]));
+  const claimsByKey = new Map(previous.map((claim) => [keyOf(claim), renewClaim(claim, snapshot)]));
   for (const claim of received)
-    all.set(keyOf(claim), mergeClaims(all.get(keyOf(claim)), claim, snapshot));
-  for (const [key, claim] of snapshot.running) if (!all.has(key)) all.set(key, claim);
-  const recent = [...all.values()].filter((each) => ageMs(each, snapshot) < claimTtlMs.remembered);
+    claimsByKey.set(keyOf(claim), mergeClaims(claimsByKey.get(keyOf(claim)), claim, snapshot));
+  for (const [key, claim] of snapshot.running) if (!claimsByKey.has(key)) claimsByKey.set(key, claim);
+  const recentClaims = [...claimsByKey.values()].filter((each) => ageMs(each, snapshot) < claimTtlMs.remembered);
   const isRunning = (claim: NameClaim): boolean => snapshot.running.has(keyOf(claim));
   const claims: NameClaim[] = [];
-  const withheld = new Map<string, readonly NameClaim[]>();
-  const reassigned = new Map<string, readonly NameClaim[]>();
-  for (const [name, nameClaims] of Map.groupBy(recent, (claim) => claim.name)) {
+  const withheldByName = new Map<string, readonly NameClaim[]>();
+  const reassignedByName = new Map<string, readonly NameClaim[]>();
+  for (const [name, nameClaims] of Map.groupBy(recentClaims, (claim) => claim.name)) {
     const activeClaims = nameClaims.filter((claim) => isClaimActive(claim, snapshot));
-    if (activeClaims.length > 1) withheld.set(name, activeClaims);
-    const served = activeClaims.length === 1 ? activeClaims.find(isRunning) : undefined;
-    const former = nameClaims.findLast((claim) => claim !== served && claim.wasServed);
-    if (served && former) reassigned.set(name, [former, served]);
+    if (activeClaims.length > 1) withheldByName.set(name, activeClaims);
+    const servedClaim = activeClaims.length === 1 ? activeClaims.find(isRunning) : undefined;
+    const formerlyServedClaim = nameClaims.findLast((claim) => claim !== servedClaim && claim.wasServed);
+    if (servedClaim && formerlyServedClaim) reassignedByName.set(name, [formerlyServedClaim, servedClaim]);
     for (const claim of nameClaims)
       if (nameClaims.length > 1 || mayCollideAcrossProjects(claim))
-        claims.push(claim === served ? { ...claim, wasServed: true } : claim);
+        claims.push(claim === servedClaim ? { ...claim, wasServed: true } : claim);
   }
   claims.sort((a, b) => ageMs(a, snapshot) - ageMs(b, snapshot));
-  return { claims: claims.slice(0, maxClaims), withheld, reassigned };
+  return { claims: claims.slice(0, maxClaims), withheld: withheldByName, reassigned: reassignedByName };
 }
 
 function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
@@ -127,12 +127,12 @@ function takeSnapshot({ byMember, nowMs, isReachable }: MemberFacts): MemberSnap
       if (project !== noProject) projects.add(project);
       for (const name of names) stopped.add(keyOf({ name, project }));
     }
-    const projectOf = projectsByAddress(reported.projects);
+    const projectByAddress = projectsByAddress(reported.projects);
     const projectsWithNetwork = new Set(
       reported.projects.flatMap((each) => (each.hasOwnNetwork ? each.name : [])),
     );
     for (const [name, address] of reported.records) {
-      const claim = { name, project: projectOf.get(address) ?? noProject, wasServed: false };
+      const claim = { name, project: projectByAddress.get(address) ?? noProject, wasServed: false };
       const earlier = running.get(keyOf(claim));
       const members = new Set(earlier?.members).add(member);
       const hasOwnNetwork =
@@ -174,15 +174,15 @@ function mergeClaims(
   received: NameClaim,
   snapshot: MemberSnapshot,
 ): NameClaim {
-  const other = renewClaim(received, snapshot);
-  if (own === undefined) return other;
-  const isLater =
+  const renewedReceived = renewClaim(received, snapshot);
+  if (own === undefined) return renewedReceived;
+  const receivedEndsLater =
     (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + claimEndToleranceMs;
-  const longerLivedClaim = other.goneAt === undefined || isLater ? other : own;
+  const longerLivedClaim = renewedReceived.goneAt === undefined || receivedEndsLater ? renewedReceived : own;
   return {
     ...longerLivedClaim,
-    wasServed: own.wasServed || other.wasServed,
-    hasOwnNetwork: own.hasOwnNetwork ?? other.hasOwnNetwork,
+    wasServed: own.wasServed || renewedReceived.wasServed,
+    hasOwnNetwork: own.hasOwnNetwork ?? renewedReceived.hasOwnNetwork,
   };
 }
 

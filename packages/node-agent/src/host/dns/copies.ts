@@ -35,26 +35,26 @@ export interface CopyFacts extends CopyStateFacts {
 /** Chooses a copy for each stateful name on several members. */
 export function chooseServiceCopies(facts: CopyFacts): readonly ServiceCopies[] {
   const holders = Map.groupBy(listNameHolders(facts), ({ name }) => name);
-  const sent = [...facts.byMember.values()].flatMap(({ copies = [] }) => copies);
-  const shared = [...holders.values()]
+  const copiesFromMembers = [...facts.byMember.values()].flatMap(({ copies = [] }) => copies);
+  const multiHostServices = [...holders.values()]
     .filter((all) => all.some(({ member }) => member !== all[0]?.member))
     .flatMap((all) => all.filter(({ isStateful }) => isStateful))
     .map(({ name, project = noProject }) => ({ name, project }));
-  const services = new Map([...facts.copiesBefore, ...sent, ...shared].map(toMapEntry));
-  const before = new Map(facts.copiesBefore.map(toMapEntry));
-  const reported = Map.groupBy(sent, keyOf);
+  const services = new Map([...facts.copiesBefore, ...copiesFromMembers, ...multiHostServices].map(toMapEntry));
+  const copiesBeforeByKey = new Map(facts.copiesBefore.map(toMapEntry));
+  const sentCopiesByKey = Map.groupBy(copiesFromMembers, keyOf);
   const servedBy = servedMembersByName(facts.servedBefore, [...services.values()]);
   return [...services].flatMap(([key, { name, project }]): ServiceCopies[] => {
     const serviceHolders = (holders.get(name) ?? []).filter(
       (each) => (each.project ?? project) === project,
     );
     if (areStatelessReplicas(serviceHolders, facts)) return [];
-    const previous = before.get(key);
+    const previous = copiesBeforeByKey.get(key);
     const copies = copiesOf(
       { name, project },
       serviceHolders,
       previous,
-      reported.get(key) ?? [],
+      sentCopiesByKey.get(key) ?? [],
       facts,
     );
     if (copies.length < 2 && !copies.some(isStoppedButKeepsClients)) return [];
@@ -99,13 +99,13 @@ function toMapEntry<T extends Service>(service: T): [string, T] {
 function listNameHolders({ byMember }: MemberFacts): readonly Holder[] {
   return [...byMember].flatMap(([member, { records, projects }]) => {
     const projectOf = projectsByAddress(projects ?? []);
-    const stateful = new Set(projects?.flatMap((each) => each.stateful ?? []));
+    const statefulAddresses = new Set(projects?.flatMap((each) => each.stateful ?? []));
     return records.map(([name, address]) => ({
       name,
       member,
       address,
       project: projects && (projectOf.get(address) ?? noProject),
-      isStateful: stateful.has(address),
+      isStateful: statefulAddresses.has(address),
     }));
   });
 }
@@ -160,13 +160,13 @@ function chooseServingMember(
   self: string,
 ): string | undefined {
   const running = copies.filter(({ state }) => state === 'running').map(({ member }) => member);
-  const awaited = copies.filter(isStoppedButKeepsClients).map(({ member }) => member);
+  const awaitedMembers = copies.filter(isStoppedButKeepsClients).map(({ member }) => member);
   if (running.includes(self)) return self;
-  const candidates = [...running, ...awaited];
-  const used =
+  const candidates = [...running, ...awaitedMembers];
+  const memberInUse =
     candidates.find((member) => served.includes(member)) ??
     candidates.find((member) => member === chosenBefore);
-  if (used !== undefined) return used;
+  if (memberInUse !== undefined) return memberInUse;
   if (chosenBefore !== undefined) return running[0] ?? chosenBefore;
-  return awaited[0] ?? running[0] ?? copies[0]?.member;
+  return awaitedMembers[0] ?? running[0] ?? copies[0]?.member;
 }

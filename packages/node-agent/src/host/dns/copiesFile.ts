@@ -36,11 +36,11 @@ export function readCopies(stateDir: string): readonly ServiceCopies[] {
 
 /** Stores the copies that are proven to have run together, if they have changed. It throws if the file cannot be written. */
 export function writeCopies(stateDir: string, all: readonly ServiceCopies[]): void {
-  const provenCopies = all.map((each) => ({
+  const confirmedCopies = all.map((each) => ({
     ...each,
     copies: each.copies.filter(({ firstSeenIn }) => firstSeenIn === undefined),
   }));
-  const text = JSON.stringify(provenCopies);
+  const text = JSON.stringify(confirmedCopies);
   if (text !== (textOrEmpty(copiesPath(stateDir)) || '[]'))
     writeDurably(copiesPath(stateDir), text, 0o600);
 }

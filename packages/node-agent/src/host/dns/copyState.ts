@@ -60,30 +60,30 @@ export function serviceCopyOnMember(
   if (names === undefined) return undefined;
   if (member === facts.self) return ownServiceCopy(service, names, evidence, facts);
   const { holder, before, reported } = evidence;
-  const selfReported = names.copies?.find(
+  const selfReportedCopy = names.copies?.find(
     (each) =>
       each.member === member && each.name === service.name && each.project === service.project,
   );
   const { container, runtime } =
-    selfReported ?? before ?? reported ?? findContainer(names, holder, service);
+    selfReportedCopy ?? before ?? reported ?? findContainer(names, holder, service);
   const isReachable = facts.isReachable(member);
   const { replies = 0 } = names;
   const firstSeenIn = before === undefined ? replies : before.firstSeenIn;
-  const isProven = reported !== undefined || firstSeenIn === undefined;
+  const haveRunTogether = reported !== undefined || firstSeenIn === undefined;
   const hasRepliedSince = replies > (firstSeenIn ?? 0);
   const copy = { member, container, runtime };
   if (holder !== undefined) {
-    if (isProven || hasRepliedSince)
+    if (haveRunTogether || hasRepliedSince)
       return { ...copy, state: isReachable ? 'running' : 'unreachable' };
     // The list of a member that has just reconnected is outdated until it replies.
-    const isCurrent = isReachable && before?.state !== 'unreachable';
-    return { ...copy, state: isCurrent ? 'running' : 'unreachable', firstSeenIn };
+    const isListCurrent = isReachable && before?.state !== 'unreachable';
+    return { ...copy, state: isListCurrent ? 'running' : 'unreachable', firstSeenIn };
   }
   // A list from before this agent's start, or of a member that was unreachable, proves no common run.
   const hasJustStopped = before?.state === 'running' && firstSeenIn !== 0;
-  if (!isProven && !hasJustStopped) return undefined;
+  if (!haveRunTogether && !hasJustStopped) return undefined;
   if (!isReachable || replies === 0) return { ...copy, state: 'unreachable' };
-  if (selfReported !== undefined || isListedAsStopped(names, service))
+  if (selfReportedCopy !== undefined || isListedAsStopped(names, service))
     return { ...copy, state: 'stopped' };
   const bootingSince = bootingSinceOf(names, before, facts.nowMs);
   return bootingSince === undefined ? undefined : { ...copy, state: 'stopped', bootingSince };
@@ -95,11 +95,11 @@ function ownServiceCopy(
   { holder, before }: CopyEvidence,
   { self, own }: CopyStateFacts,
 ): ServiceCopy | undefined {
-  const stopped = (): Container | undefined =>
+  const findStoppedCopy = (): Container | undefined =>
     own.findStopped(service, before) ?? (isListedAsStopped(names, service) ? before : undefined);
   const found = holder
     ? (own.runningAt(holder.address) ?? before ?? findContainer(names, holder, service))
-    : stopped();
+    : findStoppedCopy();
   if (found === undefined) return undefined;
   const { container, runtime, id } = found;
   return { member: self, container, runtime, id, state: holder ? 'running' : 'stopped' };

@@ -64,9 +64,9 @@ export function displayNameToDnsName(pod: string): string {
 
 /** Groups records by name, and omits invalid names and the addresses beyond the limit. */
 export function groupByName(records: readonly NameRecord[]): AddressesByName {
-  const list = new Map<string, readonly string[]>();
-  for (const [name, address] of records) if (isDnsName(name)) addRecord(list, name, address);
-  return list;
+  const addressesByName = new Map<string, readonly string[]>();
+  for (const [name, address] of records) if (isDnsName(name)) addRecord(addressesByName, name, address);
+  return addressesByName;
 }
 
 /**
@@ -113,16 +113,16 @@ export function servedRecords(
   isReachable: (member: string) => boolean,
 ): ReadonlyMap<string, readonly NameRecord[]> {
   const reachable = [...byMember].filter(([member]) => isReachable(member));
-  const current = new Set(reachable.flatMap(([, records]) => records.map(([name]) => name)));
-  const all = new Map<string, readonly string[]>();
+  const reachableNames = new Set(reachable.flatMap(([, records]) => records.map(([name]) => name)));
+  const addressesOfAllMembers = new Map<string, readonly string[]>();
   const served = new Map<string, readonly NameRecord[]>();
   let remainingRecords: number = dnsLimits.records;
   for (const [member, records] of byMember) {
     const candidates = isReachable(member)
       ? records
-      : records.filter(([name]) => !current.has(name));
+      : records.filter(([name]) => !reachableNames.has(name));
     const added = candidates
-      .filter(([name, address]) => addRecord(all, name, address))
+      .filter(([name, address]) => addRecord(addressesOfAllMembers, name, address))
       .slice(0, remainingRecords);
     remainingRecords -= added.length;
     served.set(member, added);

@@ -19,10 +19,10 @@ export function ownContainers(
     );
   return {
     runningAt(address) {
-      const other = attached.find((each) => each.address === address);
-      if (other === undefined)
+      const attachedContainer = attached.find((each) => each.address === address);
+      if (attachedContainer === undefined)
         return fromDockerContainer(docker?.find((each) => addressesOf(each).includes(address)));
-      const { name: container, id } = other;
+      const { name: container, id } = attachedContainer;
       return existsInPodman(id) ? { container, runtime: 'podman', id } : { container };
     },
     findStopped(service, before) {

@@ -48,23 +48,23 @@ export function findAmbiguities(
   { isInPool, published }: ClusterDnsContext,
 ): readonly NameAmbiguity[] {
   const byName = [...Map.groupBy(containers.flatMap(nameHoldersOf), ({ name }) => name)];
-  const contested = byName.filter(
+  const contestedNames = byName.filter(
     ([, holders]) => new Set(holders.map(({ container }) => container.project)).size > 1,
   );
   return containers.filter(isRunning).flatMap((client) =>
-    (client.searchesDomain ? byName : contested).flatMap(([name, holders]): NameAmbiguity[] => {
-      const visible = holders
+    (client.searchesDomain ? byName : contestedNames).flatMap(([name, holders]): NameAmbiguity[] => {
+      const visibleHolders = holders
         .filter(({ network }) => client.networks.some((each) => each.name === network))
         .map(({ container }) => container);
-      if (visible.includes(client)) return [];
-      const intended = visible.find(({ project }) => project === client.project) ?? visible[0];
-      if (intended === undefined) return [];
-      if (client.searchesDomain && resolvesElsewhere(published(name), intended))
-        return [{ client, name, intended, other: 'domain' }];
-      const other = visible.find((each) => each.project !== intended.project && isRunning(each));
-      if (other === undefined || client.links.includes(name)) return [];
-      return mayCallByPlainName(client, intended, containers, isInPool)
-        ? [{ client, name, intended, other }]
+      if (visibleHolders.includes(client)) return [];
+      const intendedHolder = visibleHolders.find(({ project }) => project === client.project) ?? visibleHolders[0];
+      if (intendedHolder === undefined) return [];
+      if (client.searchesDomain && resolvesElsewhere(published(name), intendedHolder))
+        return [{ client, name, intended: intendedHolder, other: 'domain' }];
+      const rivalHolder = visibleHolders.find((each) => each.project !== intendedHolder.project && isRunning(each));
+      if (rivalHolder === undefined || client.links.includes(name)) return [];
+      return mayCallByPlainName(client, intendedHolder, containers, isInPool)
+        ? [{ client, name, intended: intendedHolder, other: rivalHolder }]
         : [];
     }),
   );
@@ -84,8 +84,8 @@ function resolvesElsewhere(
   intended: DockerContainer,
 ): boolean {
   if (!isRunning(intended)) return published.some(({ project }) => project !== intended.project);
-  const own = addressesOf(intended);
-  return published.length > 0 && published.every(({ address }) => !own.includes(address));
+  const intendedAddresses = addressesOf(intended);
+  return published.length > 0 && published.every(({ address }) => !intendedAddresses.includes(address));
 }
 
 /**
@@ -112,8 +112,8 @@ export function dependenciesOf(
 ): ReadonlySet<string> {
   const found = new Set(dependsOn);
   for (const service of found) {
-    const next = containers.find((each) => each.project === project && each.service === service);
-    for (const dependency of next?.dependsOn ?? []) found.add(dependency);
+    const serviceContainer = containers.find((each) => each.project === project && each.service === service);
+    for (const dependency of serviceContainer?.dependsOn ?? []) found.add(dependency);
   }
   return found;
 }

@@ -46,12 +46,12 @@ export function readPodmanClients(
   const byName = Map.groupBy(attached, ({ name }) => name);
   return [...byName.values()].flatMap(([client]) => {
     if (client === undefined) return [];
-    const visible = networks.filter((all) => all.some(([name]) => name === client.name)).flat();
-    const known = previous.find(({ id }) => id === client.id);
-    if (known === undefined && (visible.length === 0 || !hasOurSearchDomain(root, client.id)))
+    const visibleNames = networks.filter((all) => all.some(([name]) => name === client.name)).flat();
+    const previousClient = previous.find(({ id }) => id === client.id);
+    if (previousClient === undefined && (visibleNames.length === 0 || !hasOurSearchDomain(root, client.id)))
       return [];
-    const neighbours = new Map([...(known?.neighbours ?? [])].slice(-maxRememberedNames));
-    for (const names of visible) {
+    const neighbours = new Map([...(previousClient?.neighbours ?? [])].slice(-maxRememberedNames));
+    for (const names of visibleNames) {
       const [container = ''] = names;
       if (container === client.name) continue;
       const addresses = byName.get(container)?.map(({ address }) => address) ?? [];

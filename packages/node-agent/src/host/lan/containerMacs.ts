@@ -17,7 +17,7 @@ const scanCacheMs = 1_000;
  * Returns a lookup of a container's MAC addresses. It lists the interfaces of the container's network namespace, or
  * else reads /proc of a process in that namespace.
  */
-export function containerMacs(): ContainerMacs {
+export function createContainerMacLookup(): ContainerMacs {
   let scan: Promise<AddressScan> | undefined;
   return async (address, { netns, netnsState }) => {
     const links = netnsState === 'present' && netns ? await linksIn(netns) : undefined;
@@ -28,10 +28,10 @@ export function containerMacs(): ContainerMacs {
         scan = undefined;
       }, scanCacheMs).unref();
     }
-    const user = (await scan).addresses.find(
+    const addressInUse = (await scan).addresses.find(
       ({ text, process }) => text === address && process !== '',
     );
-    if (user !== undefined) return macsOfLinkLocals(readNetFile(user.process, 'if_inet6') ?? '');
+    if (addressInUse !== undefined) return macsOfLinkLocals(readNetFile(addressInUse.process, 'if_inet6') ?? '');
     return netnsState === 'gone' ? [] : undefined;
   };
 }

@@ -1,4 +1,4 @@
-export { containerMacs } from './containerMacs.ts';
+export { createContainerMacLookup } from './containerMacs.ts';
 export { hostNeighbourTable, targetOf } from './kernel.ts';
 export { findLink, type PoolLink, sharedLinks } from './links.ts';
 export { formatMachines, type Machine, parseMachines } from './machines.ts';

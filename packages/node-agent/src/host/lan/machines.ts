@@ -78,8 +78,8 @@ export function parseMachines(json: string): readonly Machine[] | undefined {
       .parse(JSON.parse(json))
       .flatMap(({ text, device, confirmFromMs, ...rest }) => {
         const address = parseAddress(text);
-        const unconfirmed = confirmFromMs === undefined ? {} : { confirmFromMs };
-        return address.ok ? [{ ...targetOf(address.value, device), ...rest, ...unconfirmed }] : [];
+        const confirmFromField = confirmFromMs === undefined ? {} : { confirmFromMs };
+        return address.ok ? [{ ...targetOf(address.value, device), ...rest, ...confirmFromField }] : [];
       });
   } catch {
     return undefined;

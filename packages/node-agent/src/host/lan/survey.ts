@@ -162,8 +162,8 @@ class HostSurvey implements Survey {
       links().some(({ prefix }) => prefix.family === family);
     const arp = hasFamily(4) ? kernel.arp() : '';
     const isFullScan = isForced || Math.abs(nowMs() - this.#fullScanAtMs) >= fullScanIntervalMs;
-    const isUnconfirmed = [...this.#machines.values()].some((each) => each.confirmFromMs);
-    const isBusy = this.#pendingProbes.size + this.#probeQueue.size > 0 || isUnconfirmed;
+    const hasUnconfirmedMachine = [...this.#machines.values()].some((each) => each.confirmFromMs);
+    const isBusy = this.#pendingProbes.size + this.#probeQueue.size > 0 || hasUnconfirmedMachine;
     if (!isFullScan && !isBusy && arp === this.#arp) return false;
     this.#arp = arp;
     if (isFullScan) this.#fullScanAtMs = nowMs();

@@ -60,10 +60,10 @@ export function createClaimLister(files: Files, place: RunPlace): ClaimLister {
       if (network === durableNetwork) continue;
       for (const name of namesIn(files, networkPath(place, network))) {
         yield;
-        const text = `${network}/${name}`;
-        const found = readAttachment(files, place, text, cache.get(text));
+        const attachmentKey = `${network}/${name}`;
+        const found = readAttachment(files, place, attachmentKey, cache.get(attachmentKey));
         if (found === undefined) continue;
-        next.set(text, found);
+        next.set(attachmentKey, found);
         claims.push(...found.claims);
       }
     }

@@ -70,10 +70,10 @@ const leaksPerTurn = 8;
 /** Creates the leak collector. It continues from the namespace observations that earlier agents stored on this boot. */
 export function createCollector(options: CollectorOptions): LeakCollector {
   const collector = new Collector(options);
-  let last: Promise<unknown> = Promise.resolve();
+  let lastCheck: Promise<unknown> = Promise.resolve();
   function enqueueCheck(isDryRun: boolean, reports?: LeakReport[]): Promise<void> {
-    const next = last.then(() => collector.check(isDryRun, reports));
-    last = next.catch(() => undefined);
+    const next = lastCheck.then(() => collector.check(isDryRun, reports));
+    lastCheck = next.catch(() => undefined);
     return next;
   }
   return {
@@ -144,8 +144,8 @@ class Collector {
     const { seen, gone, replaced } = await this.#classifyClaims(claims, (entry, reason) =>
       reportAs(entry, 'kept', reason),
     );
-    const absent = [...gone, ...replaced];
-    if (absent.length === 0) return this.#absences.clear();
+    const absentClaims = [...gone, ...replaced];
+    if (absentClaims.length === 0) return this.#absences.clear();
     const present = seen.filter((entry) => !replaced.has(entry));
     const findSameInode = await indexByInode(present, (entry) => this.#inodeOf(entry));
     const usedInodes = await namespaces.inUse();
@@ -155,8 +155,8 @@ class Collector {
       isDryRun,
       whyStillLive: createLivenessCheck(addresses),
     };
-    await this.#recordAbsences(absent, checkState);
-    for (const [at, entry] of absent.entries()) {
+    await this.#recordAbsences(absentClaims, checkState);
+    for (const [at, entry] of absentClaims.entries()) {
       if (at % leaksPerTurn === 0) await nextTurn();
       const leftMs = Math.min(this.#absenceOf(entry).sinceMs - checkedAtMs, 0) + minCheckGapMs;
       if (leftMs > 0 && reports === undefined) continue;
@@ -179,9 +179,9 @@ class Collector {
     const known = this.#observations ?? (await readObservations(files, place));
     const context: CheckContext = { namespaces, directories: new Map() };
     const observations = new Map<string, NamespaceObservation>();
-    const seen: ClaimWithNetns[] = [];
-    const gone: ClaimWithNetns[] = [];
-    const replaced = new Set<ClaimWithNetns>();
+    const observedClaims: ClaimWithNetns[] = [];
+    const goneClaims: ClaimWithNetns[] = [];
+    const replacedClaims = new Set<ClaimWithNetns>();
     await eachInTurns(claims, (entry) => {
       if (entry.sight !== undefined && !known.has(entry.claim))
         known.set(entry.claim, { ...entry.sight, isDoubtful: false });
@@ -190,17 +190,17 @@ class Collector {
       const observation = verdict.kind === 'present' ? verdict.observation : before;
       if (observation !== undefined) observations.set(entry.claim, observation);
       if (verdict.kind === 'unknown') onUnknown(entry, verdict.reason);
-      if (verdict.kind === 'present') seen.push(entry);
-      if (verdict.kind === 'gone') gone.push(entry);
-      if (verdict.kind === 'replaced') replaced.add(entry);
+      if (verdict.kind === 'present') observedClaims.push(entry);
+      if (verdict.kind === 'gone') goneClaims.push(entry);
+      if (verdict.kind === 'replaced') replacedClaims.add(entry);
     });
-    await eachInTurns(await findSupersededClaims(seen), (entry) => {
-      replaced.add(entry);
+    await eachInTurns(await findSupersededClaims(observedClaims), (entry) => {
+      replacedClaims.add(entry);
       markObservationDoubtful(entry, observations, known);
     });
     this.#observations = observations;
     await writeObservations(files, place, observations, known);
-    return { seen, gone, replaced };
+    return { seen: observedClaims, gone: goneClaims, replaced: replacedClaims };
   }
 
   async #recordAbsences(
@@ -242,8 +242,8 @@ class Collector {
     if (!isEnded && 'problem' in usedInodes) return reportAs('kept', usedInodes.problem);
     if (!isEnded) return reportAs('kept', `${why}, but its namespace is still in use`);
     const report = reportAs(isDryRun ? 'due' : 'freed', why);
-    const isUnobserved = isReplaced || this.#observations?.get(entry.claim)?.isDoubtful === true;
-    const problem = isUnobserved ? await whyStillLive(report.address) : undefined;
+    const needsLivenessCheck = isReplaced || this.#observations?.get(entry.claim)?.isDoubtful === true;
+    const problem = needsLivenessCheck ? await whyStillLive(report.address) : undefined;
     if (problem !== undefined) return reportAs('kept', `${why}, but ${problem}`);
     if (isDryRun) return report;
     const failure = this.#freeOne(ended);
@@ -256,21 +256,21 @@ class Collector {
     isReplaced,
   }: ClaimWithoutNamespace): string | undefined {
     const { files, place, namespaces } = this.#options;
-    const read = files.readlink(recordPath(place, attachment, claim));
-    const record = typeof read === 'string' ? undefined : parseRecord(read.target);
+    const recordLink = files.readlink(recordPath(place, attachment, claim));
+    const record = typeof recordLink === 'string' ? undefined : parseRecord(recordLink.target);
     if (record === undefined) return 'it was deleted meanwhile';
-    const held = setAside(files, place, claim, record);
-    if (typeof held === 'string') return `cannot access the run directory (${held})`;
+    const setAsideRecord = setAside(files, place, claim, record);
+    if (typeof setAsideRecord === 'string') return `cannot access the run directory (${setAsideRecord})`;
     if (!isReplaced && !namespaces.isAbsent(netns)) {
-      if (held !== undefined) putBack(files, place, held);
+      if (setAsideRecord !== undefined) putBack(files, place, setAsideRecord);
       return `${netns} exists again`;
     }
     const error =
-      held === undefined
+      setAsideRecord === undefined
         ? forget(files, place, attachment, claim)
-        : freeAside(files, place, attachment, held);
+        : freeAside(files, place, attachment, setAsideRecord);
     if (error === undefined) return undefined;
-    if (held !== undefined) putBack(files, place, held);
+    if (setAsideRecord !== undefined) putBack(files, place, setAsideRecord);
     return `cannot access the run directory (${error}): ${attachmentPath(place, attachment)}`;
   }
 }
@@ -310,11 +310,11 @@ type LivenessCheck = (address: string | undefined) => Promise<string | undefined
 
 /** Creates a check for whether any namespace has an address. It inspects the machine only once, at the first call. */
 function createLivenessCheck(readAddresses: typeof netnsPathByLiveAddress): LivenessCheck {
-  let found: ReturnType<typeof netnsPathByLiveAddress> | undefined;
+  let cachedAddresses: ReturnType<typeof netnsPathByLiveAddress> | undefined;
   return async (address) => {
     if (address === undefined) return undefined;
-    found ??= readAddresses();
-    const liveAddresses = await found;
+    cachedAddresses ??= readAddresses();
+    const liveAddresses = await cachedAddresses;
     if (!liveAddresses.ok) return liveAddresses.error.message;
     return liveAddresses.value.has(address) ? 'a container has its address' : undefined;
   };

@@ -149,17 +149,17 @@ async function readNamespacesViaProcesses(
   progress: ScanProgress,
 ): Promise<ReadonlySet<string>> {
   const readInodes = new Set([ownInode]);
-  const stats = new Set([netStatInodeOf('self')]);
+  const seenStatInodes = new Set([netStatInodeOf('self')]);
   const readOne = (pid: string, inode: string | undefined): void => {
-    const stat = unreadablePids.length === 0 ? undefined : netStatInodeOf(pid);
-    if (inode === undefined ? stat !== undefined && stats.has(stat) : readInodes.has(inode)) return;
+    const statInode = unreadablePids.length === 0 ? undefined : netStatInodeOf(pid);
+    if (inode === undefined ? statInode !== undefined && seenStatInodes.has(statInode) : readInodes.has(inode)) return;
     const texts = addressesOfProcess(pid);
     // Discard the result if the process has ended or changed its namespace meanwhile.
     if (namespaceOf(pid) !== inode) return;
     if (texts === undefined && machineNamespaces.isAbsent(`/proc/${pid}/net/stat`)) return;
     if (texts === undefined) progress.problems.push(`/proc/${pid}/net cannot be read`);
     else progress.addresses.push(...toAddressesInUse(texts, pid, paths.get(inode ?? '')));
-    stats.add(stat);
+    seenStatInodes.add(statInode);
     if (inode !== undefined) readInodes.add(inode);
   };
   await eachInTurns(pidsByInode, ([inode, pids]) => {

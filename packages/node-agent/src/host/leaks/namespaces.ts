@@ -30,12 +30,12 @@ export const machineNamespaces: Namespaces = {
   },
   async inUse() {
     try {
-      const used = new Set((await mountedNamespaces()).map(({ inode }) => inode));
+      const inodesInUse = new Set((await mountedNamespaces()).map(({ inode }) => inode));
       const processes = await namespacesOfProcesses();
-      const unknown = await hiddenNamespaceProblem(processes);
-      if (unknown !== undefined) return { problem: unknown };
-      for (const inode of processes.pidsByInode.keys()) used.add(inode);
-      return used;
+      const hiddenProblem = await hiddenNamespaceProblem(processes);
+      if (hiddenProblem !== undefined) return { problem: hiddenProblem };
+      for (const inode of processes.pidsByInode.keys()) inodesInUse.add(inode);
+      return inodesInUse;
     } catch (error) {
       return { problem: `/proc cannot be read (${errorCode(error)})` };
     }
@@ -103,13 +103,13 @@ async function hiddenNamespaceProblem({
   unreadablePids,
 }: ProcessNamespaces): Promise<string | undefined> {
   if (unreadablePids.length === 0) return undefined;
-  const known = new Set<number | undefined>();
-  await eachInTurns(pidsByInode.values(), (pids) => known.add(netStatInodeOf(pids.at(-1) ?? '')));
+  const knownStatInodes = new Set<number | undefined>();
+  await eachInTurns(pidsByInode.values(), (pids) => knownStatInodes.add(netStatInodeOf(pids.at(-1) ?? '')));
   let unknown: string | undefined;
   await eachInTurns(unreadablePids, (pid) => {
     if (unknown !== undefined) return;
     const statInode = netStatInodeOf(pid);
-    if (statInode === undefined ? existsSync(`/proc/${pid}`) : !known.has(statInode)) unknown = pid;
+    if (statInode === undefined ? existsSync(`/proc/${pid}`) : !knownStatInodes.has(statInode)) unknown = pid;
   });
   if (unknown === undefined) return undefined;
   return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;

@@ -34,8 +34,8 @@ export async function mountedSandboxes(): Promise<readonly Sandbox[]> {
     ...(await mountedNamespaces()),
   ];
   const ownInode = inodeAt('/proc/self/ns/net');
-  const reachable = all.filter(({ inode, path }) => inode !== ownInode && inodeAt(path) === inode);
-  return [...new Map(reachable.map((each) => [each.inode, each])).values()];
+  const accessibleMounts = all.filter(({ inode, path }) => inode !== ownInode && inodeAt(path) === inode);
+  return [...new Map(accessibleMounts.map((each) => [each.inode, each])).values()];
 }
 
 function sandboxRecordPath({ boot }: RunPlace, address: string): string {
@@ -68,11 +68,11 @@ export async function addressesInSandboxes(
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
   const context: CheckContext = { namespaces: machineNamespaces, directories: new Map() };
-  const isUnnamed = await createUnnamedNetnsCheck();
+  const isUnnamedNetns = await createUnnamedNetnsCheck();
   const mayExist = ({ path, inode, directory }: StoredSandbox): boolean => {
     const kind =
       path && classifyNamespace(context, path, { inode, directory, isDoubtful: false }).kind;
-    return kind === 'present' || kind === 'unknown' || isUnnamed(inode);
+    return kind === 'present' || kind === 'unknown' || isUnnamedNetns(inode);
   };
   return new Set(
     addresses.filter((address) => {
@@ -93,8 +93,8 @@ export async function addressesInSandboxes(
  * inode that is mounted under another name belongs to a later namespace.
  */
 async function createUnnamedNetnsCheck(): Promise<(inode: string) => boolean> {
-  const used = await machineNamespaces.inUse();
-  if ('problem' in used) return () => true;
-  const named = new Set((await mountedNamespaces()).map(({ inode }) => inode));
-  return (inode) => used.has(inode) && !named.has(inode);
+  const inodesInUse = await machineNamespaces.inUse();
+  if ('problem' in inodesInUse) return () => true;
+  const mountedInodes = new Set((await mountedNamespaces()).map(({ inode }) => inode));
+  return (inode) => inodesInUse.has(inode) && !mountedInodes.has(inode);
 }

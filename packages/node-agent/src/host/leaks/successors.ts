@@ -94,7 +94,7 @@ export function markObservationDoubtful(
   before: ReadonlyMap<string, NamespaceObservation>,
 ): void {
   const observation = observations.get(claim);
-  const isSure = before.get(claim)?.isDoubtful === false;
-  if (observation !== undefined && !isSure)
+  const wasCertain = before.get(claim)?.isDoubtful === false;
+  if (observation !== undefined && !wasCertain)
     observations.set(claim, { ...observation, isDoubtful: true });
 }

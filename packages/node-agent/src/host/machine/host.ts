@@ -37,7 +37,7 @@ export function hostAddresses(
   byInterface: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
 ): readonly string[] {
   const selectionPools = pools.map(bookPool);
-  const usable = Object.entries(byInterface).flatMap(([name, addresses = []]) => {
+  const candidates = Object.entries(byInterface).flatMap(([name, addresses = []]) => {
     const isUplink = interfaces.isUplink(name);
     const external = addresses.filter(
       ({ address, internal }) => !internal && !isLinkLocal(address),
@@ -51,16 +51,16 @@ export function hostAddresses(
       const hasOthersInFamily =
         external.filter((each) => each.address.includes(':') === text.includes(':')).length > 1;
       const isExternalLink = isUplink || interfaces.hasHardware(name);
-      const isDoubtful =
+      const mayBeContainerAddress =
         pool !== undefined && (!isExternalLink || (hasOthersInFamily && isGateway(pool, parsed)));
       const rank = (interfaces.isTransient(text) ? 2 : 0) + (isUplink ? 0 : 1);
-      return { text, family: parsed.family, rank, isDoubtful };
+      return { text, family: parsed.family, rank, isDoubtful: mayBeContainerAddress };
     });
   });
   const certainFamilies = new Set(
-    usable.filter(({ isDoubtful }) => !isDoubtful).map(({ family }) => family),
+    candidates.filter(({ isDoubtful }) => !isDoubtful).map(({ family }) => family),
   );
-  const announced = usable
+  const announced = candidates
     .filter((each) => !each.isDoubtful || !certainFamilies.has(each.family))
     .toSorted((a, b) => a.rank - b.rank);
   return [...new Set(announced.map(({ text }) => text))].slice(0, maxAnnouncedAddresses);

@@ -37,7 +37,7 @@ export function readInterfaces(root = '/'): Interfaces {
     ...uplinksOf(readTable(join(proc, 'route')), { dest: 1, mask: 7, flags: 3, name: 0 }),
     ...uplinksOf(readTable(join(proc, 'ipv6_route')), { dest: 0, mask: 1, flags: 8, name: 9 }),
   ]);
-  const transient = new Set(
+  const transientAddresses = new Set(
     readTable(join(proc, 'if_inet6')).flatMap(([address = '', , , , flags = '']) =>
       (Number.parseInt(flags, 16) & transientFlags) === 0 ? [] : [BigInt(`0x${address}`)],
     ),
@@ -48,7 +48,7 @@ export function readInterfaces(root = '/'): Interfaces {
     isForContainers: (name) => containerDevicePattern.test(name) || isGuestBridge(folderOf(name)),
     hasHardware: (name) => hasHardware(folderOf(name)),
     isTransient: (address) =>
-      validAddresses([address]).some(({ family, value }) => family === 6 && transient.has(value)),
+      validAddresses([address]).some(({ family, value }) => family === 6 && transientAddresses.has(value)),
   };
 }
 

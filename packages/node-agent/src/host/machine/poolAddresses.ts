@@ -39,8 +39,8 @@ export function announcedAddressesInPool(
 ): readonly Prefix[] {
   const poolPrefix = prefixOf(pool.prefix);
   const announced = [...validAddresses(nodeAddresses).map(hostPrefix), ...inPools.map(prefixOf)];
-  const inside = announced.filter((each) => covers(poolPrefix, each));
-  return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(poolPrefix) / 2);
+  const prefixesInPool = announced.filter((each) => covers(poolPrefix, each));
+  return prefixesInPool.length === 0 ? [] : noMoreThan(mergePrefixes(prefixesInPool), sizeNumber(poolPrefix) / 2);
 }
 
 /** True if the pool's settings allow allocating this address to a container. */

@@ -132,9 +132,9 @@ export class KernelLoop {
       (part) => this.#claimIfDue(part, state),
       onPart,
     );
-    const failed = Object.keys(outcome.failures) as KernelPartName[];
-    for (const name of failed) this.#verified.delete(name);
-    this.#retries = onRound(state, outcome) || failed.length > 0 ? this.#retries + 1 : 0;
+    const failedParts = Object.keys(outcome.failures) as KernelPartName[];
+    for (const name of failedParts) this.#verified.delete(name);
+    this.#retries = onRound(state, outcome) || failedParts.length > 0 ? this.#retries + 1 : 0;
     if (this.#retries > 0) this.#schedule(retryDelayIncrementMs * this.#retries);
   }
 
@@ -145,9 +145,9 @@ export class KernelLoop {
   #claimIfDue(part: KernelPart, state: KernelState): boolean {
     if (part.idleRounds === 0) return true;
     const inputs = JSON.stringify([state.pools, part.inputs(state)]);
-    const last = this.#verified.get(part.name);
+    const lastVerification = this.#verified.get(part.name);
     const atMs = performance.now();
-    if (last?.inputs === inputs && atMs - last.atMs < part.idleRounds * this.#options.periodMs)
+    if (lastVerification?.inputs === inputs && atMs - lastVerification.atMs < part.idleRounds * this.#options.periodMs)
       return false;
     this.#verified.set(part.name, { inputs, atMs });
     return true;

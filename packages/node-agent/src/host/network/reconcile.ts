@@ -65,10 +65,10 @@ const kernelParts: readonly KernelPart[] = [
     idleRounds: Infinity,
     inputs: ({ tunnel }) => tunnel?.device,
     async plan(kernel, { network, pools, tunnel, blackholes }) {
-      const closing = await planExposedDevicesDown(kernel, network, tunnel?.device);
-      if (closing.length === 0 || tunnel?.device.key === undefined || !blackholes) return closing;
+      const deviceDownRepairs = await planExposedDevicesDown(kernel, network, tunnel?.device);
+      if (deviceDownRepairs.length === 0 || tunnel?.device.key === undefined || !blackholes) return deviceDownRepairs;
       // A closed tunnel has no routes, so a switch to encryption writes its blackholes first.
-      return [...(await planBlackholes(kernel, pools, blackholes)), ...closing];
+      return [...(await planBlackholes(kernel, pools, blackholes)), ...deviceDownRepairs];
     },
   },
   {

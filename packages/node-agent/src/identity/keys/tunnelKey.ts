@@ -18,8 +18,8 @@ export function tunnelKeyOf(key: AgentKey, network: string): TunnelKey {
     hkdfSync('sha256', seedOf(key), network, 'hedgerow/tunnel-key/1', keyBytes),
   );
   const der = Buffer.concat([pkcs8Header, secret]);
-  const pair = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-  const spki = createPublicKey(pair).export({ format: 'der', type: 'spki' });
+  const privateKeyObject = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+  const spki = createPublicKey(privateKeyObject).export({ format: 'der', type: 'spki' });
   return {
     publicKey: spki.subarray(-keyBytes).toString('base64'),
     privateKey: secret.toString('base64'),

@@ -54,12 +54,12 @@ export function tokenText(contents: JoinToken): Result<string> {
   return ok(encodeToken({ ...contents, dial: dial.slice(0, maxDialAddresses) }));
 }
 
-const loopback = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
+const loopbackPattern = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
 
 /** Returns a warning if the token has only loopback addresses, so that no other host can join with it. */
 export function tokenWarnings(text: string): readonly string[] {
   const token = decodeToken(text);
-  if (!token.ok || !token.value.dial.every((address) => loopback.test(address))) return [];
+  if (!token.ok || !token.value.dial.every((address) => loopbackPattern.test(address))) return [];
   return [
     'the token works on this host only: it has no address that other hosts can connect to. Set ' +
       '`advertise` to an address on which this agent listens (see `listen`), as in ' +

@@ -37,8 +37,8 @@ const maxAddressChars = 400;
 /** The maximum number of addresses in a token. */
 export const maxDialAddresses = 32;
 
-const version = 2;
-const tokenPrefix = `hedgerow${version}-`;
+const tokenFormatVersion = 2;
+const tokenPrefix = `hedgerow${tokenFormatVersion}-`;
 const maxTokenCharacters = 24 * 1024;
 /** The number of lines of the longest token when it is wrapped at 24 columns. */
 const maxWrappedLines = 1024;
@@ -84,13 +84,13 @@ function joinWrappedLines(text: string): string {
 
 /** Reads a token out of a text, as `findToken` does. Refusals: `token-malformed`, `token-version`, `token-truncated`. */
 export function decodeToken(text: string): Result<DecodedToken> {
-  const trimmed = findToken(text);
-  if (!trimmed.startsWith(tokenPrefix)) return refuseUnknownFormat(trimmed);
-  const body = trimmed.slice(tokenPrefix.length);
-  if (trimmed.length > maxTokenCharacters) {
+  const foundToken = findToken(text);
+  if (!foundToken.startsWith(tokenPrefix)) return refuseUnknownFormat(foundToken);
+  const body = foundToken.slice(tokenPrefix.length);
+  if (foundToken.length > maxTokenCharacters) {
     return refuse(
       'token-malformed',
-      `This token is ${trimmed.length} characters long; the limit is ${maxTokenCharacters}.`,
+      `This token is ${foundToken.length} characters long; the limit is ${maxTokenCharacters}.`,
     );
   }
   const fields = decodeFields(body);
@@ -131,7 +131,7 @@ function refuseUnknownFormat(text: string): Result<never> {
   if (otherVersion !== undefined) {
     return refuse(
       'token-version',
-      `This token has format ${otherVersion}, and this program reads format ${version}. Use the same release of Hedgerow on all hosts.`,
+      `This token has format ${otherVersion}, and this program reads format ${tokenFormatVersion}. Use the same release of Hedgerow on all hosts.`,
     );
   }
   return refuse(

@@ -30,14 +30,14 @@ export function createAlarmPoll(
     // Raise the alarm for each revoked node here. Members reject its connections, so it cannot report that itself.
     for (const { name, revoked } of peers)
       if (revoked) add(name, [alarm('revoked', 'revoked', {})]);
-    const queryable = peers.filter(({ revoked }) => !revoked);
-    const unconnected = queryable.filter((peer) => peer.apart);
+    const queryablePeers = peers.filter(({ revoked }) => !revoked);
+    const unconnected = queryablePeers.filter((peer) => peer.apart);
     // Poll the unconnected members in rotation, continuing after the last one polled. The status lists peers in the
     // order of their ids.
-    const afterCursor = unconnected.filter(({ member }) => member > lastPolledMember);
-    const onDemandPeers = [...new Set([...afterCursor, ...unconnected])].slice(0, batchSize);
+    const peersAfterLastPolled = unconnected.filter(({ member }) => member > lastPolledMember);
+    const onDemandPeers = [...new Set([...peersAfterLastPolled, ...unconnected])].slice(0, batchSize);
     lastPolledMember = onDemandPeers.at(-1)?.member ?? '';
-    const targets = [...onDemandPeers, ...queryable.filter(({ connected }) => connected)];
+    const targets = [...onDemandPeers, ...queryablePeers.filter(({ connected }) => connected)];
     for (let at = 0; at < targets.length; at += batchSize) {
       const chunk = targets.slice(at, at + batchSize);
       const answers = await Promise.all(chunk.map(({ member }) => queryAlarms(member)));

@@ -31,11 +31,11 @@ export interface ControllerOptions extends DepartureOptions {
 }
 
 /** The duration of the Lease, in poll intervals. After that, another replica takes over. */
-const leaseIntervals = 3;
+const leaseLengthInPolls = 3;
 /** The controller counts as stuck after this long without progress. Each of its calls has a shorter deadline. */
 const stuckTimeoutMs = 300_000;
 /** The minimum time between writes of one series of Events, in poll intervals. */
-const eventGapIntervals = 4;
+const eventGapInPolls = 4;
 
 /** The controller's state between polls. */
 interface ControllerState {
@@ -55,7 +55,7 @@ export async function runController(options: ControllerOptions): Promise<Result<
   const holder = `${hostname()}_${randomBytes(4).toString('hex')}`;
   const state: ControllerState = {
     options,
-    lease: openLease(client, options.lease, holder, leaseIntervals * checkIntervalMs),
+    lease: openLease(client, options.lease, holder, leaseLengthInPolls * checkIntervalMs),
     nodes: watchNodes(client, signal, (problem) => log.warn({}, problem)),
     leaderStatus: undefined,
     failure: noNodesMessage,
@@ -65,14 +65,14 @@ export async function runController(options: ControllerOptions): Promise<Result<
     performance.now() - state.lastProgressMs > checkIntervalMs + stuckTimeoutMs
       ? 'the controller is stuck'
       : undefined;
-  const probes =
+  const healthServer =
     health && (await serveProbes(health, { notLive: whyNotLive, notReady: () => state.failure }));
-  if (probes?.ok === false) return probes;
-  log.info({ holder, healthPort: probes?.value.port }, 'watching Kubernetes Nodes');
+  if (healthServer?.ok === false) return healthServer;
+  log.info({ holder, healthPort: healthServer?.value.port }, 'watching Kubernetes Nodes');
   try {
     await Promise.all([runCheckLoop(state), options.hasEvents && runReportLoop(state)]);
   } finally {
-    probes?.value.close();
+    healthServer?.value.close();
   }
   return ok(undefined);
 }
@@ -84,11 +84,11 @@ async function runCheckLoop(state: ControllerState): Promise<void> {
     const nodes = state.nodes();
     return nodes && { nodes };
   };
-  const check = createDepartureCheck(state.options, state.lease, observeNodes, () => {
+  const checkDepartures = createDepartureCheck(state.options, state.lease, observeNodes, () => {
     state.lastProgressMs = performance.now();
   });
   while (!signal.aborted) {
-    const result = await check();
+    const result = await checkDepartures();
     if (signal.aborted) return;
     state.lastProgressMs = performance.now();
     state.leaderStatus = result.ok ? result.value : undefined;
@@ -108,18 +108,18 @@ async function runCheckLoop(state: ControllerState): Promise<void> {
 async function runReportLoop(state: ControllerState): Promise<void> {
   const { client, runDir, log, checkIntervalMs, signal } = state.options;
   const logProblems = createProblemLogger(log);
-  const poll = createAlarmPoll(async (member) => {
+  const pollAlarms = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
     const answer = await callAgent(runDir, 'GET /v1/node/alarms', { member });
     return answer.ok ? answer.value : undefined;
   });
-  let report: EventReporter | undefined;
+  let reportEvents: EventReporter | undefined;
   while (!signal.aborted) {
     const [status, nodes] = [state.leaderStatus, state.nodes()];
-    if (status === undefined) report = undefined;
+    if (status === undefined) reportEvents = undefined;
     else if (nodes?.has(status.name)) {
-      report ??= createEventReporter(client, eventGapIntervals * checkIntervalMs);
-      const reportResult = await report(await poll(status), nodes, performance.now());
+      reportEvents ??= createEventReporter(client, eventGapInPolls * checkIntervalMs);
+      const reportResult = await reportEvents(await pollAlarms(status), nodes, performance.now());
       if (signal.aborted) return;
       logProblems(
         reportResult.ok
@@ -135,7 +135,7 @@ const eventsAdvice =
   'The controller needs get, list, create and update on Events in the namespace default.';
 
 /** The controller's health checks. Each method returns why its check fails, or undefined if it passes. */
-interface Probes {
+interface HealthServer {
   notLive(): string | undefined;
   notReady(): string | undefined;
 }
@@ -143,7 +143,7 @@ interface Probes {
 /** `/healthz` and `/readyz` of the controller, for the kubelet. Answers 200, or 503 with the reason. Code: `http`. */
 export async function serveProbes(
   endpoint: Endpoint,
-  { notLive, notReady }: Probes,
+  { notLive, notReady }: HealthServer,
 ): Promise<Result<{ readonly port: number; close(): void }>> {
   const server = createServer(({ url = '' }, response) => {
     const [path] = url.split('?');

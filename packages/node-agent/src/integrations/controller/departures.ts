@@ -72,25 +72,25 @@ export function createDepartureCheck(
     const observed = observeNodes();
     if (observed === undefined) return refuse('not-ready', noNodesMessage);
     if (memory.value === undefined) return ok(undefined);
-    const decided = decideDepartures(memory.value, {
+    const decision = decideDepartures(memory.value, {
       ...observed,
       status: status.value,
       elapsedMs,
       forgetAfterMs,
     });
-    const written = await store.write(decided.memory);
+    const written = await store.write(decision.memory);
     if (!written.ok || !written.value) return written.ok ? ok(undefined) : written;
-    logProblems(decided.problems);
+    logProblems(decision.problems);
     const orders = [
-      ...decided.leave.map((peer) => () => orderLeave(options, peer)),
-      ...decided.forget.map((peer) => () => forget(options, peer, orderedAtMs)),
+      ...decision.leave.map((peer) => () => orderLeave(options, peer)),
+      ...decision.forget.map((peer) => () => forget(options, peer, orderedAtMs)),
     ];
     for (const order of orders) {
       onOrder?.();
       if (!signal.aborted) await order();
     }
     // This node leaves last, because a leaving agent gives no more orders.
-    const selfLeaveResult = decided.shouldSelfLeave
+    const selfLeaveResult = decision.shouldSelfLeave
       ? await callAgent(runDir, 'POST /v1/leave')
       : ok(undefined);
     // Only log a refused leave. Failing the check would stop the timers of deleted Nodes and the reports of alarms.
@@ -102,11 +102,11 @@ export function createDepartureCheck(
 
   return async () => {
     const nowMs = performance.now();
-    const checked = await check(
+    const checkResult = await check(
       Math.min(nowMs - (lastCheckMs ?? nowMs), maxCountedIntervals * checkIntervalMs),
     );
-    lastCheckMs = checked.ok && checked.value ? nowMs : undefined;
-    return checked;
+    lastCheckMs = checkResult.ok && checkResult.value ? nowMs : undefined;
+    return checkResult;
   };
 }
 
@@ -120,10 +120,10 @@ async function forget(
     if (nowMs - atMs >= forgetRetryIntervalMs) orderedAtMs.delete(other);
   const lastMs = orderedAtMs.get(member) ?? Number.NEGATIVE_INFINITY;
   if (nowMs - lastMs < Math.min(forgetRetryIntervalMs, afterMs)) return;
-  const before = await callAgent(runDir, 'GET /v1/forget', { member });
-  if (before.ok && (before.value.isGone || before.value.state === 'running')) return;
-  if (before.ok && before.value.state === 'refused')
-    log.warn({ member, name }, `not forgotten: ${before.value.message}`);
+  const forgetReport = await callAgent(runDir, 'GET /v1/forget', { member });
+  if (forgetReport.ok && (forgetReport.value.isGone || forgetReport.value.state === 'running')) return;
+  if (forgetReport.ok && forgetReport.value.state === 'refused')
+    log.warn({ member, name }, `not forgotten: ${forgetReport.value.message}`);
   orderedAtMs.set(member, nowMs);
   const signedOrder = await order(member, 'forget');
   const body = { member, ...(signedOrder.ok ? signedOrder.value : {}) };

@@ -63,18 +63,18 @@ export function createEventReporter(
 ): EventReporter {
   let seriesByKey: Map<string, EventSeries> | undefined;
   return async (alarms, nodes, nowMs) => {
-    const read = seriesByKey === undefined ? await readRaisedWarnings(client) : ok(seriesByKey);
-    if (!read.ok) return read;
-    seriesByKey = read.value;
+    const loadedSeries = seriesByKey === undefined ? await readRaisedWarnings(client) : ok(seriesByKey);
+    if (!loadedSeries.ok) return loadedSeries;
+    seriesByKey = loadedSeries.value;
     for (const [key, { node }] of seriesByKey) if (!nodes.has(node)) seriesByKey.delete(key);
     const wantedMessages = messagesBySeries(alarms, nodes, seriesByKey);
-    const due = [...seriesByKey.values()].filter((series) => {
+    const dueSeries = [...seriesByKey.values()].filter((series) => {
       const message = wantedMessages.get(series);
       if (!alarms.has(series.node)) return false;
       if (message !== series.message) return nowMs - series.writtenMs >= minIntervalMs;
       return message !== undefined && nowMs - series.writtenMs >= refreshIntervalMs;
     });
-    for (const series of due
+    for (const series of dueSeries
       .sort((a, b) => a.writtenMs - b.writtenMs)
       .slice(0, maxSeriesPerReport)) {
       const message = wantedMessages.get(series);

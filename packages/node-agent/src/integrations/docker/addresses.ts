@@ -122,7 +122,7 @@ async function allocateAddress(
     return refuse('not-given', `${requested} ${why}`);
   }
   const usesIpRange = id.range !== undefined && requested === undefined;
-  const outside = usesIpRange ? subtract(id.prefix, [id.range]) : [];
+  const outsideIpRange = usesIpRange ? subtract(id.prefix, [id.range]) : [];
   const stickyName = stickyNameOf(id, name, mac);
   const startedAtMs = performance.now();
   const stableMac = mac.startsWith(generatedMacPrefix) ? undefined : mac;
@@ -134,7 +134,7 @@ async function allocateAddress(
     attachment: attachmentOf(id, mac),
     pools: [id.pool],
     ...(previousName && { previousName }),
-    exclude: [...reserved, ...(id.exclude ?? []), ...outside.map(formatPrefix)],
+    exclude: [...reserved, ...(id.exclude ?? []), ...outsideIpRange.map(formatPrefix)],
     ...(requested === undefined ? {} : { requested: [requested] }),
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),
@@ -231,8 +231,8 @@ async function allocateWithAgent(
 ): ReturnType<Allocator['allocate']> {
   const { allocator, isAgentMissing } = state;
   const isAgentUnready = (): boolean => blockAvailability(allocator.runDir) === 'none';
-  const wait = isAgentUnready() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
-  const allocated = await allocator.allocate({ ...request, ...wait });
+  const waitOption = isAgentUnready() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
+  const allocated = await allocator.allocate({ ...request, ...waitOption });
   state.isAgentMissing =
     !allocated.ok && isTemporaryRefusal(state, allocated.error.code) && isAgentUnready();
   return allocated;

@@ -19,7 +19,7 @@ const stallTimeoutMs = 1_000;
 /** How many containers are inspected at a time. */
 const maxParallelInspections = 8;
 /** If this many wanted containers are locked, Docker is starting them together. */
-const minLockedForBurst = 4;
+const minLockedContainersInBurst = 4;
 /** A pause in which Docker normally answers an inspection. */
 const inspectionDelayMs = 50;
 
@@ -69,12 +69,12 @@ export function findCaller(
       clearTimeout(timer);
       resolve(caller);
     }
-    function proceed(): boolean {
+    function keepSearching(): boolean {
       if (!isFinished) timer.refresh();
       return !isFinished;
     }
     // A signal of its own keeps the open requests of many searches from exceeding the limit of listeners on `abortSignal`.
-    const search = { engine, signal: AbortSignal.any([abortSignal]), proceed, finish };
+    const search = { engine, signal: AbortSignal.any([abortSignal]), proceed: keepSearching, finish };
     findByElimination(search, hints).catch(() => finish('unknown'));
   });
 }
@@ -98,10 +98,10 @@ async function findByElimination(
   const { engine, signal, proceed, finish } = search;
   const stopped = (await getFromEngine(engine, stoppedPath, signal)) as readonly ListedContainer[];
   const names = select(stopped.map(nameOf));
-  const wanted = stopped.filter((container) => names.has(nameOf(container)));
-  if (wanted.length === 0) return finish('other');
-  const inspectedIds = new Set(wanted.map(({ Id }) => Id));
-  const last = await waitForLastUninspected(search, wanted);
+  const wantedContainers = stopped.filter((container) => names.has(nameOf(container)));
+  if (wantedContainers.length === 0) return finish('other');
+  const inspectedIds = new Set(wantedContainers.map(({ Id }) => Id));
+  const lastUninspected = await waitForLastUninspected(search, wantedContainers);
   // If the caller is a new container, this pause lets Docker answer for the last wanted one, which ends the search.
   if (stopped.some(({ Id, State }) => State === 'created' && !inspectedIds.has(Id)))
     await sleep(inspectionDelayMs);
@@ -117,7 +117,7 @@ async function findByElimination(
     ({ Id }) => !inspectedIds.has(Id),
   );
   await inspectAll(search, others);
-  finish({ name: nameOf(last) });
+  finish({ name: nameOf(lastUninspected) });
 }
 
 /** Resolves when Docker has inspected all containers but one. Ends the search if Docker inspects that one too. */
@@ -126,17 +126,17 @@ function waitForLastUninspected(
   containers: readonly ListedContainer[],
 ): Promise<ListedContainer> {
   return new Promise((resolve, reject) => {
-    const unanswered = new Set(containers);
+    const uninspected = new Set(containers);
     function checkRemaining(): void {
-      const [last] = unanswered;
+      const [last] = uninspected;
       if (last === undefined) search.finish('other');
-      else if (unanswered.size === 1) resolve(last);
+      else if (uninspected.size === 1) resolve(last);
     }
     inspectAll(search, containers, (answered) => {
-      unanswered.delete(answered);
+      uninspected.delete(answered);
       checkRemaining();
     }).catch(reject);
-    abortOnBurst(search, unanswered).catch(reject);
+    abortOnBurst(search, uninspected).catch(reject);
     checkRemaining();
   });
 }
@@ -166,10 +166,10 @@ async function abortOnBurst(
   unanswered: ReadonlySet<ListedContainer>,
 ): Promise<void> {
   await waitForUnitStates();
-  for (let before = unanswered.size; before >= minLockedForBurst; before = unanswered.size) {
+  for (let before = unanswered.size; before >= minLockedContainersInBurst; before = unanswered.size) {
     for (let roundTrip = 0; roundTrip < 2; roundTrip++) {
       await sleep(inspectionDelayMs);
-      if (unanswered.size < minLockedForBurst) return;
+      if (unanswered.size < minLockedContainersInBurst) return;
       await getFromEngine(engine, stoppedPath, signal);
     }
     if (unanswered.size === before) return finish('unknown');
@@ -181,7 +181,7 @@ function withoutAttachedContainers(
   listed: readonly ListedContainer[],
   isOnNetwork: RequestHints['isOnNetwork'],
 ): readonly ListedContainer[] {
-  const verdicts = new Map<string, boolean>();
+  const isAttachedByNetwork = new Map<string, boolean>();
   function isAttached({
     NetworkID,
     MacAddress = '',
@@ -191,8 +191,8 @@ function withoutAttachedContainers(
     const addresses = [IPAddress, GlobalIPv6Address].flatMap((address) => address || []);
     if (!NetworkID || addresses.length === 0) return false;
     const verdict =
-      verdicts.get(NetworkID) ?? addresses.some((address) => isOnNetwork(address, MacAddress));
-    verdicts.set(NetworkID, verdict);
+      isAttachedByNetwork.get(NetworkID) ?? addresses.some((address) => isOnNetwork(address, MacAddress));
+    isAttachedByNetwork.set(NetworkID, verdict);
     return verdict;
   }
   return listed.filter(

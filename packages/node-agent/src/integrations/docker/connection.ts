@@ -11,15 +11,15 @@ import { runProgram } from '../../support/programs.ts';
 import { defaultEngineSocket } from './defaults.ts';
 
 /** Concurrent connections share one call of `systemctl`. */
-let pendingStates: Promise<string> | undefined;
+let pendingUnitStates: Promise<string> | undefined;
 
 /** Resolves to true if a connection to this socket would make systemd start Docker. */
 export async function wouldStartDocker(socket: string = defaultEngineSocket): Promise<boolean> {
   if (!existsSync('/run/systemd/system') || !isDefaultEngine(socket)) return false;
-  pendingStates ??= unitStates().finally(() => {
-    pendingStates = undefined;
+  pendingUnitStates ??= unitStates().finally(() => {
+    pendingUnitStates = undefined;
   });
-  const [listener = '', daemon = ''] = (await pendingStates).split('\n');
+  const [listener = '', daemon = ''] = (await pendingUnitStates).split('\n');
   if (['inactive', 'failed'].includes(listener)) return false;
   if (['active', 'activating', 'reloading'].includes(daemon)) return false;
   // The process decides if systemd gave no answer, or if the user runs the daemon by hand.
@@ -28,7 +28,7 @@ export async function wouldStartDocker(socket: string = defaultEngineSocket): Pr
 
 /** Resolves when no earlier request to Docker still waits for systemd's answer. */
 export async function waitForUnitStates(): Promise<void> {
-  await pendingStates;
+  await pendingUnitStates;
 }
 
 async function unitStates(): Promise<string> {

@@ -131,14 +131,14 @@ export class ContainerNames {
   async #inspect(id: string, signal: AbortSignal): Promise<boolean> {
     if (this.#pending.has(id)) return false;
     this.#pending.add(id);
-    const answered = getFromEngine(this.#engine, `/containers/${id}/json`, signal)
+    const pendingInspection = getFromEngine(this.#engine, `/containers/${id}/json`, signal)
       .then((found) => {
         if (found !== undefined) this.#inspections.set(id, found as InspectedContainer);
         return found !== undefined;
       })
       .catch(() => false)
       .finally(() => this.#pending.delete(id));
-    return Promise.race([answered, sleep(inspectTimeoutMs, false, { ref: false })]);
+    return Promise.race([pendingInspection, sleep(inspectTimeoutMs, false, { ref: false })]);
   }
 }
 

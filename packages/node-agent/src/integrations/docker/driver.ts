@@ -75,7 +75,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   };
   const names = new NameWatcher(options);
   const subnets = new SubnetList(stateDir, log);
-  const closedNetworks = new RestrictedNetworkWatcher(options, shutdown.signal);
+  const restrictionWatcher = new RestrictedNetworkWatcher(options, shutdown.signal);
   const server = createCallServer(
     async (path, body) => {
       if (path === '/IpamDriver.RequestAddress') names.resume();
@@ -83,7 +83,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;
       subnets.add(String(answer.Pool));
-      void closedNetworks.awaitNetwork(String(answer.Pool));
+      void restrictionWatcher.awaitNetwork(String(answer.Pool));
       return answer;
     },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
@@ -95,7 +95,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const checkLeaks = createLeakCheck({
     ...state,
-    readDocker: () => pollNetworks(engine, subnets, closedNetworks),
+    readDocker: () => pollNetworks(engine, subnets, restrictionWatcher),
     log: (message) => log.info({}, message),
   });
   const leakCheckLoop = repeatUntilAborted(checkLeaks, checkIntervalMs, shutdown.signal);
@@ -166,8 +166,8 @@ async function answerCall(
   path: string,
   body: RequestBody,
 ): Promise<object | undefined> {
-  const call = handlersByPath.get(path);
-  if (call === undefined) return undefined;
-  const result = await call(state, body);
+  const handler = handlersByPath.get(path);
+  if (handler === undefined) return undefined;
+  const result = await handler(state, body);
   return result.ok ? result.value : { Error: result.error.message };
 }

@@ -135,19 +135,19 @@ export async function readAllNetworks(
 
 function networkOf({ IPAM, Containers }: Network): DockerNetwork {
   const reserved = new Set<string>();
-  const parts = (IPAM?.Config ?? [])
+  const subnetConfigs = (IPAM?.Config ?? [])
     .filter(({ Subnet }) => Subnet)
     .map(({ Subnet = '', IPRange, Gateway, AuxiliaryAddresses }) => {
       const subnet = maskedPrefix(Subnet);
-      const space = IPRange ? maskedPrefix(IPRange) : subnet;
+      const allocationRange = IPRange ? maskedPrefix(IPRange) : subnet;
       // Docker may omit a gateway that the user did not name. Assume the first usable address, which Docker takes then.
-      const first = space.value === subnet.value ? space.value + 1n : space.value;
-      const impliedGateway = formatAddress({ family: space.family, value: first });
+      const firstUsable = allocationRange.value === subnet.value ? allocationRange.value + 1n : allocationRange.value;
+      const impliedGateway = formatAddress({ family: allocationRange.family, value: firstUsable });
       addAddresses(reserved, [
         Gateway || impliedGateway,
         ...Object.values(AuxiliaryAddresses ?? {}),
       ]);
-      return { subnet, space };
+      return { subnet, space: allocationRange };
     });
   const endpoints = Object.entries(Containers ?? {}).flatMap(([id, endpoint]) => {
     const addresses = new Set<string>();
@@ -159,8 +159,8 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
   for (const { address } of endpoints) reserved.delete(address);
   return {
     driver: IPAM?.Driver || 'default',
-    subnets: parts.map(({ subnet }) => subnet),
-    space: parts.map(({ space }) => space),
+    subnets: subnetConfigs.map(({ subnet }) => subnet),
+    space: subnetConfigs.map(({ space }) => space),
     reserved: [...reserved],
     endpoints,
   };

@@ -29,14 +29,14 @@ export function findLeaks(
   dockerAddresses: DockerAddresses,
   missingBefore: ReadonlySet<string>,
 ): LeakFindings {
-  const absent = allocations.filter(({ address }) => !dockerAddresses.inUse.has(address));
-  const unlisted = [...reservations].filter(
+  const absentAllocations = allocations.filter(({ address }) => !dockerAddresses.inUse.has(address));
+  const unlistedReservations = [...reservations].filter(
     (entry) => !dockerAddresses.reserved.has(addressOf(entry)),
   );
   return {
-    leakedAllocations: absent.filter((one) => missingBefore.has(keyOf(one))),
-    leakedReservations: unlisted.filter((entry) => missingBefore.has(entry)),
-    missing: new Set([...absent.map(keyOf), ...unlisted]),
+    leakedAllocations: absentAllocations.filter((one) => missingBefore.has(keyOf(one))),
+    leakedReservations: unlistedReservations.filter((entry) => missingBefore.has(entry)),
+    missing: new Set([...absentAllocations.map(keyOf), ...unlistedReservations]),
   };
 }
 

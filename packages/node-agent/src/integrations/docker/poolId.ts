@@ -50,9 +50,9 @@ export function isLegacyNetwork({ network }: PoolId): boolean {
  * of release 0.1.1 refuses an id with exclusions.
  */
 export function formatPoolId({ pool, prefix, network, range, exclude = [] }: PoolId): string {
-  const words = [pool, formatPrefix(prefix), network];
+  const idFields = [pool, formatPrefix(prefix), network];
   return [
-    ...words,
+    ...idFields,
     ...(range === undefined ? [] : [formatPrefix(range)]),
     ...exclude.map((item) => `!${item}`),
   ].join(' ');

@@ -73,11 +73,11 @@ export function releasePool(
 }
 
 function subnetChoicesText(pools: readonly OpenPoolInfo[]): string {
-  const known = pools
+  const subnetChoices = pools
     .filter(({ outsideZone }) => outsideZone === undefined)
     .map(({ name, prefix }) => `--subnet ${prefix} for ${name}`);
-  if (known.length === 0 && pools.length > 0) return outsideZoneText(pools);
-  return known.join(', ') || 'the cluster has none yet, see `hedgerow pool ls`';
+  if (subnetChoices.length === 0 && pools.length > 0) return outsideZoneText(pools);
+  return subnetChoices.join(', ') || 'the cluster has none yet, see `hedgerow pool ls`';
 }
 
 function noPoolMessage(pools: readonly OpenPoolInfo[], subnet: Prefix): string {

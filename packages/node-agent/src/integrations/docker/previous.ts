@@ -55,11 +55,11 @@ export class UnnamedContainers {
     const { engine, signal } = this.#options;
     this.#isInBurst &&= performance.now() - this.#lastAnswerMs < burstGapMs;
     if (this.#isInBurst || (mac && this.#previous.filterKnown(pool, [mac]).length > 0)) return mac;
-    const select = (names: readonly string[]): ReadonlySet<string> =>
+    const selectKnownNames = (names: readonly string[]): ReadonlySet<string> =>
       new Set(this.#previous.filterKnown(pool, names));
     const isOnNetwork = (address: string, holder: string): boolean =>
       this.#macAt(address, network) === holder;
-    const caller = await findCaller(engine, { select, isOnNetwork }, signal);
+    const caller = await findCaller(engine, { select: selectKnownNames, isOnNetwork }, signal);
     this.#isInBurst = caller === 'unknown';
     return typeof caller === 'object' ? caller.name : mac;
   }

@@ -67,8 +67,8 @@ export async function startEngine(path: string): Promise<FakeEngine> {
     },
   };
   const network = () => {
-    const named = engine.auxiliary.map((address, at) => [`host${at}`, address]);
-    const AuxiliaryAddresses = Object.fromEntries(named);
+    const auxiliaryEntries = engine.auxiliary.map((address, at) => [`host${at}`, address]);
+    const AuxiliaryAddresses = Object.fromEntries(auxiliaryEntries);
     const endpoints = engine.addresses.map((address, at) => {
       const [IPv4Address, IPv6Address] = address.includes(':') ? ['', address] : [address, ''];
       return [`c${at}`, { Name: `web${at}`, IPv4Address, IPv6Address }];

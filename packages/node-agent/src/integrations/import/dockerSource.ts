@@ -105,10 +105,10 @@ function planRangeFields(
       space,
       evidence: "it uses Docker's own allocator",
     }));
-  const own = { ranges, names: [name] };
+  const ownRangeFields = { ranges, names: [name] };
   return {
-    ...own,
-    otherNetworks: otherNetworks(site, cluster, { ...own, sharing: 'unknown' }, [
+    ...ownRangeFields,
+    otherNetworks: otherNetworks(site, cluster, { ...ownRangeFields, sharing: 'unknown' }, [
       ...candidates,
       ...evidenceFromFiles(),
     ]),
@@ -176,9 +176,9 @@ function planNetwork(
     subnets,
     space,
   };
-  const outside = subnets.filter((subnet) => rangesByPool(cluster, [subnet]).length === 0);
+  const subnetsWithoutPool = subnets.filter((subnet) => rangesByPool(cluster, [subnet]).length === 0);
   const exclusions = missingExclusions(cluster, old.reserved);
-  const inUse = exclusions.filter(({ address }) => {
+  const allocatedExclusions = exclusions.filter(({ address }) => {
     const holder = allocator.holder(address);
     return holder.ok && holder.value !== undefined;
   });
@@ -189,7 +189,7 @@ function planNetwork(
     duplicates: [...duplicates.values()],
     notes: poolNotes(cluster, old),
     objections: [
-      ...outside.map((subnet) => {
+      ...subnetsWithoutPool.map((subnet) => {
         const gateway =
           parseGoAddress(old.reserved.find((each) => isInPrefixes([subnet], each)) ?? '') ?? 'none';
         const command = poolAdvice(cluster, { subnet, gateway, isRouted: true });
@@ -201,7 +201,7 @@ function planNetwork(
             outsideZone && old.space.some((each) => overlaps(each, prefixOf(prefix))),
         )
         .map((pool) => `${outsideZoneText([pool])}: ${zoneAdvice}`),
-      ...inUse.map(
+      ...allocatedExclusions.map(
         ({ address }) =>
           `network ${name} reserves ${address}, but Hedgerow allocated it: stop that container`,
       ),
@@ -221,18 +221,18 @@ function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[]
   return cluster.pools.flatMap((pool) => {
     const space = ranges.find((each) => each.pool === pool.name)?.range.map(prefixOf);
     if (space === undefined) return [];
-    const fixed = old.endpoints
+    const fixedAddresses = old.endpoints
       .map(({ address }) => address)
       .filter((address) => poolOf(cluster, address) === pool)
       .filter(
         (address) => allowedSpans(pool, [hostPrefix(must(parseAddress(address)))]).length === 0,
       );
-    const command = `hedgerow pool set ${pool.name} ${fixed.map((each) => `static+=${each}`).join(' ')}`;
+    const command = `hedgerow pool set ${pool.name} ${fixedAddresses.map((each) => `static+=${each}`).join(' ')}`;
     return [
       ...checkPoolFit(pool, { space, mayRequest: true, hasFallback: true, nodes: 1 }).notes,
-      ...(fixed.length > 0
+      ...(fixedAddresses.length > 0
         ? [
-            `pool ${pool.name} would refuse a request for ${fixed.join(', ')}. For fixed addresses, run \`${command}\``,
+            `pool ${pool.name} would refuse a request for ${fixedAddresses.join(', ')}. For fixed addresses, run \`${command}\``,
           ]
         : []),
     ];

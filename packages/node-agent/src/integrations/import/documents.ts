@@ -133,7 +133,7 @@ function fromYaml(path: string, text: string): Result<readonly ParsedDocument[]>
     const yaml = parseYaml(text);
     const values = valuesOf(yaml);
     const parsed = yaml.documents.map((document, at): ParsedDocument => {
-      const replaced: ParsedDocument['replaced'] = (keys, replacement) => {
+      const withValueReplaced: ParsedDocument['replaced'] = (keys, replacement) => {
         const edited = /^\s*{/.test(text)
           ? undefined
           : withScalarReplaced(yaml, document, keys, replacement);
@@ -146,7 +146,7 @@ function fromYaml(path: string, text: string): Result<readonly ParsedDocument[]>
           .flatMap((each) => (each === null ? [] : stringify(each, { compat: 'yaml-1.1' })))
           .join('---\n');
       };
-      return { value: values[at], replaced };
+      return { value: values[at], replaced: withValueReplaced };
     });
     return ok(parsed.filter(({ value }) => value !== null));
   } catch (error) {

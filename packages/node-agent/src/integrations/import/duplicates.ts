@@ -58,17 +58,17 @@ export async function withRemoteDuplicates(
   site: ImportSite,
   plan: ImportPlan,
 ): Promise<ImportPlan> {
-  const live = plan.steps.filter(
+  const liveSteps = plan.steps.filter(
     (step) => step.state !== 'gone' && !step.isUncertain && (step.container || step.netns),
   );
-  if (live.length === 0) return plan;
+  if (liveSteps.length === 0) return plan;
   const [cluster, nodes] = [await readCluster(site), await callAgent(site.runDir, 'GET /v1/nodes')];
   const uncheckedNote = (why: string): string =>
     `duplicates on other hosts were not ruled out: ${why}`;
   if (!cluster.ok) return { ...plan, notes: [...plan.notes, uncheckedNote(cluster.error.message)] };
   if (!nodes.ok) return { ...plan, notes: [...plan.notes, uncheckedNote(nodes.error.message)] };
   const others = nodes.value.filter(({ state }) => state !== 'here' && state !== 'gone');
-  const found = live.flatMap((step) =>
+  const found = liveSteps.flatMap((step) =>
     others.flatMap((node) => {
       const { members = [] } = migrationOf(cluster.value, step.pool ?? '') ?? {};
       return (
@@ -80,7 +80,7 @@ export async function withRemoteDuplicates(
       );
     }),
   );
-  const silent = others
+  const silentNodeNames = others
     .filter(({ state, told }) => state !== 'apart' && !told)
     .map(({ name }) => name);
   return {
@@ -88,7 +88,7 @@ export async function withRemoteDuplicates(
     duplicates: [...(plan.duplicates ?? []), ...found],
     notes: [
       ...plan.notes,
-      ...(silent.length > 0 ? [uncheckedNote(`no answer from ${silent.join(', ')}`)] : []),
+      ...(silentNodeNames.length > 0 ? [uncheckedNote(`no answer from ${silentNodeNames.join(', ')}`)] : []),
     ],
   };
 }

@@ -68,9 +68,9 @@ export function buildDelegateConfig(
   nodeSubnets: readonly Prefix[],
 ): Result<DelegateConfig> {
   const { path } = file;
-  const read = parseWithSchema(flannelPluginSchema, file.main, path, 'flannel');
-  if (!read.ok) return read;
-  const { subnetFile, delegate, capabilities, runtimeConfig } = read.value;
+  const parsedPlugin = parseWithSchema(flannelPluginSchema, file.main, path, 'flannel');
+  if (!parsedPlugin.ok) return parsedPlugin;
+  const { subnetFile, delegate, capabilities, runtimeConfig } = parsedPlugin.value;
   if ('ipam' in delegate)
     return refuseBadFile(path, 'flannel rejects delegate.ipam: write it beside delegate');
   const hasFile = existsSync(subnetFile);
@@ -108,7 +108,7 @@ export function buildDelegateConfig(
   const type = delegate['type'] ?? 'bridge';
   const ipMasq = FLANNEL_IPMASQ === undefined ? undefined : FLANNEL_IPMASQ !== 'true';
   const isGateway = type === 'bridge' ? true : undefined;
-  const main: Fields = { type, mtu, ipMasq, isGateway, ...delegate, capabilities, runtimeConfig };
+  const mainPlugin: Fields = { type, mtu, ipMasq, isGateway, ...delegate, capabilities, runtimeConfig };
   const notes = [
     `the flannel plugin is replaced by the ${String(type)} plugin that it calls. Keep flanneld for the routes, and stop its installer (or k3s) from writing this file again`,
     ...(hasFile
@@ -117,7 +117,7 @@ export function buildDelegateConfig(
           `${subnetFile} does not exist, so the mtu, ipMasq and cluster route that flannel takes from it are not carried over: add them to the new file`,
         ]),
   ];
-  return ok({ file: { ...file, main, ipam }, clusterSubnets, notes });
+  return ok({ file: { ...file, main: mainPlugin, ipam }, clusterSubnets, notes });
 }
 
 function readEnvironment(path: string, exists: boolean): Result<z.output<typeof envSchema>> {

@@ -122,23 +122,23 @@ export function hostLocalSettings(
   nodeSubnets: readonly Prefix[],
 ): Result<OldIpamSettings> {
   const { path } = file;
-  const read = parseWithSchema(ipamSchema, file.ipam, path, 'ipam');
-  if (!read.ok) return read;
-  const { subnet, ranges, routes, resolvConf, dns: ignoredDns } = read.value;
+  const parsedIpam = parseWithSchema(ipamSchema, file.ipam, path, 'ipam');
+  if (!parsedIpam.ok) return parsedIpam;
+  const { subnet, ranges, routes, resolvConf, dns: ignoredDns } = parsedIpam.value;
   const runtimeSets = runtimeRanges(file, nodeSubnets);
   if (!runtimeSets.ok) return runtimeSets;
-  const raw = [...runtimeSets.value, ...(subnet === undefined ? [] : [[read.value]]), ...ranges];
-  if (raw.length === 0)
+  const rawRangeSets = [...runtimeSets.value, ...(subnet === undefined ? [] : [[parsedIpam.value]]), ...ranges];
+  if (rawRangeSets.length === 0)
     return refuseBadFile(
       path,
       'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this host\'s subnet with --subnet',
     );
-  const sets = parseRangeSets(path, raw, nodeSubnets);
+  const sets = parseRangeSets(path, rawRangeSets, nodeSubnets);
   if (!sets.ok) return sets;
   const dns = resolvConf ? readResolvConf(path, resolvConf) : ok({});
   if (!dns.ok) return dns;
   const ignoredKeys = (['rangeStart', 'rangeEnd', 'gateway'] as const).filter(
-    (key) => subnet === undefined && read.value[key],
+    (key) => subnet === undefined && parsedIpam.value[key],
   );
   const notes = [
     ...ignoredKeys.map(

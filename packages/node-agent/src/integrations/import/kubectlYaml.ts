@@ -19,9 +19,9 @@ const maxScannedChars = 20_000_000;
 
 /** Parses YAML as leniently as kubectl does. Throws at a syntax error, with its line in the message. */
 export function parseYaml(source: string): Yaml {
-  const plain = parseStrict(source.replaceAll(/\r\n?/g, '\n'));
-  if (errorOf(plain) === undefined) return plain;
-  const parts = plain.text.split(/^(?=---)/m);
+  const strictParse = parseStrict(source.replaceAll(/\r\n?/g, '\n'));
+  if (errorOf(strictParse) === undefined) return strictParse;
+  const parts = strictParse.text.split(/^(?=---)/m);
   const repaired = parseStrict(parts.map(fixIndentation).join(''));
   const error = errorOf(repaired);
   if (error !== undefined) throw error;
@@ -57,14 +57,14 @@ function fixIndentation(document: string): string {
  * offset, and the column at which the scalar or collection began.
  */
 function findUnderindentedLine(text: string): { line: number; column: number } | undefined {
-  const lineOf = (at: number): number => text.lastIndexOf('\n', at) + 1;
+  const lineStartOf = (at: number): number => text.lastIndexOf('\n', at) + 1;
   let [at, openColumn, isPlain] = [0, 0, false];
   for (const token of new Lexer().lex(text)) {
     const type: string | null = isPlain ? 'plain' : CST.tokenType(token);
     isPlain = type === 'scalar';
-    if (type === 'flow-error-end') return { line: lineOf(at - 1), column: openColumn };
+    if (type === 'flow-error-end') return { line: lineStartOf(at - 1), column: openColumn };
     if (type === 'doc-mode' || type === 'scalar') continue;
-    const column = at - lineOf(at - 1);
+    const column = at - lineStartOf(at - 1);
     if (type === 'flow-map-start' || type === 'flow-seq-start')
       openColumn = Math.max(openColumn, column);
     at += token.length;

@@ -61,11 +61,11 @@ export function createSandboxLocator(
   namespaces: Pick<typeof machineNamespaces, 'inodeAt' | 'isAbsent'> = machineNamespaces,
 ): SandboxLocator {
   const sandboxByContainer = new Map<string, Sandbox>();
-  const identified = new Set<string>();
+  const identifiedInodes = new Set<string>();
   const identify = (container: string, path: string): void => {
     const inode = container && path && namespaces.inodeAt(path);
     if (!inode) return;
-    identified.add(inode);
+    identifiedInodes.add(inode);
     sandboxByContainer.set(
       container,
       sandboxes.find((each) => each.inode === inode) ?? { path: '', inode },
@@ -78,12 +78,12 @@ export function createSandboxLocator(
     if (holder.ok) identify(holder.value?.attachment.container ?? '', path);
   }
   for (const { container, netns } of cache.entries) identify(container, netns);
-  const unidentified = sandboxes.filter(({ inode }) => !identified.has(inode));
+  const unidentifiedSandboxes = sandboxes.filter(({ inode }) => !identifiedInodes.has(inode));
   return (lease) => {
     const own = sandboxByContainer.get(lease.container);
     if (own !== undefined) return { sandboxes: [own] };
     const path = findCacheEntry(cache, lease)?.netns;
-    if (!path) return { sandboxes: unidentified, isUncertain: true };
+    if (!path) return { sandboxes: unidentifiedSandboxes, isUncertain: true };
     // Keep the cached path even if this process sees no network namespace there, because a process with other mounts
     // may see one.
     const cachedSandbox = { path, inode: namespaces.inodeAt(path) ?? '' };

@@ -85,9 +85,9 @@ export function readNetworks(path: string): Result<readonly ListedNetwork[]> {
     const value = parsed.ok ? parsed.value : undefined;
     const names = isObject ? namesOf(item) : [];
     const name = stringOrEmpty(isFields(value) && value['name']) || (names[0] ?? '');
-    const whole = { value, name: names[0], ...(isObject && { object: item }) };
+    const networkConfig = { value, name: names[0], ...(isObject && { object: item }) };
     const label = names.at(-1) ?? name;
-    return [{ label, name, isObject, config, read: (type) => networkFileOf(path, whole, type) }];
+    return [{ label, name, isObject, config, read: (type) => networkFileOf(path, networkConfig, type) }];
   });
   return ok(networks);
 }
@@ -99,29 +99,29 @@ function networkFileOf(path: string, config: NetworkConfig, type: string): Resul
   const { plugins, cniVersion } = topLevel.value;
   const found = findMainPlugin(path, Array.isArray(plugins) ? plugins : [topLevel.value], type);
   if (!found.ok) return found;
-  const network = nameOf(path, stringOrEmpty(topLevel.value['name']), config);
-  if (!network.ok) return network;
+  const networkName = nameOf(path, stringOrEmpty(topLevel.value['name']), config);
+  if (!networkName.ok) return networkName;
   const { at, main, ipam } = found.value;
-  const rewritten = (newMain: Fields, version: string): string => {
+  const textWithMainPlugin = (newMain: Fields, version: string): string => {
     const changed = Array.isArray(plugins)
       ? {
           ...topLevel.value,
           plugins: plugins.map((each, index) => (index === at ? newMain : each)),
         }
       : newMain;
-    const text = jsonText({ ...changed, cniVersion: version, name: network.value });
+    const text = jsonText({ ...changed, cniVersion: version, name: networkName.value });
     return object === undefined ? text : withoutServerFields(object.withConfig(text));
   };
   const isObject = object !== undefined;
   return ok({
     path,
-    name: network.value,
-    label: (object && namesOf(object).at(-1)) ?? network.value,
+    name: networkName.value,
+    label: (object && namesOf(object).at(-1)) ?? networkName.value,
     cniVersion: stringOrEmpty(cniVersion),
     isObject,
     main,
     ipam,
-    rewritten,
+    rewritten: textWithMainPlugin,
   });
 }
 

@@ -154,7 +154,7 @@ function checkPoolFits(
   const { capabilities, args, runtimeConfig } = old.file.main;
   const mayRequest = /"ips":(true|\[)/.test(JSON.stringify([capabilities, args, runtimeConfig]));
   const nodes = old.source === 'whereabouts' ? members : 1;
-  const fits = (hasFallback: boolean): readonly ReturnType<typeof checkPoolFit>[] =>
+  const checkFits = (hasFallback: boolean): readonly ReturnType<typeof checkPoolFit>[] =>
     pools.flatMap((pool) => {
       const own = set.filter((range) => range.pool.name === pool.name);
       if (own.length === 0) return [];
@@ -164,7 +164,7 @@ function checkPoolFits(
       const fit = checkPoolFit(pool, { space, mayRequest, hasFallback, nodes });
       return space.length === 0 ? [] : widensToWholePool(old, set) ? { ...fit, notes: [] } : fit;
     });
-  return fits(fits(false).some(({ objections }) => objections.length === 0));
+  return checkFits(checkFits(false).some(({ objections }) => objections.length === 0));
 }
 
 /**
@@ -250,16 +250,16 @@ function ipamSubnetFields(
     range.pool.subnet === 'pool' &&
     range.pool.prefix === formatPrefix(range.subnet) &&
     !narrowedRanges.includes(range);
-  const differing = ranges.filter(
+  const differingRanges = ranges.filter(
     (range) => !matchesPool(range) || gatewayOf(range) !== range.pool.gateway,
   );
-  const [first] = differing;
+  const [first] = differingRanges;
   if (first === undefined) return {};
   const gateway = gatewayOf(first);
   if (!hasWidened && ranges.every((range) => matchesPool(range) && gatewayOf(range) === gateway))
     return { gateway: gateway ?? 'none' };
   const bySubnet = new Map(
-    differing.map((range) => [formatPrefix(range.subnet), gatewayOf(range)]),
+    differingRanges.map((range) => [formatPrefix(range.subnet), gatewayOf(range)]),
   );
   return { subnets: [...bySubnet].map(([subnet, gateway]) => withoutEmpty({ subnet, gateway })) };
 }
@@ -353,14 +353,14 @@ function poolObjections(
   cluster: Pick<ClusterState, 'members'>,
 ): readonly string[] {
   const { subnets, statics } = old;
-  const missing = subnets
+  const missingPoolObjections = subnets
     .filter((subnet) => !pools.some((pool) => covers(prefixOf(pool.prefix), subnet)))
     .map((subnet) => {
       const text = formatPrefix(subnet);
-      const part = pools.find((pool) => overlaps(prefixOf(pool.prefix), subnet));
-      if (part === undefined)
+      const overlappingPool = pools.find((pool) => overlaps(prefixOf(pool.prefix), subnet));
+      if (overlappingPool === undefined)
         return `no pool has ${text}: ${missingPoolAdvice(old, subnet, cluster)}`;
-      return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. \`hedgerow pool grow ${part.name} ${text}\` widens it`;
+      return `no pool has all of ${text}: pool ${overlappingPool.name} is only ${overlappingPool.prefix}. \`hedgerow pool grow ${overlappingPool.name} ${text}\` widens it`;
     });
   const staticAddressObjections = statics.flatMap(({ address: { address } }) => {
     const pool = pools.find((each) => contains(prefixOf(each.prefix), address));
@@ -370,7 +370,7 @@ function poolObjections(
           `ipam.addresses assigns ${formatAddress(address)} to every container, but an address of pool ${pool.name} belongs to one: remove it from the file`,
         ];
   });
-  return [...missing, ...staticAddressObjections];
+  return [...missingPoolObjections, ...staticAddressObjections];
 }
 
 function rangeSetObjections(sets: readonly (readonly PooledRange[])[]): readonly string[] {
@@ -382,9 +382,9 @@ function rangeSetObjections(sets: readonly (readonly PooledRange[])[]): readonly
         return [
           `a container gets an address from each of ${pairText}, but only one from pool ${one.pool.name}: use a separate pool for each, or remove one from the file`,
         ];
-      const isSame =
+      const hasSameSizeAndGateway =
         one.subnet.length === other.subnet.length && one.gateway?.value === other.gateway?.value;
-      if (isSame || !overlaps(one.subnet, other.subnet)) return [];
+      if (hasSameSizeAndGateway || !overlaps(one.subnet, other.subnet)) return [];
       return [
         `the ranges in ${pairText} differ in gateway or prefix length, but hedgerow-ipam has one of each for a subnet: make them equal in the file`,
       ];
@@ -401,16 +401,16 @@ function fallbackObjections(
 ): readonly string[] {
   const names = [...new Set(set.map(({ pool }) => pool.name))];
   if (names.length < 2) return [];
-  const why = (what: string): string =>
+  const objectionText = (what: string): string =>
     `a set of ranges lies in the pools ${names.join(' and ')}, but ${what}: keep the ranges of one pool in the file`;
   const { type, isGateway, isDefaultGateway } = file.main;
   if (type === 'bridge' && (isGateway || isDefaultGateway) && set[0]?.subnet.family === 4)
-    return [why('a bridge is the gateway of only one IPv4 subnet')];
+    return [objectionText('a bridge is the gateway of only one IPv4 subnet')];
   return routes.flatMap(({ gw }) => {
     const hop = parseGoAddress(stringOrEmpty(gw));
-    const isLocal = hop && set.some(({ pool }) => contains(prefixOf(pool.prefix), hop));
+    const isRouterInPools = hop && set.some(({ pool }) => contains(prefixOf(pool.prefix), hop));
     const isGatewayOfSet = set.some(({ gateway }) => gateway?.value === hop?.value);
-    return isLocal && !isGatewayOfSet ? [why(`only one of them reaches the router ${gw}`)] : [];
+    return isRouterInPools && !isGatewayOfSet ? [objectionText(`only one of them reaches the router ${gw}`)] : [];
   });
 }
 

@@ -64,9 +64,9 @@ export function readOldNetwork(
   const original = readOriginalFile(conf, source, options.name);
   if (!original.ok) return original;
   const { file, isConverted } = original.value;
-  const read = source === 'host-local' ? fromHostLocal(file, nodeSubnets) : fromWhereabouts(file);
-  if (!read.ok) return read;
-  const subnets = subnetsOf(read.value);
+  const parsedNetwork = source === 'host-local' ? fromHostLocal(file, nodeSubnets) : fromWhereabouts(file);
+  if (!parsedNetwork.ok) return parsedNetwork;
+  const subnets = subnetsOf(parsedNetwork.value);
   const names = subnets.map(formatPrefix);
   const unused = nodeSubnets.map(formatPrefix).find((each) => !names.includes(each));
   if (unused !== undefined)
@@ -74,8 +74,8 @@ export function readOldNetwork(
       file.path,
       `the network uses ${names.join(', ')}, not --subnet ${unused}: correct or omit the option`,
     );
-  const space = mergePrefixes(read.value.sets.flat().flatMap(allocatablePrefixes));
-  return ok({ ...read.value, source, isConverted, subnets, space });
+  const space = mergePrefixes(parsedNetwork.value.sets.flat().flatMap(allocatablePrefixes));
+  return ok({ ...parsedNetwork.value, source, isConverted, subnets, space });
 }
 
 /**
@@ -105,17 +105,17 @@ function subnetsOf({ sets }: OldIpamSettings): readonly Prefix[] {
 }
 
 function fromHostLocal(file: NetworkFile, nodeSubnets: readonly Prefix[]): Result<ParsedNetwork> {
-  const effective =
+  const effectiveConfig =
     file.main['type'] === 'flannel'
       ? buildDelegateConfig(file, nodeSubnets)
       : ok({ file, clusterSubnets: [], notes: [] });
-  if (!effective.ok) return effective;
-  const settings = hostLocalSettings(effective.value.file, nodeSubnets);
+  if (!effectiveConfig.ok) return effectiveConfig;
+  const settings = hostLocalSettings(effectiveConfig.value.file, nodeSubnets);
   if (!settings.ok) return settings;
   return ok({
-    ...effective.value,
+    ...effectiveConfig.value,
     ...settings.value,
-    notes: [...effective.value.notes, ...settings.value.notes],
+    notes: [...effectiveConfig.value.notes, ...settings.value.notes],
   });
 }
 

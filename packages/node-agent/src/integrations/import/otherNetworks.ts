@@ -80,7 +80,7 @@ export function otherNetworks(
   plan: Pick<ImportPlan, 'ranges' | 'names'> & { readonly sharing: ImportSource['ranges'] },
   candidates: readonly NetworkEvidence[],
 ): readonly string[] {
-  const fenced = cluster.pools.flatMap((pool) => {
+  const fenceEvidence = cluster.pools.flatMap((pool) => {
     const ownRanges = plan.ranges.find((each) => each.pool === pool.name)?.range.map(prefixOf);
     if (ownRanges === undefined) return [];
     const range = migrationOf(cluster, pool.name)?.range.map(prefixOf) ?? [];
@@ -88,7 +88,7 @@ export function otherNetworks(
     return allowedSpans(pool, fencesWholePool ? [prefixOf(pool.prefix)] : [...ownRanges, ...range]);
   });
   const importedNames = new Set(plan.names);
-  const recorded = scanFolder(recordPath(site), (path): readonly NetworkEvidence[] => {
+  const recordedEvidence = scanFolder(recordPath(site), (path): readonly NetworkEvidence[] => {
     const { names, ranges, isDone }: ImportRecord = JSON.parse(readFileSync(path, 'utf8'));
     const [name = ''] = names;
     if (isDone) for (const each of names) importedNames.add(each);
@@ -96,16 +96,16 @@ export function otherNetworks(
     const space = ranges.flatMap(({ range }) => range.map(prefixOf));
     return [{ name, space, evidence: 'its import on this host is not finished' }];
   });
-  const found = [...recorded, ...candidates].filter(
+  const relevantEvidence = [...recordedEvidence, ...candidates].filter(
     ({ name, space, isPast }) =>
       ![name, name.replace(/.*\//, '')].some((each) => site.ignoredNetworks?.includes(each)) &&
       !(isPast && importedNames.has(name)) &&
-      (space?.some((part) => fenced.some((span) => spansOverlap(span, spanOf(part)))) ?? true),
+      (space?.some((part) => fenceEvidence.some((span) => spansOverlap(span, spanOf(part)))) ?? true),
   );
-  const distinct = found.filter(
-    ({ name }, at) => found.findIndex((each) => each.name === name) === at,
+  const distinctEvidence = relevantEvidence.filter(
+    ({ name }, at) => relevantEvidence.findIndex((each) => each.name === name) === at,
   );
-  return distinct.map(({ name, space, evidence }) =>
+  return distinctEvidence.map(({ name, space, evidence }) =>
     space === undefined
       ? `${name} could not be checked for a network in the fenced range: ${evidence}`
       : `network ${name} also allocates in the fenced range: ${evidence}`,
@@ -197,7 +197,7 @@ export function evidenceFromLeases(
       ? [{ name, space: [hostPrefix(address)], evidence, isPast: true }]
       : [];
   };
-  const cached = [
+  const cachedEntries = [
     ...leases.entries.map((lease) => ({ ...lease, entry: findCacheEntry(cache, lease) })),
     ...cache.entries.flatMap((entry) =>
       entry.addresses.map((address) => ({ ...entry, address, entry, interface: '' })),
@@ -212,7 +212,7 @@ export function evidenceFromLeases(
     );
   });
   const dataDir = dirname(hostLocalFolder(old.file));
-  const leased = scanFolder(dataDir, (path, name) =>
+  const leaseEvidence = scanFolder(dataDir, (path, name) =>
     scanFolder(path, (_, file) => {
       const address = parseGoAddress(file);
       const isLive = address !== undefined && netnsByAddress.has(formatAddress(address));
@@ -221,8 +221,8 @@ export function evidenceFromLeases(
   );
   return [
     ...cache.unread.map(({ path, why }) => ({ name: path, evidence: why })),
-    ...cached,
-    ...leased,
+    ...cachedEntries,
+    ...leaseEvidence,
     ...(leases.otherLeases ?? []).flatMap(({ network, address }) =>
       toEvidence(network, address, `the IPPool of this name lists ${address}`),
     ),

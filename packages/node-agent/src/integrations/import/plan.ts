@@ -80,31 +80,31 @@ export function isReserved({ gateway, exclude }: PoolReport, address: string): b
 
 /** True when the allocation belongs to this container. The interface of a Docker allocation has a random name. */
 export function isSameAttachment(each: ForeignLease, { network, attachment }: Holder): boolean {
-  const isSame = network === each.network && attachment.container === each.container;
-  return isSame && (attachment.interface === each.interface || network === 'docker');
+  const isSameContainer = network === each.network && attachment.container === each.container;
+  return isSameContainer && (attachment.interface === each.interface || network === 'docker');
 }
 
 function stepForLease(facts: ImportFacts, each: ForeignLease): Step {
   const seenNetns = facts.netnsByAddress.get(each.address);
   const pool = poolOf(facts.cluster, each.address);
-  const located = seenNetns === undefined ? facts.locate?.(each) : undefined;
-  const netns = seenNetns ?? (located?.isUncertain ? '' : (located?.sandboxes[0]?.path ?? ''));
-  const isAbsent = located?.sandboxes.length === 0;
-  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : located) };
+  const sandboxSearch = seenNetns === undefined ? facts.locate?.(each) : undefined;
+  const netns = seenNetns ?? (sandboxSearch?.isUncertain ? '' : (sandboxSearch?.sandboxes[0]?.path ?? ''));
+  const isAbsent = sandboxSearch?.sandboxes.length === 0;
+  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : sandboxSearch) };
   const goneStep = {
     ...step,
     state: 'gone',
     reason: 'no container of this machine has it',
   } as const;
   if (pool === undefined)
-    return isAbsent || located?.isUncertain
+    return isAbsent || sandboxSearch?.isUncertain
       ? goneStep
       : { ...step, state: 'refused', reason: 'no pool contains it' };
   if (seenNetns === undefined && facts.onHost.includes(each.address))
     return { ...step, ...holdVerdict(facts, each.address, 'an interface of the host has it') };
   if (isAbsent) return goneStep;
-  if (located?.isUncertain) return { ...step, ...classifyUncertain(facts, step, pool) };
-  const note = located && {
+  if (sandboxSearch?.isUncertain) return { ...step, ...classifyUncertain(facts, step, pool) };
+  const note = sandboxSearch && {
     reason: `it is on no interface, but its sandbox ${netns || 'still'} exists`,
   };
   return { ...step, ...note, ...classifyLease(facts, step, pool) };

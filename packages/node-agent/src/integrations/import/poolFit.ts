@@ -79,8 +79,8 @@ export function checkPoolFit(pool: PoolReport, needs: PoolRequirements): Finding
   const oldSpans = mergeToSpans(needs.space);
   const excluded = intersectSpans(oldSpans, parseSpans(pool.exclude));
   const staticSpans = withoutSpans(intersectSpans(oldSpans, parseSpans(pool.static)), excluded);
-  const rest = withoutSpans(oldSpans, [...excluded, ...staticSpans]);
-  const automatic = intersectSpans(rest, parseSpans(pool.range ?? [pool.prefix]));
+  const remainingSpans = withoutSpans(oldSpans, [...excluded, ...staticSpans]);
+  const automaticSpans = intersectSpans(remainingSpans, parseSpans(pool.range ?? [pool.prefix]));
   const lostRangeNote = (spans: readonly Span[], verb: string, edit: string): readonly string[] => {
     const texts = spans.map(formatSpan);
     const command = `hedgerow pool set ${name} ${texts.map((text) => edit + text).join(' ')}`;
@@ -89,17 +89,17 @@ export function checkPoolFit(pool: PoolReport, needs: PoolRequirements): Finding
       : [`pool ${name} ${verb} ${texts.join(', ')} of the old range (\`${command}\` changes that)`];
   };
   const lostRangeNotes = [
-    ...lostRangeNote(withoutSpans(rest, automatic), 'has no range for', 'range+='),
+    ...lostRangeNote(withoutSpans(remainingSpans, automaticSpans), 'has no range for', 'range+='),
     ...lostRangeNote(staticSpans, 'allocates only on request', 'static-='),
     ...lostRangeNote(excluded, 'excludes', 'exclude-='),
   ];
-  const disabled = `pool ${name} is disabled (\`hedgerow pool enable ${name}\` changes that)`;
-  const causes = [...(pool.disabled ? [disabled] : []), ...lostRangeNotes];
+  const disabledNote = `pool ${name} is disabled (\`hedgerow pool enable ${name}\` changes that)`;
+  const causes = [...(pool.disabled ? [disabledNote] : []), ...lostRangeNotes];
   const canServeContainers =
-    !pool.disabled && (automatic.length > 0 || (needs.mayRequest && staticSpans.length > 0));
+    !pool.disabled && (automaticSpans.length > 0 || (needs.mayRequest && staticSpans.length > 0));
   if (!canServeContainers && !needs.hasFallback)
     return { objections: [`no container would get an address: ${causes.join('; ')}`], notes: [] };
-  return { objections: [], notes: [...causes, ...fewBlocksNote(pool, automatic, needs.nodes)] };
+  return { objections: [], notes: [...causes, ...fewBlocksNote(pool, automaticSpans, needs.nodes)] };
 }
 
 function fewBlocksNote(pool: PoolReport, spans: readonly Span[], nodes: number): readonly string[] {
@@ -144,17 +144,17 @@ export function poolAdvice(
   // The pool needs no `range=` to omit three addresses: it reserves the network, broadcast and gateway addresses
   // anyway.
   const coversWholeSubnet = size + 3n >= sizeOf(subnet);
-  const router =
+  const gatewayText =
     typeof gateway === 'object' && contains(subnet, gateway) ? formatAddress(gateway) : 'none';
   const spec = [
     `=${formatPrefix(subnet)}`,
-    ...(gateway === undefined ? [] : [`gateway=${router}`]),
+    ...(gateway === undefined ? [] : [`gateway=${gatewayText}`]),
     ...(coversWholeSubnet ? [] : ranges.map((each) => `range=${formatSpan(each)}`)),
     ...(isRouted ? [] : ['routes=none']),
   ].join(',');
   const parsedPool = parsePoolSpec(`name${spec}`);
   const bits = Math.floor(Math.log2(Math.max(1, Number(size) / (members * blocksPerMember))));
   const length = bitsOf(subnet.family) - bits;
-  const block = parsedPool.ok && parsedPool.value.blockLength < length ? `,block=${length}` : '';
-  return `\`hedgerow pool add NAME${spec}${block} --migrating\``;
+  const blockSetting = parsedPool.ok && parsedPool.value.blockLength < length ? `,block=${length}` : '';
+  return `\`hedgerow pool add NAME${spec}${blockSetting} --migrating\``;
 }

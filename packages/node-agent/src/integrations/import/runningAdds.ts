@@ -20,20 +20,20 @@ const pollIntervalMs = 100;
 export async function waitForRunningAdds(ignoredPlugin?: string): Promise<Result<void>> {
   const startMs = performance.now();
   await sleep(reloadDelayMs);
-  let waiting = runningAdds(
+  let pendingAdds = runningAdds(
     readdirSync('/proc').filter((name) => /^\d+$/.test(name)),
     ignoredPlugin,
   );
-  while (waiting.length > 0) {
+  while (pendingAdds.length > 0) {
     if (performance.now() - startMs > addTimeoutMs) {
       return refuse(
         'busy',
-        `A CNI plugin (process ${waiting[0]}) has been adding a container for over ${addTimeoutMs / 1000} s, and its address cannot ` +
+        `A CNI plugin (process ${pendingAdds[0]}) has been adding a container for over ${addTimeoutMs / 1000} s, and its address cannot ` +
           'be seen yet. The addresses stay fenced. Run this command again when that process has ended.',
       );
     }
     await sleep(pollIntervalMs);
-    waiting = runningAdds(waiting, ignoredPlugin);
+    pendingAdds = runningAdds(pendingAdds, ignoredPlugin);
   }
   return ok(undefined);
 }

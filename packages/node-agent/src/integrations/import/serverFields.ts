@@ -16,17 +16,17 @@ export function withoutServerFields(text: string): string {
   const isJson = /^\s*[{[]/.test(text);
   const { documents } = parseYaml(isJson ? separateObjects(text) : text);
   const values = documents.map((document) => document.toJS()).filter((value) => value !== null);
-  const cleaned = values.map(clean);
+  const cleaned = values.map(stripObject);
   if (isDeepStrictEqual(cleaned, values)) return text;
   if (isJson) return cleaned.map(jsonText).join('');
   return cleaned.map((value) => stringify(value, { compat: 'yaml-1.1' })).join('---\n');
 }
 
-function clean(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(clean);
+function stripObject(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(stripObject);
   if (!isFields(value)) return value;
   const { items, metadata } = value;
-  if (Array.isArray(items)) return { ...value, items: items.map(clean) };
+  if (Array.isArray(items)) return { ...value, items: items.map(stripObject) };
   if (!isFields(metadata)) return value;
   const userFields = Object.entries(metadata).filter(([key]) => !serverFields.includes(key));
   return { ...value, metadata: Object.fromEntries(userFields) };

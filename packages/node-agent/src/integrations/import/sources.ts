@@ -66,7 +66,7 @@ async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Resul
   const leases = readLeases(old, options);
   if (!leases.ok) return leases;
   const context = { allocator: allocator.value, cluster: cluster.value, machine: machine.value };
-  const found = planLeases(
+  const leasePlan = planLeases(
     site,
     old,
     newNetwork.value,
@@ -77,13 +77,13 @@ async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Resul
   const isCopyOfKubernetesObject = old.file.isObject || options.name !== undefined;
   const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
   return ok({
-    ...found,
+    ...leasePlan,
     exclusions: [],
     notes: [...notes, ...leaseDataNotes(old, leases.value, machine.value)],
     isSwitched: old.isConverted,
     objections: [
       ...(old.isConverted ? [] : [...objections, ...missingDataObjections(leases.value, context)]),
-      ...excessHoldWarnings(found.steps),
+      ...excessHoldWarnings(leasePlan.steps),
     ],
     ...(old.isConverted
       ? {}
@@ -188,20 +188,20 @@ function findDoubtfulLeases(
   leases: Leases,
   { cache, netnsByAddress }: Machine,
 ): { doubts: ReadonlyMap<string, string>; suspects: readonly string[] } {
-  const doubts = new Map<string, string>();
-  const suspects: string[] = [];
+  const doubtByAddress = new Map<string, string>();
+  const duplicateWarnings: string[] = [];
   const isCached = cache.entries.some((entry) => entry.file.startsWith(`${file.name}-`));
   for (const each of source === 'whereabouts' ? leases.entries : []) {
     const { address, name, container } = each;
     const { network = file.name, file: entry } = findCacheEntry(cache, each) ?? {};
-    if (network !== file.name) doubts.set(address, `its container is on network ${network}`);
+    if (network !== file.name) doubtByAddress.set(address, `its container is on network ${network}`);
     if (entry !== undefined || !isCached || !netnsByAddress.has(address)) continue;
-    doubts.set(address, 'its container is unknown');
-    suspects.push(
+    doubtByAddress.set(address, 'its container is unknown');
+    duplicateWarnings.push(
       `${address} may be a duplicate: it is in use here, but the IPPools list it for ${name || container}, which this host's runtime does not know`,
     );
   }
-  return { doubts, suspects };
+  return { doubts: doubtByAddress, suspects: duplicateWarnings };
 }
 
 function leaseDataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonly string[] {

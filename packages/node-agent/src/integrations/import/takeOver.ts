@@ -46,32 +46,32 @@ export async function applyImport(
   source: ImportSource,
   plan: ImportPlan,
 ): Promise<Result<Outcome>> {
-  const before = await readCluster(site);
-  if (!before.ok) return before;
-  const beginResult = await migrate(site, migrationBeginSteps(source, plan, before.value));
-  const recorded =
+  const clusterBefore = await readCluster(site);
+  if (!clusterBefore.ok) return clusterBefore;
+  const beginResult = await migrate(site, migrationBeginSteps(source, plan, clusterBefore.value));
+  const importRecorded =
     beginResult.ok && !plan.isSwitched ? recordImport(site, plan, false) : beginResult;
-  const remembered = recorded.ok ? source.saveUndoData(plan) : recorded;
-  if (!remembered.ok) return remembered;
-  const fenced = await readCluster(site);
-  if (!fenced.ok) return fenced;
+  const undoDataSaved = importRecorded.ok ? source.saveUndoData(plan) : importRecorded;
+  if (!undoDataSaved.ok) return undoDataSaved;
+  const fencedCluster = await readCluster(site);
+  if (!fencedCluster.ok) return fencedCluster;
   await requestBlocks(site, plan);
   const switched = await switchNetworkFile(site, source, plan);
   if (!switched.ok) return switched;
-  const adopted = await adoptLiveAddresses(site, source, fenced.value);
+  const adopted = await adoptLiveAddresses(site, source, fencedCluster.value);
   if (!adopted.ok) return adopted;
   const steps = adopted.value;
   const isOldAllocatorStopped = plan.objections.length === 0 && plan.manualStep === undefined;
-  const held = await holdAddresses(site, steps, fenced.value);
-  const stopped = held.ok && isOldAllocatorStopped ? recordImport(site, plan, true) : held;
-  if (!stopped.ok) return stopped;
+  const holdResult = await holdAddresses(site, steps, fencedCluster.value);
+  const doneRecorded = holdResult.ok && isOldAllocatorStopped ? recordImport(site, plan, true) : holdResult;
+  if (!doneRecorded.ok) return doneRecorded;
   const isComplete = isOldAllocatorStopped && (plan.otherNetworks ?? []).length === 0;
   const migratingPools = plan.ranges
     .map(({ pool }) => pool)
-    .filter((pool) => ownMigrationStage(fenced.value, pool));
+    .filter((pool) => ownMigrationStage(fencedCluster.value, pool));
   const poolsToFinish = migratingPools.filter((pool) => {
-    const wasBegunHere = isComplete && ownMigrationStage(before.value, pool) === undefined;
-    return wasBegunHere && isSingleMachine(source, steps, fenced.value, pool);
+    const wasBegunHere = isComplete && ownMigrationStage(clusterBefore.value, pool) === undefined;
+    return wasBegunHere && isSingleMachine(source, steps, fencedCluster.value, pool);
   });
   const reported = await migrate(site, [
     ...(isComplete ? migrationImportedSteps(source, plan, migratingPools) : []),
@@ -152,12 +152,12 @@ async function adoptLiveAddresses(
   // If a container may have ended, its address is fenced instead of allocated, because no DEL would release it.
   const isEnded = ({ state, isUncertain }: Step): boolean =>
     state === 'gone' || (isUncertain === true && state !== 'adopted');
-  const seen = new Set(planAfter.value.steps.map(({ address }) => address));
+  const plannedAddresses = new Set(planAfter.value.steps.map(({ address }) => address));
   releaseEndedContainers(site, [
     ...planAfter.value.steps.filter(
       (step) => isEnded(step) && (isImporting(step) || isNew(step.address)),
     ),
-    ...wanted.filter(({ address }) => !seen.has(address)),
+    ...wanted.filter(({ address }) => !plannedAddresses.has(address)),
   ]);
   return ok(planAfter.value.steps.map((step) => stepAfterAdoption(step, isNew(step.address))));
 }
@@ -196,21 +196,21 @@ async function holdAddresses(
     const why = `Cannot write to ${site.runDir}: ${fileErrorText(error)}`;
     return refuse('io', `${why}. The range stays fenced. Run this command again.`);
   }
-  const byPool = (step: 'hold' | 'release', chosen: readonly Step[]): readonly MigrationStep[] =>
+  const stepsByPool = (step: 'hold' | 'release', chosen: readonly Step[]): readonly MigrationStep[] =>
     Array.from(
       Map.groupBy(chosen, ({ pool = '' }) => pool),
       ([pool, group]) => ({ pool, step, held: group.map(({ address }) => address) }),
     );
   const held = locallyHeldAddresses(cluster);
-  const ended = steps.filter(
+  const endedDockerSteps = steps.filter(
     (each) => each.state === 'gone' && each.network === 'docker' && held.has(each.address),
   );
   return migrate(site, [
-    ...byPool(
+    ...stepsByPool(
       'hold',
       steps.filter(({ state }) => state === 'hold'),
     ),
-    ...byPool('release', ended),
+    ...stepsByPool('release', endedDockerSteps),
   ]);
 }
 

@@ -86,12 +86,12 @@ export async function undoNetwork(
   const undoResult = addsEnded.ok ? planUndo(site, old) : addsEnded;
   if (!undoResult.ok) return undoResult;
   const { held } = undoResult.value;
-  const isKnown = isShared && ranges.every(({ pool }) => isFirstMigrationOpen(cluster.value, pool));
-  const checked =
-    isShared && !isKnown
+  const skipsListingCheck = isShared && ranges.every(({ pool }) => isFirstMigrationOpen(cluster.value, pool));
+  const listingCheck =
+    isShared && !skipsListingCheck
       ? checkListedByWhereabouts(old, network, held, cluster.value)
       : ok(undefined);
-  if (!checked.ok) return checked;
+  if (!listingCheck.ok) return listingCheck;
   if (!shouldApply) return undoResult;
   const leasesWritten = isShared ? ok(undefined) : await writeHostLocalLeases(site, old, held);
   if (!leasesWritten.ok) return leasesWritten;
@@ -287,9 +287,9 @@ async function writeHostLocalLeases(
  */
 function checkSingleImport(conf: string): Result<void> {
   const [now, before] = [conf, backupPath(conf)].map((path) => readText(path, 'network file'));
-  const count = (text: typeof now): number =>
+  const countPluginUses = (text: typeof now): number =>
     text?.ok ? text.value.split('hedgerow-ipam').length : 1;
-  if (count(now) - count(before) <= 1) return ok(undefined);
+  if (countPluginUses(now) - countPluginUses(before) <= 1) return ok(undefined);
   return refuse(
     'input',
     `${conf} has several imported networks. Save this one alone as FILE, and its entry of ${backupPath(conf)} as ${backupPath('FILE')}, ` +

@@ -95,26 +95,26 @@ export function whereaboutsSettings(
   file: Pick<NetworkFile, 'path' | 'ipam' | 'main'>,
 ): Result<OldIpamSettings & { readonly naming: PoolNaming }> {
   const notes: string[] = [];
-  const own = parseWithSchema(ipamSchema, file.ipam, file.path, 'ipam');
-  const merged = own.ok ? withFlatFile(file.path, own.value, notes) : own;
+  const ownSettings = parseWithSchema(ipamSchema, file.ipam, file.path, 'ipam');
+  const merged = ownSettings.ok ? withFlatFile(file.path, ownSettings.value, notes) : ownSettings;
   if (!merged.ok) return merged;
-  const all = merged.value;
-  const { range, ipRanges = [], routes = [], dns = {}, addresses = [] } = all;
-  const rawRanges = [...(range === undefined ? [] : [{ ...all, range }]), ...ipRanges];
+  const ipamSettings = merged.value;
+  const { range, ipRanges = [], routes = [], dns = {}, addresses = [] } = ipamSettings;
+  const rawRanges = [...(range === undefined ? [] : [{ ...ipamSettings, range }]), ...ipRanges];
   if (rawRanges.length === 0) return refuseBadFile(file.path, 'ipam has no "range" or "ipRanges"');
   const tooSmallRange = rawRanges.find((each) => sizeOf(each.range.subnet) < 4n);
   if (tooSmallRange !== undefined)
     return refuseBadFile(
-      own.ok ? fileDefiningRange(tooSmallRange, own.value, file.path) : file.path,
+      ownSettings.ok ? fileDefiningRange(tooSmallRange, ownSettings.value, file.path) : file.path,
       `range ${formatPrefix(tooSmallRange.range.subnet)} is too small for whereabouts`,
     );
-  const naming = { network: all.network_name ?? '', isSliced: Boolean(all.node_slice_size) };
+  const naming = { network: ipamSettings.network_name ?? '', isSliced: Boolean(ipamSettings.node_slice_size) };
   const sets = rawRanges.map((each) => {
     const { subnet } = each.range;
-    const gateway = gatewayOf(subnet, all.gateway, file.main);
+    const gateway = gatewayOf(subnet, ipamSettings.gateway, file.main);
     return [{ ...rangeOf(naming.isSliced ? { range: { subnet } } : each, notes), gateway }];
   });
-  notes.push(...ignoredSettingNotes(all, rawRanges));
+  notes.push(...ignoredSettingNotes(ipamSettings, rawRanges));
   return ok({ sets, routes, dns, statics: addresses, notes, naming });
 }
 
@@ -171,10 +171,10 @@ function withFlatFile(conf: string, own: IpamSection, notes: string[]): Result<I
 }
 
 function nonEmptyFields<T extends object>(fields: T): Partial<T> {
-  const set = Object.entries(fields).filter(
+  const nonEmptyEntries = Object.entries(fields).filter(
     ([, value]) => value !== undefined && value.length !== 0,
   );
-  return Object.fromEntries(set) as Partial<T>;
+  return Object.fromEntries(nonEmptyEntries) as Partial<T>;
 }
 
 /** Returns the containers' gateway. If whereabouts names none, a bridge that is a gateway takes the first address. */

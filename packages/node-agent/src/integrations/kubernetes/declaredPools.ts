@@ -100,8 +100,8 @@ export function unrevertedPoolWarnings(
 function revertibleProperties(last: Pool, pool: Pool): Partial<Pool> {
   if (!isWider(last, pool)) return last;
   const { range: _, exclude = [], ...rest } = last;
-  const inside = exclude.filter((each) => covers(prefixOf(pool.prefix), prefixOf(each)));
-  return { ...rest, ...(inside.length > 0 && { exclude: inside }) };
+  const exclusionsInPool = exclude.filter((each) => covers(prefixOf(pool.prefix), prefixOf(each)));
+  return { ...rest, ...(exclusionsInPool.length > 0 && { exclude: exclusionsInPool }) };
 }
 
 function fixedPropertyProblem(

@@ -70,16 +70,16 @@ export function sendKubernetesRequest(
     call.on('response', (response) => {
       clearTimeout(headersTimer);
       const status = response.statusCode ?? 0;
-      const reader = status === 200 ? stream : undefined;
+      const streamReader = status === 200 ? stream : undefined;
       let text = '';
-      reader?.onOpen();
+      streamReader?.onOpen();
       response.setEncoding('utf8').on('data', (chunk: string) => {
         text += chunk;
-        if (reader === undefined) return;
+        if (streamReader === undefined) return;
         const lines = text.split('\n');
         text = lines.pop() ?? '';
         try {
-          for (const line of lines) if (line.trim() !== '') reader.onLine(line);
+          for (const line of lines) if (line.trim() !== '') streamReader.onLine(line);
         } catch {
           fail({ message: 'the watch sent a line that is not an event' });
         }

@@ -118,11 +118,11 @@ export function watchNodes(
     let [attempts, lastProblem] = [0, ''];
     while (!signal.aborted) {
       const startMs = performance.now();
-      const ended = await attempt();
-      if (!ended.ok) current = undefined;
+      const watchResult = await listAndWatch();
+      if (!watchResult.ok) current = undefined;
       if (signal.aborted) return;
-      if (!ended.ok && !resumableCodes.includes(ended.error.code)) nodeCache = undefined;
-      const problem = ended.ok || ended.error.code === 'expired' ? '' : ended.error.message;
+      if (!watchResult.ok && !resumableCodes.includes(watchResult.error.code)) nodeCache = undefined;
+      const problem = watchResult.ok || watchResult.error.code === 'expired' ? '' : watchResult.error.message;
       if (problem !== '' && problem !== lastProblem) onProblem(problem);
       lastProblem = problem;
       const wasWatchStable =
@@ -132,7 +132,7 @@ export function watchNodes(
     }
   }
 
-  async function attempt(): Promise<Result<void>> {
+  async function listAndWatch(): Promise<Result<void>> {
     const initial = nodeCache === undefined ? await listNodes(client) : ok(nodeCache);
     if (!initial.ok) return initial;
     nodeCache = initial.value;

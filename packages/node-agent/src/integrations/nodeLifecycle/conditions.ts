@@ -49,14 +49,14 @@ export async function writeConditions(
   nodes: Nodes,
 ): Promise<Result<void>> {
   const now = new Date().toISOString().replace(/\.\d+/, '');
-  const due = [...nodes].flatMap(([name, { problem: shown }]) => {
+  const dueConditions = [...nodes].flatMap(([name, { problem: shown }]) => {
     const wanted = conditionOf(alarms.get(name)?.[0], verdicts.get(name));
     if (wanted === undefined || shown?.message === wanted.message) return [];
     const lastTransitionTime = shown?.status === wanted.status ? shown.lastTransitionTime : now;
     const times = { lastHeartbeatTime: now, lastTransitionTime };
     return { name, condition: { type: problemCondition, ...wanted, ...times } };
   });
-  for (const { name, condition } of due.slice(0, maxConditionWrites)) {
+  for (const { name, condition } of dueConditions.slice(0, maxConditionWrites)) {
     const status = { conditions: [condition] };
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name }, status };
     const path = `/api/v1/nodes/${name}/status?fieldManager=hedgerow&force=true`;

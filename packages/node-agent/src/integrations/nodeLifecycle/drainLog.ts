@@ -10,7 +10,7 @@ export type DrainLog = (report: DrainReport, members: readonly MemberReport[]) =
 
 /** Creates a log that has one line for each stage that a member reaches. */
 export function createDrainLog(log: Pick<Log, 'info'>): DrainLog {
-  let before = new Map<MemberId, string>();
+  let previousStages = new Map<MemberId, string>();
   return ({ draining, deleted }, members) => {
     const stages = new Map<MemberId, string>();
     for (const each of draining) stages.set(each.member, drainingStageText(each));
@@ -18,11 +18,11 @@ export function createDrainLog(log: Pick<Log, 'info'>): DrainLog {
       stages.set(each.member, `has lost its Node, and ${deletedStageText(each)}`);
     for (const each of members) {
       const { member, name, isGone } = each;
-      if (stages.get(member) === before.get(member)) continue;
+      if (stages.get(member) === previousStages.get(member)) continue;
       const stage = stages.get(member) ?? (isGone ? 'is no longer a member' : 'no longer drains');
       log.info({ member, name }, `${nameOrId(each)} ${stage}`);
     }
-    before = stages;
+    previousStages = stages;
   };
 }
 

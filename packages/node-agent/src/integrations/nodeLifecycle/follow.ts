@@ -139,11 +139,11 @@ async function runDrainLoop(state: LoopState): Promise<void> {
 
 async function orderDrains(state: LoopState): Promise<Result<unknown>> {
   const nodes = state.isRosterRead ? state.nodes() : undefined;
-  const read = nodes
+  const viewResult = nodes
     ? await readManagerView(state.runDir, nodes, state.storedRoster)
     : ok(undefined);
-  state.view = read.ok ? read.value : undefined;
-  if (state.view === undefined) return read;
+  state.view = viewResult.ok ? viewResult.value : undefined;
+  if (state.view === undefined) return viewResult;
   const { members } = state.view;
   const { draining, cordoned, deleted } = drainOrderOf(state.view, state.leavingOutsiders);
   let report = await callAgent(state.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
@@ -186,10 +186,10 @@ async function runRemovalLoop(state: LoopState): Promise<void> {
   let lastAttempt = { plan: '', atMs: 0 };
   while (!state.signal.aborted) {
     const { view } = state;
-    const due = view ? await dueRemovalSteps(state.runDir, view) : ok([]);
-    if (!due.ok) logFailure(due);
-    const plan = due.ok
-      ? due.value.map(({ action, members }) => `${action} ${members}`).join()
+    const dueSteps = view ? await dueRemovalSteps(state.runDir, view) : ok([]);
+    if (!dueSteps.ok) logFailure(dueSteps);
+    const plan = dueSteps.ok
+      ? dueSteps.value.map(({ action, members }) => `${action} ${members}`).join()
       : '';
     const nowMs = performance.now();
     if (view === undefined || plan === '') state.removingSinceMs = undefined;

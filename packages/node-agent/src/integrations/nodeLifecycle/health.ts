@@ -82,7 +82,7 @@ export async function examineNodes(
     status.peers.filter((peer) => peer.apart).map(({ member }) => member),
   );
   const members = membersByNode(view);
-  const due = [...nodes.keys()].filter((name) => {
+  const nodesToExamine = [...nodes.keys()].filter((name) => {
     const { member = '' } = members.get(name) ?? {};
     return (
       !unconnected.has(member) || evidence.pollResults.has(member) || evidence.suspects.has(name)
@@ -105,8 +105,8 @@ export async function examineNodes(
     if (traffic !== 'untested') trafficResults.push(traffic);
     return trafficFinding(view, traffic, `from ${status.name} to the pods of ${name}`);
   };
-  for (let at = 0; at < due.length; at += batchSize) {
-    const chunk = due.slice(at, at + batchSize);
+  for (let at = 0; at < nodesToExamine.length; at += batchSize) {
+    const chunk = nodesToExamine.slice(at, at + batchSize);
     const findings = await Promise.all(chunk.map(examineNode));
     for (const [index, name] of chunk.entries()) verdicts.set(name, findings[index] ?? 'healthy');
   }

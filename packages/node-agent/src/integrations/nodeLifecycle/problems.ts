@@ -32,21 +32,21 @@ export function lostMemberProblems(
   const advice = (step: RemovalStep): string =>
     `no answer from ${names(step.members)}. If each such machine is destroyed, run \`${forgetCommand(step)}\`, which can take 5 minutes. Risk: this cannot be undone, and if one still runs pods, two pods can get the same address`;
   const problems = new Map<string, NodeAlarm>();
-  const unstarted = unattendedSteps(plan.steps, view.deleted).find(
+  const revokeStep = unattendedSteps(plan.steps, view.deleted).find(
     ({ action }) => action === 'revoke',
   );
-  if (unstarted !== undefined) {
-    const message = `its member never started, and keeps other nodes from pinning blocks. If that machine is destroyed, run \`${forgetCommand(unstarted)}\`. Risk: its disk cannot join again`;
+  if (revokeStep !== undefined) {
+    const message = `its member never started, and keeps other nodes from pinning blocks. If that machine is destroyed, run \`${forgetCommand(revokeStep)}\`. Risk: its disk cannot join again`;
     problems.set(view.status.name, { code: 'node-unstarted', message });
   }
   const [first] = steps;
   if (first === undefined) return problems;
-  const reclaiming = steps.filter(({ members }) =>
+  const reclaimSteps = steps.filter(({ members }) =>
     members.some((each) => deletedOwners.includes(each)),
   );
-  if (reclaiming.length > 0) {
+  if (reclaimSteps.length > 0) {
     // A force-forget is refused until the steps before it are done.
-    const message = advice(mergeForgetSteps(reclaiming) ?? mergeForgetSteps(steps) ?? first);
+    const message = advice(mergeForgetSteps(reclaimSteps) ?? mergeForgetSteps(steps) ?? first);
     problems.set(view.status.name, { code: 'node-deleted', message });
   }
   for (const { member, name } of view.members)

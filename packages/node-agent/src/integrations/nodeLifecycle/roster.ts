@@ -52,8 +52,8 @@ function namesakeMembers({ members, nodes }: ClusterObservation): ReadonlySet<Me
   const membersAtNodeAddress = members.filter(
     (each) => !each.isGone && !lacksNodeAddress(each, nodes),
   );
-  const taken = new Set(membersAtNodeAddress.map(({ name }) => name));
-  const others = members.filter((each) => taken.has(each.name) && lacksNodeAddress(each, nodes));
+  const takenNames = new Set(membersAtNodeAddress.map(({ name }) => name));
+  const others = members.filter((each) => takenNames.has(each.name) && lacksNodeAddress(each, nodes));
   return new Set(others.map(({ member }) => member));
 }
 
@@ -80,11 +80,11 @@ export function updateRoster(stored: Roster | undefined, observation: ClusterObs
   }
   // An agent that is still starting may not know all members yet.
   if (status.state === 'ready') {
-    const listed = new Set(
+    const listedMembers = new Set(
       [...members, ...status.peers, ...(status.pins ?? [])].map((each) => each.member),
     );
     for (const { member } of before)
-      if (!listed.has(member) && !observation.unknown?.includes(member)) bindings.delete(member);
+      if (!listedMembers.has(member) && !observation.unknown?.includes(member)) bindings.delete(member);
   }
   const storedRemainder =
     status.state !== 'ready' && before.length > 0 ? stored?.remainder : undefined;
@@ -108,10 +108,10 @@ function unstartedMembers(
 /** The uids of the Nodes on which no member answers. */
 function nodesWithoutMember({ status, members, nodes }: ClusterObservation): readonly string[] {
   const reachable = reachableMembers(status);
-  const occupied = new Set(
+  const namesWithMember = new Set(
     members.filter(({ member }) => reachable.has(member)).map(({ name }) => name),
   );
-  return [...nodes].filter(([name]) => !occupied.has(name)).map(([, { uid }]) => uid);
+  return [...nodes].filter(([name]) => !namesWithMember.has(name)).map(([, { uid }]) => uid);
 }
 
 /** The members that never started and never will: one of their possible Nodes was deleted, and the rest have other members. */
@@ -119,10 +119,10 @@ function abandonedMembers(
   { unstarted = {} }: Roster,
   observation: ClusterObservation,
 ): readonly MemberId[] {
-  const existing = new Set([...observation.nodes.values()].map(({ uid }) => uid));
+  const existingUids = new Set([...observation.nodes.values()].map(({ uid }) => uid));
   const memberlessUids = new Set(nodesWithoutMember(observation));
   return Object.entries(unstarted)
-    .filter(([, uids]) => uids.some((uid) => !existing.has(uid)))
+    .filter(([, uids]) => uids.some((uid) => !existingUids.has(uid)))
     .filter(([, uids]) => !uids.some((uid) => memberlessUids.has(uid)))
     .map(([member]) => member);
 }

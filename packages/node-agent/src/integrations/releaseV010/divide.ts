@@ -41,11 +41,11 @@ export function divideSpace(
   const exports = unsorted.toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const [first] = exports;
   if (first === undefined) return refuse('input', 'Specify the export of each host.');
-  const refused =
+  const refusal =
     checkSameCluster(first, exports) ??
     checkAllMembersExported(exports, stoppedMembers) ??
     checkNoSharedBlocks(exports);
-  if (refused !== undefined) return refused;
+  if (refusal !== undefined) return refusal;
   const founders = exports.map(({ member, name }) => ({
     member,
     name,
@@ -54,14 +54,14 @@ export function divideSpace(
   const unclaimed: PoolPrefix[] = [];
   for (const pool of first.pools) {
     const { shares, unassigned } = dividePool(pool, exports);
-    const partOf = (prefix: Prefix): PoolPrefix => ({
+    const toPoolPrefix = (prefix: Prefix): PoolPrefix => ({
       pool: pool.name,
       prefix: formatPrefix(prefix),
     });
     shares[0]?.push(...unassigned);
-    unclaimed.push(...unassigned.map(partOf));
+    unclaimed.push(...unassigned.map(toPoolPrefix));
     for (const [at, share] of shares.entries())
-      founders[at]?.prefixes.push(...mergePrefixes(share).map(partOf));
+      founders[at]?.prefixes.push(...mergePrefixes(share).map(toPoolPrefix));
   }
   const { cluster, network, pools } = first;
   return ok({ cluster, network, pools, founders, unclaimed });
@@ -87,15 +87,15 @@ function dividePool(
   exports: readonly NodeExport[],
 ): { readonly shares: readonly Prefix[][]; readonly unassigned: readonly Prefix[] } {
   const shares = exports.map((): Prefix[] => []);
-  let assigned: readonly Prefix[] = [];
+  let assignedSpace: readonly Prefix[] = [];
   for (const rank of ['blocks', 'holdDown', 'reserve'] as const) {
     for (const [at, exported] of exports.entries()) {
-      const claimed = mergePrefixes(prefixesIn(pool.name, exported[rank]));
-      shares[at]?.push(...claimed.flatMap((prefix) => subtract(prefix, assigned)));
-      assigned = mergePrefixes([...assigned, ...claimed]);
+      const claimedSpace = mergePrefixes(prefixesIn(pool.name, exported[rank]));
+      shares[at]?.push(...claimedSpace.flatMap((prefix) => subtract(prefix, assignedSpace)));
+      assignedSpace = mergePrefixes([...assignedSpace, ...claimedSpace]);
     }
   }
-  return { shares, unassigned: subtract(prefixOf(pool.prefix), assigned) };
+  return { shares, unassigned: subtract(prefixOf(pool.prefix), assignedSpace) };
 }
 
 function checkSameCluster(

@@ -40,7 +40,7 @@ export function exportNode(dirs: NodeDirectories, isDryRun: boolean): Promise<Re
  */
 function foundersSeenFrom(exported: NodeExport): readonly Founder[] {
   const { pools, blocks, holdDown, reserve, members } = exported;
-  const own = pools.flatMap(({ name: pool }) =>
+  const ownPrefixes = pools.flatMap(({ name: pool }) =>
     mergePrefixes(prefixesIn(pool, [...blocks, ...holdDown, ...reserve])).map((prefix) => ({
       pool,
       prefix: formatPrefix(prefix),
@@ -48,5 +48,5 @@ function foundersSeenFrom(exported: NodeExport): readonly Founder[] {
   );
   return members
     .filter(({ isGone }) => !isGone)
-    .map(({ member }) => ({ member, prefixes: member === exported.member ? own : [] }));
+    .map(({ member }) => ({ member, prefixes: member === exported.member ? ownPrefixes : [] }));
 }

@@ -22,7 +22,7 @@ import { nodeFiles, readBlockJournal } from '../../rundir/index.ts';
 import {
   databasePath,
   exportedSchemaVersion,
-  importedNameNote,
+  importedNameNoteKey,
   openState,
   prepareKey,
   type Store,
@@ -148,7 +148,7 @@ function fillDatabase(staging: string, { exported, bootId, runPaths }: OldNode):
     });
     if (!stored.ok) return stored;
     const isNamed = exported.name !== '' && exported.name !== hostname();
-    const nameStored = store.putNotes(isNamed ? { [importedNameNote]: exported.name } : {});
+    const nameStored = store.putNotes(isNamed ? { [importedNameNoteKey]: exported.name } : {});
     // Record the existing blocks in the block journal, so that the first start notices a wipe of the run directory.
     return nameStored.ok ? readBlockJournal(store, bootId, nodeFiles, runPaths) : nameStored;
   } finally {

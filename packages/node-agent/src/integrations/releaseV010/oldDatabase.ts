@@ -83,7 +83,7 @@ function readExportFromDatabase(database: DatabaseSync): NodeExport {
     estate.holdings
       .filter((each) => each.use === use)
       .map(({ pool, prefix }) => ({ pool, prefix }));
-  const granted = (isInHoldDown: boolean): PoolPrefix[] =>
+  const grantedPrefixes = (isInHoldDown: boolean): PoolPrefix[] =>
     estate.outbox
       .filter(({ rest = false }) => rest === isInHoldDown)
       .map(({ record }) => record.body);
@@ -95,8 +95,8 @@ function readExportFromDatabase(database: DatabaseSync): NodeExport {
     member,
     name: names.get(member) ?? '',
     blocks: holdingsByUse('committed'),
-    holdDown: [...holdingsByUse('resting'), ...granted(true)],
-    reserve: [...holdingsByUse('reserve'), ...granted(false)],
+    holdDown: [...holdingsByUse('resting'), ...grantedPrefixes(true)],
+    reserve: [...holdingsByUse('reserve'), ...grantedPrefixes(false)],
     members: [...knownMembers].sort().map((each) => ({
       member: each,
       name: names.get(each) ?? '',

@@ -44,12 +44,12 @@ export function readOldClaims(
   runPaths: RunPlace,
   { stored, published }: OldState,
 ): Result<OldClaims> {
-  const lost = published.find(({ pool, prefix }) => {
+  const lostBlock = published.find(({ pool, prefix }) => {
     const state = blockState(nodeFiles, runPaths, pool, prefixOf(prefix));
     return state !== 'open' && state !== 'draining';
   });
-  if (lost !== undefined) {
-    const why = `lacks the block ${lost.prefix}, which the agent opened on this boot, so its live addresses are unknown`;
+  if (lostBlock !== undefined) {
+    const why = `lacks the block ${lostBlock.prefix}, which the agent opened on this boot, so its live addresses are unknown`;
     return refuseUnusable(
       runPaths,
       why,

@@ -44,16 +44,16 @@ export class Retry {
   }
 
   /**
-   * Makes an attempt if one is due. The pause between attempts ends early when the node's `BlockAvailability` of blocks changes.
+   * Makes an attempt if one is due. The pause between attempts ends early when the node's `BlockAvailability` changes.
    */
   async tick(): Promise<void> {
     if (!this.#isPending) return;
-    const supply = this.#supply();
-    if (supply !== this.#lastSupply) this.#pauseTicks = 1;
-    this.#lastSupply = supply;
+    const availability = this.#supply();
+    if (availability !== this.#lastSupply) this.#pauseTicks = 1;
+    this.#lastSupply = availability;
     this.#waitedTicks += 1;
     // Try occasionally even if the supply is `none`, because a node that is not ready may have blocks of some pools.
-    if (this.#waitedTicks < (supply === 'none' ? maxPauseTicks : this.#pauseTicks)) return;
+    if (this.#waitedTicks < (availability === 'none' ? maxPauseTicks : this.#pauseTicks)) return;
     this.#waitedTicks = 0;
     this.#isPending = false;
     const isDone = await this.#attempt();

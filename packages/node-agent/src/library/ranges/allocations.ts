@@ -77,9 +77,9 @@ export class Allocations {
   allocate(name: string, sources: readonly PoolRanges[]): Result<readonly RangeAllocation[]> {
     const all: RangeAllocation[] = [];
     for (const source of sources) {
-      const chosen = this.#choose(name, source);
-      if (!chosen.ok) return chosen;
-      all.push(chosen.value);
+      const chosenAllocation = this.#choose(name, source);
+      if (!chosenAllocation.ok) return chosenAllocation;
+      all.push(chosenAllocation.value);
     }
     const added = all.filter(({ address }) => !this.#byAddress.has(address));
     if (added.length === 0) return ok(all);

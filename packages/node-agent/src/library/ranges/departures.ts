@@ -25,10 +25,10 @@ export async function removePeers(
   const outcome = await waitUntilRemoved(names.join(', '), signal, async () => {
     const precheck = await checkRemovable(agent, members.value, force);
     if (!precheck.ok || precheck.value !== undefined) return precheck;
-    const waiting = forget(members.value);
-    return waiting.ok && waiting.value === undefined
+    const forgetProgress = forget(members.value);
+    return forgetProgress.ok && forgetProgress.value === undefined
       ? freePinnedRanges(agent, members.value)
-      : waiting;
+      : forgetProgress;
   });
   return withKeyAdvice(outcome);
 }
@@ -85,8 +85,8 @@ function freePinnedRanges(agent: Agent, members: readonly string[]): Result<stri
     const report = agent.aboutForget(member);
     if (!report.ok) return report;
     if (!report.value.pinnedBlocks) continue;
-    const ending = report.value.state === 'running' ? report : agent.forget(member, { now: true });
-    return ending.ok ? ok('its ranges are returning to the pool.') : ending;
+    const forgetResult = report.value.state === 'running' ? report : agent.forget(member, { now: true });
+    return forgetResult.ok ? ok('its ranges are returning to the pool.') : forgetResult;
   }
   return ok(undefined);
 }
@@ -134,8 +134,8 @@ async function checkOthersRunning(agent: Agent): Promise<Result<void>> {
 
 function beginLeave(peer: Peer): Result<unknown> {
   const { agent, ranges } = peer;
-  const member = checkActiveMember(peer);
-  if (!member.ok) return member;
+  const memberCheck = checkActiveMember(peer);
+  if (!memberCheck.ok) return memberCheck;
   if (ranges.chosen.length > ranges.stored.length)
     return refuse('not-ready', 'A call of requestRange() is under way. Repeat leave() after it.');
   const dropped = ranges.drop(ranges.stored);

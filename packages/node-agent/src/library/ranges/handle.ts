@@ -124,15 +124,15 @@ function allocate(
   if (!usable.ok) return usable;
   const blocks = scope.ranges ? findRanges(usable.value, scope.ranges) : usable;
   if (!blocks.ok) return blocks;
-  const sources = pools.value
+  const rangesByPool = pools.value
     .map((pool) => {
       const inPool = blocks.value.filter((block) => block.pool === pool.name);
       return { pool, ranges: inPool.map(({ prefix }) => prefixOf(prefix)) };
     })
     .filter(({ ranges }) => scope.pools !== undefined || ranges.length > 0);
-  if (sources.length === 0)
+  if (rangesByPool.length === 0)
     return refuse('no-space', 'This peer has no range. Call requestRange().');
-  return allocations.allocate(name, sources);
+  return allocations.allocate(name, rangesByPool);
 }
 
 function release(allocations: Allocations, name: string): Result<readonly RangeAllocation[]> {

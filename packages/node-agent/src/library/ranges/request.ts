@@ -26,7 +26,7 @@ export async function requestRanges(
   const { shell } = ranges.node;
   const startedAtMs = performance.now();
 
-  async function add(blocks: readonly Piece[]): Promise<Result<readonly Piece[]>> {
+  async function addBlocks(blocks: readonly Piece[]): Promise<Result<readonly Piece[]>> {
     const wait = { waitMs: startedAtMs + waitMs - performance.now(), signal };
     const added = await ranges.add(blocks, () => waitUntilUsable(peer, blocks, wait));
     return added.ok ? ok(blocks) : added;
@@ -41,7 +41,7 @@ export async function requestRanges(
     const poolsWithoutBlock = pools.value.filter(
       ({ name }) => !blocks.some(({ pool }) => pool === name),
     );
-    if (poolsWithoutBlock.length === 0) return add(blocks);
+    if (poolsWithoutBlock.length === 0) return addBlocks(blocks);
     for (const pool of poolsWithoutBlock) {
       if (isPoolFull(peer, pool, startedAtMs)) return refuseNoSpace(pool);
       const excluded = unchoosableBlocks(shell.state, pool);

@@ -29,7 +29,7 @@ export function pollService(self: LocalReplica): PollService {
     const { agent } = running;
     if (isLeavingOrRemoved(agent)) return { ...ownFields, isEmpty: false };
     if (entries.includes(entry)) recordEntryHolders(self, agent, [member]);
-    const cluster = {
+    const clusterAnswer = {
       network: agent.network,
       member: agent.member,
       isFounding: notes.value.isFounding,
@@ -37,7 +37,7 @@ export function pollService(self: LocalReplica): PollService {
       isAskerGone: hasDeparted(agent, member),
       ...(wantsInvitation && invite(running)),
     };
-    return { ...ownFields, isEmpty: false, cluster };
+    return { ...ownFields, isEmpty: false, cluster: clusterAnswer };
   }
   return { keys, answer };
 }
@@ -48,9 +48,9 @@ export function recordEntryHolders(
   agent: Agent,
   members: readonly string[],
 ): void {
-  const all = new Set([...notes.value.holders, ...members]);
+  const allHolders = new Set([...notes.value.holders, ...members]);
   // After a failed write, the other replicas still remember them.
-  notes.update({ holders: [...all].filter((member) => !hasDeparted(agent, member)) });
+  notes.update({ holders: [...allHolders].filter((member) => !hasDeparted(agent, member)) });
 }
 
 /** True if the agent is leaving, or has learned of its removal. */

@@ -26,17 +26,17 @@ export async function enterCluster(
   const reset = discardInterruptedAttempt(self);
   if (!reset.ok) return reset;
   self.member = key.value.member;
-  const listening = await retryUntilDone(self, signal, async () => {
+  const listenResult = await retryUntilDone(self, signal, async () => {
     const bound = await startOnOwnPort(self, (listen) => listenForPolls(listen, pollService(self)));
     return !bound.ok && bound.error.code === 'not-listed' ? bound.error.message : bound;
   });
-  if (!listening.ok) return listening;
-  const entered = await retryUntilDone(self, signal, () =>
+  if (!listenResult.ok) return listenResult;
+  const foundOrJoinResult = await retryUntilDone(self, signal, () =>
     tryFoundOrJoin(self, initOptions, signal),
   );
-  if (entered.ok) return listening;
-  await listening.value();
-  return entered;
+  if (foundOrJoinResult.ok) return listenResult;
+  await listenResult.value();
+  return foundOrJoinResult;
 }
 
 /** Drops what an interrupted attempt has left. Its authority key may not be that of the cluster that now exists. */

@@ -53,13 +53,13 @@ async function tryOpenReplica(
   if (!created.ok) return created;
   const self = created.value;
   await preloadLibp2p();
-  const cleared = await archiveIfRemoved(self, signal);
-  if (!cleared.ok) return cleared;
+  const archiveResult = await archiveIfRemoved(self, signal);
+  if (!archiveResult.ok) return archiveResult;
   const isNew = checkStateDirUnused(stateDir).ok;
   const initOptions = { stateDir, cluster, pools: settings.pools };
-  const entered = isNew ? await enterCluster(self, initOptions, signal) : ok(undefined);
-  if (!entered.ok) return entered;
-  const started = await start(self, entered.value);
+  const foundOrJoinResult = isNew ? await enterCluster(self, initOptions, signal) : ok(undefined);
+  if (!foundOrJoinResult.ok) return foundOrJoinResult;
+  const started = await start(self, foundOrJoinResult.value);
   if (!started.ok) return started;
   self.running = started.value;
   // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
@@ -118,18 +118,18 @@ async function start(
   const { entries } = self;
   const { api: _, http: __, ...options } = self.options;
   const started = await startOnOwnPort(self, (listen, entry) => {
-    const others = entries.filter((each) => each !== entry).map(addressOf);
+    const otherAddresses = entries.filter((each) => each !== entry).map(addressOf);
     const entryOptions = entry && {
       name: options.name || entry,
       advertise: options.advertise ?? [addressOf(entry)],
     };
-    const all = {
+    const agentOptions = {
       ...options,
       ...entryOptions,
       listen,
-      peers: [...others, ...(options.peers ?? [])],
+      peers: [...otherAddresses, ...(options.peers ?? [])],
     };
-    return startMember(withPortSharing(all, { release, polls: pollService(self) }));
+    return startMember(withPortSharing(agentOptions, { release, polls: pollService(self) }));
   });
   await release?.();
   return started;

@@ -14,12 +14,12 @@ export async function startOnOwnPort<T>(
   start: (listen: readonly string[], entry: string | undefined) => Promise<Result<T>>,
 ): Promise<Result<T>> {
   const { options, entries, notes } = self;
-  const last = notes.value.entry;
+  const lastEntry = notes.value.entry;
   for (const entry of await replacementEntries(self)) {
     const result = await start(options.listen ?? listenAddresses(entry), entry);
     if (!isPortTaken(result)) return result;
   }
-  if (options.listen) return start(options.listen, last);
+  if (options.listen) return start(options.listen, lastEntry);
   let started: Result<T> = refuse(
     'not-listed',
     'The entries of `replicas` have different ports, and none resolves to an address of this host. Correct the list or, behind NAT, set `listen`.',
@@ -28,14 +28,14 @@ export async function startOnOwnPort<T>(
   const haveSameListen = others.every((listen) => listen.join() === first.join());
   // An edited entry may resolve late, or to an address in front of this host.
   if (haveSameListen && addedEntries(self).length > 0) {
-    const result = await start(first, last);
+    const result = await start(first, lastEntry);
     if (!isPortTaken(result)) return result;
   }
-  if (last !== undefined) {
-    started = await start(listenAddresses(last), last);
-    if (!isPortTaken(started) || !entries.includes(last)) return started;
+  if (lastEntry !== undefined) {
+    started = await start(listenAddresses(lastEntry), lastEntry);
+    if (!isPortTaken(started) || !entries.includes(lastEntry)) return started;
   }
-  if (haveSameListen) return start(first, last);
+  if (haveSameListen) return start(first, lastEntry);
   for (const entry of entries) {
     if (!(await isEntryOnThisHost(entry))) continue;
     started = await start(listenAddresses(entry), entry);
@@ -48,16 +48,16 @@ export async function startOnOwnPort<T>(
 export async function replacementEntries(self: LocalReplica): Promise<readonly string[]> {
   const { entry: last } = self.notes.value;
   if (last === undefined) return [];
-  const before = splitEntry(last);
-  const found: string[] = [];
+  const lastHostAndPort = splitEntry(last);
+  const foundEntries: string[] = [];
   for (const entry of addedEntries(self)) {
     const { host, port } = splitEntry(entry);
     if (self.options.listen?.every((address) => !address.endsWith(`/tcp/${port}`))) continue;
-    if (host !== before.host && !(await isEntryOnThisHost(entry))) continue;
-    if (port === before.port) found.unshift(entry);
-    else found.push(entry);
+    if (host !== lastHostAndPort.host && !(await isEntryOnThisHost(entry))) continue;
+    if (port === lastHostAndPort.port) foundEntries.unshift(entry);
+    else foundEntries.push(entry);
   }
-  return found;
+  return foundEntries;
 }
 
 /**

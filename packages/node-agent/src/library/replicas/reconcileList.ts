@@ -113,10 +113,10 @@ function membersToRemove(
   agent: Agent,
   holders: readonly ClusterAnswer[],
 ): readonly string[] {
-  const all = supersededMembers(self, agent, holders);
-  if (chooseRemover(agent, holders, all) === agent.member) return all;
-  const isKnown = holders.some((each) => each.holders.includes(agent.member));
-  return all.filter((member) => member === agent.member && !isKnown);
+  const supersededIds = supersededMembers(self, agent, holders);
+  if (chooseRemover(agent, holders, supersededIds) === agent.member) return supersededIds;
+  const isListedHolder = holders.some((each) => each.holders.includes(agent.member));
+  return supersededIds.filter((member) => member === agent.member && !isListedHolder);
 }
 
 /**
@@ -133,11 +133,11 @@ function chooseRemover(
     const found = members.get(member);
     return found?.isGone === false && (found.connected || !toRemove.includes(member));
   }
-  const withoutQuorum = holders.find(({ member }) => {
+  const holderWithoutQuorum = holders.find(({ member }) => {
     const guardians = members.get(member)?.guardians;
     return guardians && guardians.members.filter(staysMember).length < guardians.quorum;
   });
-  return (withoutQuorum ?? holders[0])?.member;
+  return (holderWithoutQuorum ?? holders[0])?.member;
 }
 
 /** Returns the function that advances the removals. Unreachable members go first, because they would block a leave. */

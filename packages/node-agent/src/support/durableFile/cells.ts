@@ -52,8 +52,8 @@ export function decodeValueCell(cell: string, title: string): Result<unknown> {
     const value: unknown = JSON.parse(json);
     // Keep the text if a number would change it, as for the version 1.10 or a long serial number.
     if (typeof value === 'number' && `${value}` !== json) return ok(cell);
-    const rounding = roundingProblem(json);
-    return rounding ? refuse('bad-file', rounding) : ok(value);
+    const roundingError = roundingProblem(json);
+    return roundingError ? refuse('bad-file', roundingError) : ok(value);
   } catch {
     if (title !== 'value' || !/^([{["]|$)/.test(json)) return ok(cell);
     return refuse(

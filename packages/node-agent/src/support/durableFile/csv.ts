@@ -6,8 +6,8 @@ import { nextTurn } from '../turns.ts';
 import { decodeNameCell, decodeValueCell, encodeNameCell, encodeValueCell } from './cells.ts';
 import { isTruncated } from './csvEnd.ts';
 import { dialect, type Header, isHeader } from './csvHeader.ts';
-import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
-import { badFile, fields, type Row } from './rows.ts';
+import { maxRowBytes, type RowList, refuseRowTooLarge } from './rowList.ts';
+import { refuseBadFile, fields, type Row } from './rows.ts';
 
 const bytesPerTurn = 16 * 1024;
 /** The most rows without an address. A spreadsheet may save all of its empty rows, and has this many. */
@@ -21,10 +21,10 @@ interface CsvRow {
 
 /** Yields the header and the rows. The columns `value` and `poolDefinitions` appear only if a row has that field. */
 export function* formatCsv(rows: readonly Row[]): Generator<string> {
-  const optional = (['value', 'poolDefinitions'] as const).filter((field) =>
+  const optionalFields = (['value', 'poolDefinitions'] as const).filter((field) =>
     rows.some((row) => row[field] !== undefined),
   );
-  yield stringify([['name', 'address', 'pool', ...optional]]);
+  yield stringify([['name', 'address', 'pool', ...optionalFields]]);
   for (const { name, address, pool, value, poolDefinitions } of rows) {
     // Also quote cells with a semicolon, because in some locales a spreadsheet would start a new cell there.
     yield stringify([[encodeNameCell(name), address, encodeNameCell(pool)]], {
@@ -36,7 +36,7 @@ export function* formatCsv(rows: readonly Row[]): Generator<string> {
       poolDefinitions: poolDefinitions ? encodeNameCell(poolDefinitions.join(' ')) : '',
     };
     // Quote all of these cells, so that an import can tell whether the last one is complete.
-    yield `${optional.map((field) => `,"${cells[field].replaceAll('"', '""')}"`).join('')}\n`;
+    yield `${optionalFields.map((field) => `,"${cells[field].replaceAll('"', '""')}"`).join('')}\n`;
   }
 }
 
@@ -53,7 +53,7 @@ export async function parseCsv(
     if (!record.ok) return record;
     row = record.value.row;
     if (row - list.rows.length > maxIgnoredRows)
-      return badFile(`it has more than ${maxIgnoredRows} rows without an address. Remove them`);
+      return refuseBadFile(`it has more than ${maxIgnoredRows} rows without an address. Remove them`);
     if (isIgnored(header, record.value.cells)) continue;
     previous = last?.cells;
     last = record.value;
@@ -66,7 +66,7 @@ export async function parseCsv(
   const endsInRow =
     last?.row === row && isTruncated(header, { cells: last.cells, previous, file: bytes });
   if (!endsInHeader && !endsInRow) return ok(undefined);
-  return badFile(
+  return refuseBadFile(
     `it seems to be cut off inside row ${row}. Copy the file again, or end that row with a line break if it is complete`,
   );
 }
@@ -86,11 +86,11 @@ function addRow(
   );
   if (name + address === '') return ok(undefined);
   if (cells.slice(titles.length).some((each) => each !== ''))
-    return badFile(
+    return refuseBadFile(
       `row ${row} has more cells than the header. Put double quotes around a cell that contains ${JSON.stringify(delimiter)}`,
     );
   const value = decodeValueCell(cell, titles[indexes.value] ?? '');
-  if (!value.ok) return badFile(`the value in row ${row} ${value.error.message}`);
+  if (!value.ok) return refuseBadFile(`the value in row ${row} ${value.error.message}`);
   const poolDefinitions = definitions === '' ? [] : decodeNameCell(definitions).split(/\s+/);
   return list.add(
     { row, name: decodeNameCell(name), address, pool: decodeNameCell(pool), poolDefinitions },
@@ -119,8 +119,8 @@ async function* readRecords(bytes: Buffer, header: Header): AsyncGenerator<Resul
     // Count the bytes here, because the parser's own limit does not count delimiters.
     rowBytes = records.length > 0 ? 0 : rowBytes + slice.length;
     for (const record of records.splice(0)) yield ok(record);
-    if (error) yield badFile(`row ${row} has unmatched double quotes, or is cut off`);
-    if (rowBytes > maxRowBytes) yield rowTooLarge(row);
+    if (error) yield refuseBadFile(`row ${row} has unmatched double quotes, or is cut off`);
+    if (rowBytes > maxRowBytes) yield refuseRowTooLarge(row);
     await nextTurn();
   }
 }

@@ -28,10 +28,10 @@ export function isTruncated(
   if (column < indexes.poolDefinitions && previous === undefined) return true;
   if (cells.length < titles.length) {
     // People omit optional cells when they type a file, so a short row is complete if the previous one is as short.
-    const isSuspect = previous
+    const looksTruncated = previous
       ? previous.length > cells.length
       : column === indexes.name || (column === indexes.address && mayBeTruncated(cell));
-    if (isSuspect) return true;
+    if (looksTruncated) return true;
   }
   if (file.at(-1) === quote) return false;
   // An export quotes every value, even a missing one, so an empty cell without quotes may have lost its value.
@@ -44,8 +44,8 @@ export function isTruncated(
 
 /** True if each line break after the header follows a quote, as in an export that no spreadsheet has saved again. */
 function allRowsEndInQuotes(file: Buffer): boolean {
-  const next = (after: number): number => file.indexOf('\n', after + 1);
-  for (let at = next(next(0)); at >= 0; at = next(at)) if (file[at - 1] !== quote) return false;
+  const nextNewline = (after: number): number => file.indexOf('\n', after + 1);
+  for (let at = nextNewline(nextNewline(0)); at >= 0; at = nextNewline(at)) if (file[at - 1] !== quote) return false;
   return true;
 }
 

@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Options } from 'csv-parse';
 import { parse } from 'csv-parse/sync';
 import { escapeInvisible, formatList } from '../text.ts';
-import { badFile, type Columns, type Field, fields } from './rows.ts';
+import { refuseBadFile, type Columns, type Field, fields } from './rows.ts';
 
 const delimiters = [',', ';', '\t', '|'];
 /** The header must be among this many first lines. */
@@ -35,27 +35,27 @@ export interface Header {
 
 /** Finds the first line of `start` that has the name, the address and every chosen column. Code: `bad-file`. */
 export function findHeader(start: string, columns: Columns): Result<Header> {
-  const needed = fields.filter((each) => each === 'name' || each === 'address' || columns[each]);
+  const requiredFields = fields.filter((each) => each === 'name' || each === 'address' || columns[each]);
   const missingFields = ({ indexes }: Header): Field[] =>
-    needed.filter((field) => indexes[field] < 0);
-  const others: Header[] = [];
+    requiredFields.filter((field) => indexes[field] < 0);
+  const incompleteHeaders: Header[] = [];
   for (const header of candidateHeaders(start, columns)) {
     if (missingFields(header).length === 0) return checkUnique(header, columns);
-    if (header.titles.length > 1) others.push(header);
+    if (header.titles.length > 1) incompleteHeaders.push(header);
   }
   if (/^[^\n]*\.(csv|json)$/i.test(start))
-    return badFile('this looks like its path. Pass its content instead');
-  const [best] = others.sort(
+    return refuseBadFile('this looks like its path. Pass its content instead');
+  const [best] = incompleteHeaders.sort(
     (a, b) =>
       missingFields(a).length - missingFields(b).length ||
       nonEmptyTitles(b).length - nonEmptyTitles(a).length,
   );
   if (best === undefined || best.titles.some(isLikeAddress))
-    return badFile(
+    return refuseBadFile(
       'it is neither JSON nor CSV with the columns "name" and "address". Add a first row that names the columns, such as: name,address',
     );
   const missingTitles = missingFields(best).map((field) => quoted(columns[field] ?? field));
-  return badFile(
+  return refuseBadFile(
     `it has no column ${missingTitles.join(' or ')}. Row ${best.row} has the columns ${formatList(nonEmptyTitles(best).map(quoted), 64)}. Choose the one for the ${missingFields(best).join(' and the ')} with \`columns\``,
   );
 }
@@ -66,11 +66,11 @@ function* candidateHeaders(start: string, columns: Columns): Generator<Header> {
     for (const delimiter of delimiters) {
       const options = { ...dialect, delimiter, skip_records_with_error: true };
       const [titles = []] = parse(line.slice(0, maxHeaderLength), options);
-      const found = fields.map((field) => [
+      const indexEntries = fields.map((field) => [
         field,
         columnIndexesOf(field, titles, columns)[0] ?? -1,
       ]);
-      yield { delimiter, titles, indexes: Object.fromEntries(found), row: index + 1, offset };
+      yield { delimiter, titles, indexes: Object.fromEntries(indexEntries), row: index + 1, offset };
     }
     offset += Buffer.byteLength(line);
   }
@@ -78,13 +78,13 @@ function* candidateHeaders(start: string, columns: Columns): Generator<Header> {
 
 /** The columns that have a field's title. A column that was chosen for one field is no default for another. */
 function columnIndexesOf(field: Field, titles: readonly string[], columns: Columns): number[] {
-  const chosen = columns[field];
-  if (chosen === '') return [];
+  const chosenTitle = columns[field];
+  if (chosenTitle === '') return [];
   const chosenTitles = Object.values(columns).map((title) => normalizeTitle(title ?? ''));
   const matches = (title: string): boolean =>
-    chosen === undefined
+    chosenTitle === undefined
       ? fieldOf(title) === normalizeTitle(field) && !chosenTitles.includes(normalizeTitle(title))
-      : normalizeTitle(title) === normalizeTitle(chosen);
+      : normalizeTitle(title) === normalizeTitle(chosenTitle);
   return titles.flatMap((title, at) => (matches(title) ? at : []));
 }
 
@@ -93,7 +93,7 @@ function checkUnique(header: Header, columns: Columns): Result<Header> {
     (field) => columnIndexesOf(field, header.titles, columns).length > 1,
   );
   return duplicate
-    ? badFile(`the header has two columns for the ${duplicate}. Rename one`)
+    ? refuseBadFile(`the header has two columns for the ${duplicate}. Rename one`)
     : ok(header);
 }
 

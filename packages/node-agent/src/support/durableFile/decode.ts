@@ -4,7 +4,7 @@ import { TextDecoder } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxAddressListBytes, unicodeEncodingOf } from '../inputFile.ts';
 import { trimBytes } from '../jsonItems.ts';
-import { badFile } from './rows.ts';
+import { refuseBadFile } from './rows.ts';
 
 const sliceBytes = 64 * 1024;
 const [carriageReturn, lineFeed] = Buffer.from('\r\n');
@@ -24,12 +24,12 @@ export function decodeFile(data: string | Uint8Array, encoding?: string): Result
   let bytes = decoded.value;
   while (bytes.toString('utf8', 0, 3) === '\ufeff') bytes = bytes.subarray(3);
   if (bytes.toString('latin1', 0, 4) === 'PK\x03\x04')
-    return badFile('it is a workbook or archive. Save it as CSV');
-  if (trimBytes(bytes).length === 0) return badFile('it is empty');
+    return refuseBadFile('it is a workbook or archive. Save it as CSV');
+  if (trimBytes(bytes).length === 0) return refuseBadFile('it is empty');
   // Refuse a literal U+FFFD, which marks bytes that could not be decoded. Exports write that character as an escape.
   const invalidOffset = bytes.indexOf('\ufffd');
   if (invalidOffset < 0) return ok(bytes);
-  return badFile(
+  return refuseBadFile(
     `line ${lineAt(bytes, invalidOffset)} is not valid ${encoding ?? 'UTF-8'}. Save the file as UTF-8, or name its \`encoding\`, such as windows-1252`,
   );
 }
@@ -44,10 +44,10 @@ function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<Buff
       `There is no \`encoding\` "${encoding}". Use one such as windows-1252.`,
     );
   }
-  const unicode = unicodeEncodingOf(bytes);
+  const unicodeEncoding = unicodeEncodingOf(bytes);
   // Copy the bytes, because the caller may reuse its buffer while the import runs.
-  if (unicode === 'utf-8' && isUtf8(bytes)) return ok(Buffer.from(bytes));
-  return ok(toUtf8(bytes, bytes.includes(0) ? new TextDecoder(unicode) : decoder));
+  if (unicodeEncoding === 'utf-8' && isUtf8(bytes)) return ok(Buffer.from(bytes));
+  return ok(toUtf8(bytes, bytes.includes(0) ? new TextDecoder(unicodeEncoding) : decoder));
 }
 
 function toUtf8(bytes: Uint8Array, decoder: TextDecoder): Buffer {

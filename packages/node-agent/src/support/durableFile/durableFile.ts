@@ -27,20 +27,20 @@ export async function formatFile(
   rows: readonly Row[],
   format: 'json' | 'csv',
 ): Promise<string | undefined> {
-  const pieces: Buffer[] = [];
-  let pending = '';
+  const chunks: Buffer[] = [];
+  let pendingText = '';
   await eachInTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows), (text) => {
-    pending += text;
-    if (pending.length < chunkLength) return;
-    pieces.push(Buffer.from(pending));
-    pending = '';
+    pendingText += text;
+    if (pendingText.length < chunkLength) return;
+    chunks.push(Buffer.from(pendingText));
+    pendingText = '';
   });
-  pieces.push(Buffer.from(pending));
+  chunks.push(Buffer.from(pendingText));
   // Without a byte order mark, Excel does not assume UTF-8.
-  if (format === 'csv' && !pieces.every((piece) => isAscii(piece)))
-    pieces.unshift(Buffer.from('\ufeff'));
-  const size = pieces.reduce((sum, { length }) => sum + length, 0);
-  return size > maxAddressListBytes ? undefined : Buffer.concat(pieces).toString();
+  if (format === 'csv' && !chunks.every((piece) => isAscii(piece)))
+    chunks.unshift(Buffer.from('\ufeff'));
+  const size = chunks.reduce((sum, { length }) => sum + length, 0);
+  return size > maxAddressListBytes ? undefined : Buffer.concat(chunks).toString();
 }
 
 /** Reads a file of either format, without checking its names and addresses. Codes: `bad-file`, `bad-option`, `limit`. */

@@ -4,13 +4,13 @@ import { jsonItems } from '../jsonItems.ts';
 import { escapeInvisible } from '../text.ts';
 import type { Steps } from '../turns.ts';
 import { roundingProblem } from './numbers.ts';
-import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
-import { badFile, type Columns, fields, type Row } from './rows.ts';
+import { maxRowBytes, type RowList, refuseRowTooLarge } from './rowList.ts';
+import { refuseBadFile, type Columns, fields, type Row } from './rows.ts';
 
 const exampleEntry = '{"name": "laptop", "address": "10.8.0.2"}';
 
 /** The refusal of JSON that is not a list. */
-export const notAListRefusal: Result<never> = badFile(
+export const notAListRefusal: Result<never> = refuseBadFile(
   `it must be a list, such as [${exampleEntry}]`,
 );
 
@@ -37,11 +37,11 @@ export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Step
   try {
     for (const item of jsonItems(bytes, '[]')) {
       row += 1;
-      if (item.length > maxRowBytes) return rowTooLarge(row);
+      if (item.length > maxRowBytes) return refuseRowTooLarge(row);
       const entry = new Map(Object.entries(JSON.parse(item.toString()) ?? {}));
       for (const title of entry.keys()) missingColumns.delete(title);
       const rounding = findRoundingProblem(item, columns.value ?? 'value');
-      if (rounding) return badFile(`the value in entry ${row} ${rounding}`);
+      if (rounding) return refuseBadFile(`the value in entry ${row} ${rounding}`);
       const added = addEntry(entry, row, columns, list);
       if (!added.ok) return added;
       yield;
@@ -49,11 +49,11 @@ export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Step
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     const where = row === 0 ? 'it' : `entry ${row}`;
-    return badFile(`${where} is not valid JSON (${escapeInvisible(error.message)})`);
+    return refuseBadFile(`${where} is not valid JSON (${escapeInvisible(error.message)})`);
   }
   const [missing] = row === 0 ? [] : missingColumns;
   return missing
-    ? badFile(`no entry has the field "${missing}". Correct \`columns\``)
+    ? refuseBadFile(`no entry has the field "${missing}". Correct \`columns\``)
     : ok(undefined);
 }
 
@@ -80,14 +80,14 @@ function addEntry(
   );
   const poolDefinitions = definitions ?? [];
   if (!Array.isArray(poolDefinitions) || poolDefinitions.some((each) => typeof each !== 'string'))
-    return badFile(`entry ${row} needs a list of strings as "poolDefinitions"`);
+    return refuseBadFile(`entry ${row} needs a list of strings as "poolDefinitions"`);
   const texts = { name: name ?? '', address, pool: pool ?? '' };
   const invalidField = (['name', 'address', 'pool'] as const).find(
     (key) => typeof texts[key] !== 'string',
   );
   if (invalidField === undefined)
     return list.add({ ...(texts as Row), row, poolDefinitions }, value);
-  return badFile(
+  return refuseBadFile(
     `entry ${row} needs a string as "${columns[invalidField] ?? invalidField}", as in ${exampleEntry}`,
   );
 }

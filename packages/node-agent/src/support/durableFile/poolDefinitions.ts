@@ -6,14 +6,14 @@ const durableOnly = 'durable=only';
 
 /** Writes a definition without spaces. That of a grown pool has the gateway and exclusions that it kept from its earlier prefixes. */
 export function formatDefinition(pool: Pool): string {
-  const lists = (['range', 'static', 'exclude'] as const).flatMap((key) =>
+  const listSettings = (['range', 'static', 'exclude'] as const).flatMap((key) =>
     (pool[key] ?? []).map((item) => `${key}=${item}`),
   );
   return [
     `${pool.name}=${pool.prefix}`,
     ...(pool.durable ? [durableOnly] : []),
     ...(pool.gateway ? [`gateway=${pool.gateway}`] : []),
-    ...lists,
+    ...listSettings,
     // An ordinary pool is disabled to move its names to a new cluster, where it must serve again.
     ...(pool.durable && pool.disabled ? ['disabled=true'] : []),
   ].join(',');

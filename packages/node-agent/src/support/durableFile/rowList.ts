@@ -1,7 +1,7 @@
 /** Checks the limits of an import row by row, so that its memory depends on what the pools can hold, and not on the file. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { encodeValue } from '../nameValues.ts';
-import { badFile, type NumberedRow } from './rows.ts';
+import { refuseBadFile, type NumberedRow } from './rows.ts';
 
 /** The size limit of one row, with the fields that an import ignores. */
 export const maxRowBytes: number = 1024 * 1024;
@@ -28,7 +28,7 @@ export class RowList {
     value: unknown,
   ): Result<void> {
     if (name.length + address.length + pool.length > maxRowCharacters)
-      return badFile(`row ${row} has a name, address or pool that is too long. Correct that row`);
+      return refuseBadFile(`row ${row} has a name, address or pool that is too long. Correct that row`);
     this.#addresses.add(address);
     // Allow each address twice, because two overlapping exports may have been joined.
     if (this.#addresses.size > this.#capacity || this.rows.length >= 2 * this.#capacity)
@@ -37,10 +37,10 @@ export class RowList {
         `The file has more than ${this.#capacity} rows, which is the limit on names in these pools. Nothing was changed. Remove rows, or add a pool with durable=only.`,
       );
     const encoded = value === undefined ? ok(undefined) : encodeValue(value);
-    if (!encoded.ok) return badFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
+    if (!encoded.ok) return refuseBadFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
     const newDefinitions = this.#addDefinitions(poolDefinitions);
     if (this.#definitions.size > maxPoolDefinitions)
-      return badFile(
+      return refuseBadFile(
         `it has more than ${maxPoolDefinitions} pool definitions. Import one export at a time`,
       );
     const added = { row, name, address, pool, value: encoded.value };
@@ -62,6 +62,6 @@ export class RowList {
 }
 
 /** The refusal of a row above `maxRowBytes`. */
-export function rowTooLarge(row: number): Result<never> {
-  return badFile(`row ${row} is larger than 1 MiB. Check it for unmatched double quotes`);
+export function refuseRowTooLarge(row: number): Result<never> {
+  return refuseBadFile(`row ${row} is larger than 1 MiB. Check it for unmatched double quotes`);
 }

@@ -26,6 +26,6 @@ export interface NumberedRow extends Row {
 }
 
 /** The refusal of a file that cannot be parsed. */
-export function badFile(reason: string): Result<never> {
+export function refuseBadFile(reason: string): Result<never> {
   return refuse('bad-file', `Cannot import the file: ${reason}. Nothing was changed.`);
 }

@@ -18,8 +18,8 @@ export function openBlocksKeptChecker(): Checker {
     register({ cluster, name }, before, after) {
       if (!after.sealed || startedManager(cluster) === undefined) return undefined;
       if (forgetEventNames.some((each) => cluster.tried.has(each))) return undefined;
-      const open = before?.holdings.find(({ use }) => use === 'committed');
-      return open && `${name} is forgotten without an order, although ${open.prefix} is open`;
+      const openHolding = before?.holdings.find(({ use }) => use === 'committed');
+      return openHolding && `${name} is forgotten without an order, although ${openHolding.prefix} is open`;
     },
   };
 }
@@ -29,16 +29,16 @@ export function openBlocksKeptChecker(): Checker {
  * runs without lost messages, wrong clocks or requested addresses.
  */
 export function cooldownTransferChecker(): Checker {
-  const released = new Map<number, { readonly node: Machine; readonly atMs: number }>();
+  const lastReleases = new Map<number, { readonly node: Machine; readonly atMs: number }>();
   return {
     invariant: 'S25',
     says: 'a cooldown travels with its block',
     freed(node, address) {
       if (node.state && isDraining(node.state))
-        released.set(address, { node, atMs: node.cluster.nowMs });
+        lastReleases.set(address, { node, atMs: node.cluster.nowMs });
     },
     claimed({ cluster, name }, address) {
-      const last = released.get(address);
+      const last = lastReleases.get(address);
       if (last === undefined || last.node.name === name) return undefined;
       const elapsedMs = Math.ceil(cluster.nowMs - last.atMs);
       if (elapsedMs >= defaultRestMs) return undefined;

@@ -37,13 +37,13 @@ function canDecide(cluster: World, healthy: readonly NameReplica[]): boolean {
   if (latest === undefined) return false;
   const isRunning = (member: string): boolean => healthy.some(({ node }) => node.member === member);
   // A restored replica has no vote while it waits for an absent peer, or until a majority has admitted its new store.
-  const voting = healthy.filter((replica) => {
+  const votingReplicas = healthy.filter((replica) => {
     const { unconfirmedBy, hasJoined } = statusOf(replica);
     return (
       latest.voters.includes(replica.node.member) && hasJoined && unconfirmedBy.every(isRunning)
     );
   });
-  if (voting.length * 2 > latest.voters.length) return true;
+  if (votingReplicas.length * 2 > latest.voters.length) return true;
   return cluster.nodes.every(({ member }) => isRunning(member) || hasDeparted(cluster, member));
 }
 

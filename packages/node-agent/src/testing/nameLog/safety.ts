@@ -156,10 +156,10 @@ export class NameLogSafetyChecker {
     voter: string,
   ): readonly string[] {
     const members = this.#cluster.nodes.map(({ member }) => member);
-    const guarded = members.filter((owner) => registers.hasKept(voter, owner));
+    const guardedOwners = members.filter((owner) => registers.hasKept(voter, owner));
     const relatedGuardians =
       registers.latest(voter)?.members.map(({ member }) => member) ??
-      members.filter((member) => guarded.some((owner) => registers.hasKept(member, owner)));
+      members.filter((member) => guardedOwners.some((owner) => registers.hasKept(member, owner)));
     return relatedGuardians.filter(
       (member) => registers.isOverridden(member) || admissions.isRevoked(member),
     );
@@ -167,12 +167,12 @@ export class NameLogSafetyChecker {
 
   /** True if a departed member has applied a later entry, after which the departed voters were a majority. */
   #didDepartedAdvance(): boolean {
-    const lostAt = this.#halfLossIndex;
-    if (lostAt === undefined) return false;
+    const lostAtIndex = this.#halfLossIndex;
+    if (lostAtIndex === undefined) return false;
     const isLost = (member: string): boolean => hasDeparted(this.#cluster, member);
     return [...this.#statuses].some(
       ([{ member }, { index, voters }]) =>
-        isLost(member) && index > lostAt && voters.filter(isLost).length * 2 > voters.length,
+        isLost(member) && index > lostAtIndex && voters.filter(isLost).length * 2 > voters.length,
     );
   }
 

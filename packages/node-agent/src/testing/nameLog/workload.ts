@@ -56,8 +56,8 @@ export function nameLogLivenessChecker(): Checker {
     invariant: 'L15',
     says: 'the name log serves on every member, and its voters follow the membership',
     settled(cluster) {
-      const run = workloadsByWorld.get(cluster);
-      return run && checkLiveness(cluster, run.replicas.running(), run.devices.confirmedMs);
+      const workload = workloadsByWorld.get(cluster);
+      return workload && checkLiveness(cluster, workload.replicas.running(), workload.devices.confirmedMs);
     },
   };
 }

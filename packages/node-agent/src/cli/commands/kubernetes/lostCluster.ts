@@ -50,7 +50,7 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
   const token = decodeToken(`${secretValue(secret.value, tokenDataKey)}`);
   if (!token.ok) return token;
   const { network } = token.value.invitation;
-  const isConfirmed = secret.value.metadata.annotations?.[destroyedAnnotation] === network;
+  const isConfirmedDestroyed = secret.value.metadata.annotations?.[destroyedAnnotation] === network;
   const stored = await readRoster(client, rosterSecretName(joinSecret));
   if (!stored.ok) return stored;
   if (!(await isWithoutMember(manager, !stored.value.isOfThisCluster))) return ok(false);
@@ -58,14 +58,14 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   if (!nodes.value.has(nodeName)) return ok(false);
-  const remaining = (roster?.bindings ?? []).filter(
+  const survivingBindings = (roster?.bindings ?? []).filter(
     (each) =>
       each.name !== nodeName &&
       !hasLostNode(each, nodes.value) &&
       !isReinstalled(each, nodes.value),
   );
-  if (remaining.length > 0) {
-    const written = await redirectToken(manager, secret.value, token.value, remaining, nodes.value);
+  if (survivingBindings.length > 0) {
+    const written = await redirectToken(manager, secret.value, token.value, survivingBindings, nodes.value);
     return written.ok ? ok(false) : written;
   }
   const agents = await readAgentNodes(client);
@@ -86,7 +86,7 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
     return written.ok ? ok(false) : written;
   }
   const survivalReason = whyClusterMaySurvive(manager, roster, stored.value.isOfThisCluster);
-  if (survivalReason === undefined || isConfirmed)
+  if (survivalReason === undefined || isConfirmedDestroyed)
     return replaceLostCluster(manager, secret.value, network);
   const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedAnnotation}=${network}`;
   return refuse(

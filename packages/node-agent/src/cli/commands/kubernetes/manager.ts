@@ -65,8 +65,8 @@ export async function runManager(
   const problems = new Map<string, NodeAlarm>();
   const rounds = runRounds(manager, statusFile, stop.signal, problems);
   const stopped = Promise.race([manager.context.io.untilStopped(), rounds]);
-  const duties = await runNodeDuties(manager, stopped, () => problems).finally(() => stop.abort());
-  return duties.ok ? rounds : duties;
+  const dutiesResult = await runNodeDuties(manager, stopped, () => problems).finally(() => stop.abort());
+  return dutiesResult.ok ? rounds : dutiesResult;
 }
 
 /** Keeps in `problems` what the manager's Node must show. */
@@ -302,8 +302,8 @@ async function widenPool(
   if (!plan.value.isAsked) {
     const added = addedPrefixPools(plan.value);
     const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
-    const unused = pods.ok ? await checkNoPodInPools(pods.value, added) : pods;
-    if (!unused.ok) return unused;
+    const podOverlapCheck = pods.ok ? await checkNoPodInPools(pods.value, added) : pods;
+    if (!podOverlapCheck.ok) return podOverlapCheck;
     for (const warning of [...(await hostWarnings(added)), ...plan.value.warnings])
       log.warn({}, warning);
   }

@@ -35,7 +35,7 @@ export async function runNodeDuties(
   const opened = openKubernetes(context.io.env, { signal: shutdown.signal });
   if (!opened.ok) return opened;
   const [client, runDir] = [opened.value, context.config.run];
-  const authority = async (): Promise<Result<Signer>> => {
+  const loadAuthoritySigner = async (): Promise<Result<Signer>> => {
     const key = await signerFromSecret(client, authoritySecret);
     if (!key.ok) return key;
     if (key.value !== undefined) return ok(key.value);
@@ -61,14 +61,14 @@ export async function runNodeDuties(
     forgetCommand: (step) =>
       `kubectl --namespace ${client.namespace} exec deployment/hedgerow-manager -- ${forgetCommand(step)}`,
     async signForceForget({ network, member: heir }, members) {
-      const key = await authority();
+      const key = await loadAuthoritySigner();
       if (!key.ok) return key;
       return ok(
         members.map((member) => encodeOrder(signGiveUp(network, key.value, { member, heir }))),
       );
     },
     async revoke(member) {
-      const key = await authority();
+      const key = await loadAuthoritySigner();
       if (!key.ok) return key;
       const plan = await callAgent(runDir, 'GET /v1/members/revocation', { member });
       if (!plan.ok) return plan;

@@ -67,12 +67,12 @@ async function checkRosterIsForeign(
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   const status = await callAgent(context.config.run, 'GET /v1/status');
-  const adopted = adoptRoster(roster, nodes.value, status.ok ? status.value.member : undefined);
-  if (adopted === undefined && roster.network === (network ?? roster.network)) {
+  const adoptedRoster = adoptRoster(roster, nodes.value, status.ok ? status.value.member : undefined);
+  if (adoptedRoster === undefined && roster.network === (network ?? roster.network)) {
     if (status.ok) await evictJoinedNodes(manager, roster, nodes.value, status.value.member);
     return ok(true);
   }
-  const written = await writeRoster(client, stored.value, adopted);
+  const written = await writeRoster(client, stored.value, adoptedRoster);
   return written.ok ? ok(false) : written;
 }
 
@@ -109,11 +109,11 @@ async function evictJoinedNodes(
     : [];
   const recorded = new Set(roster.bindings.map(({ member }) => member));
   if (!reachable.some(({ member }) => recorded.has(member))) return;
-  const joined = reachable.filter(
+  const membersToEvict = reachable.filter(
     (each) => each.member !== self && !recorded.has(each.member) && runsOn(nodes, each),
   );
   const sign = orderSignerFromSecret(client, authoritySecret, run);
-  for (const { member, name } of joined) {
+  for (const { member, name } of membersToEvict) {
     const signed = await sign(member, 'leave');
     const body = { member, ...(signed.ok ? signed.value : {}) };
     const response = await callAgent(run, 'POST /v1/members/leave', body);

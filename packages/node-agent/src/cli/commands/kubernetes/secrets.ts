@@ -141,39 +141,39 @@ const hasBackupAnnotation = 'hedgerow.dev/backup';
  */
 export async function syncSecrets(settings: KubernetesSettings): Promise<Result<Secret>> {
   const { client, joinSecret, authoritySecret } = settings;
-  const join = await openSecret(client, joinSecret);
-  if (!join.ok) return join;
-  const backup = await openSecret(client, `${authoritySecret}-backup`);
-  if (!backup.ok) {
+  const joinSecretResult = await openSecret(client, joinSecret);
+  if (!joinSecretResult.ok) return joinSecretResult;
+  const backupSecretResult = await openSecret(client, `${authoritySecret}-backup`);
+  if (!backupSecretResult.ok) {
     // Continue without the backup Secret if access to it is forbidden, as it is with the manifests of earlier releases.
-    if (backup.error.code !== 'forbidden') return backup;
+    if (backupSecretResult.error.code !== 'forbidden') return backupSecretResult;
     settings.warnOnce(
-      `The authority key has no backup, so replacing its Secret would lose it. Apply the current manifests. ${backup.error.message}`,
+      `The authority key has no backup, so replacing its Secret would lose it. Apply the current manifests. ${backupSecretResult.error.message}`,
     );
-    return join;
+    return joinSecretResult;
   }
-  const authority = await openSecret(client, authoritySecret);
-  if (!authority.ok) return authority;
-  const token = reconcileWithBackup(join.value, backup.value, tokenDataKey, appliedPoolsAnnotation);
+  const authoritySecretResult = await openSecret(client, authoritySecret);
+  if (!authoritySecretResult.ok) return authoritySecretResult;
+  const tokenUpdates = reconcileWithBackup(joinSecretResult.value, backupSecretResult.value, tokenDataKey, appliedPoolsAnnotation);
   const key = reconcileWithBackup(
-    authority.value,
-    backup.value,
+    authoritySecretResult.value,
+    backupSecretResult.value,
     'authority.key',
     keyOfflineAnnotation,
   );
   const routes = {
-    [routesDataKey]: join.value.data?.[routesDataKey] ?? backup.value.data?.[routesDataKey],
+    [routesDataKey]: joinSecretResult.value.data?.[routesDataKey] ?? backupSecretResult.value.data?.[routesDataKey],
   };
-  const saved = await updateSecret(client, backup.value, {
-    data: { ...token.copy.data, ...key.copy.data, ...routes },
-    annotations: { ...token.copy.annotations, ...key.copy.annotations },
+  const saved = await updateSecret(client, backupSecretResult.value, {
+    data: { ...tokenUpdates.copy.data, ...key.copy.data, ...routes },
+    annotations: { ...tokenUpdates.copy.annotations, ...key.copy.annotations },
   });
   if (!saved.ok) return saved;
-  const restored = await updateSecret(client, authority.value, key.live);
+  const restored = await updateSecret(client, authoritySecretResult.value, key.live);
   if (!restored.ok) return restored;
-  return updateSecret(client, join.value, {
-    ...token.live,
-    data: { ...token.live.data, ...routes },
+  return updateSecret(client, joinSecretResult.value, {
+    ...tokenUpdates.live,
+    data: { ...tokenUpdates.live.data, ...routes },
   });
 }
 

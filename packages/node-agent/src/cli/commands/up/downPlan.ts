@@ -133,13 +133,13 @@ function leaveStep(
       detail: `, because this is its last host${releaseText}`,
       run,
     };
-  const outcome =
+  const outcomeText =
     peerCount === undefined
       ? 'If the stopped agent knows no other host, the cluster ends'
       : `The cluster continues with ${plural(peerCount, 'host')}`;
   return {
     title: 'Leave the cluster permanently',
-    detail: `${releaseText}, after the address cooldown (30 s by default). ${outcome}`,
+    detail: `${releaseText}, after the address cooldown (30 s by default). ${outcomeText}`,
     run,
   };
 }
@@ -195,16 +195,16 @@ async function leave(
   if (current.ok && current.value?.end) return ok(undefined);
   const request = releaseDurable === undefined ? {} : { releaseDurable };
   const firstAttempt = await node.leave(request);
-  if (!isAloneRefusal(firstAttempt)) return firstAttempt;
+  if (!isLastMemberRefusal(firstAttempt)) return firstAttempt;
   // Wait and try again before concluding that this node is the last: a new member knows no others until it is ready.
   const ready = await node.waitUntilReady();
   if (!ready.ok) return ready;
   const secondAttempt = await node.leave(request);
-  if (!isAloneRefusal(secondAttempt)) return secondAttempt;
+  if (!isLastMemberRefusal(secondAttempt)) return secondAttempt;
   return hasService(host) ? ok(undefined) : host.write(lastMemberMarkerPath(member), '');
 }
 
-function isAloneRefusal(left: Result<unknown>): boolean {
+function isLastMemberRefusal(left: Result<unknown>): boolean {
   return !left.ok && left.error.code === 'alone';
 }
 

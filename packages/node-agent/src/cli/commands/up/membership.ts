@@ -161,9 +161,9 @@ function planFounding(
   if (wasMember) return refuse('state-lost', `${lostStateText} Nothing was changed.`);
   let pools = requested;
   if (pools.length === 0) {
-    const free = chooseFreePool([...used, ...abandoned]);
-    if (!free.ok) return free;
-    pools = [`default=${free.value}`];
+    const freePrefix = chooseFreePool([...used, ...abandoned]);
+    if (!freePrefix.ok) return freePrefix;
+    pools = [`default=${freePrefix.value}`];
   }
   const parsed = parsePools(pools);
   if (!parsed.ok) return parsed;

@@ -162,6 +162,6 @@ async function countDurableAddresses(run: string): Promise<number> {
   ]);
   if (!all.ok) return 0;
   if (!status.ok || status.value.peers.every((peer) => peer.gone)) return all.value.length;
-  const shared = new Set(status.value.sharedNames?.pools.map(({ name }) => name));
-  return all.value.filter(({ pool }) => !shared.has(pool)).length;
+  const durableOnlyPools = new Set(status.value.sharedNames?.pools.map(({ name }) => name));
+  return all.value.filter(({ pool }) => !durableOnlyPools.has(pool)).length;
 }

@@ -75,43 +75,43 @@ export async function printClosingLines(
   diagnosis: Diagnosis,
 ): Promise<Result<unknown>> {
   const { config, io } = caller;
-  const read = await retryAcrossRestart(() => readRoster(config.run), restartTimeoutMs);
-  if (!read.ok) return read;
-  const roster = read.value;
-  const nextHostToken = await tokenToShow(caller, roster, request);
-  const lostAdvice = await lostHostAdvice(caller, roster);
-  const { member, network, routes } = roster.status;
+  const membersResult = await retryAcrossRestart(() => readRoster(config.run), restartTimeoutMs);
+  if (!membersResult.ok) return membersResult;
+  const outageMembers = membersResult.value;
+  const nextHostToken = await tokenToShow(caller, outageMembers, request);
+  const lostAdvice = await lostHostAdvice(caller, outageMembers);
+  const { member, network, routes } = outageMembers.status;
   const flags = [
     ...(routes === defaultUpMode.name ? [] : [`--routes ${routes}`]),
     ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
   ];
   const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));
   const isReady = diagnosis.problems === 0 && (examples.length > 0 || runtimes.length === 0);
-  const todo = remainingSetupSteps(roster, await storedKeyPath(caller));
-  const entryOutcome = request.token ? 'joined' : 'founded';
-  const outcome = membership.state === 'member' ? 'remained' : entryOutcome;
+  const setupStepsLeft = remainingSetupSteps(outageMembers, await storedKeyPath(caller));
+  const joinOutcome = request.token ? 'joined' : 'founded';
+  const outcome = membership.state === 'member' ? 'remained' : joinOutcome;
   const hasLostHosts = lostAdvice.lines.length > 0;
-  const resilienceAdvice = `To prepare for the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
+  const resilienceAdvice = `To prepare for the loss of ${runningOperators(outageMembers).some(isFounder) ? 'the first' : 'another'} host: ${setupStepsLeft.join(', and ')}.`;
   const lines = [
     doctorParagraph(diagnosis, hasLostHosts, io),
-    clusterText(outcome, roster),
+    clusterText(outcome, outageMembers),
     isReady
-      ? await hostIsUpText(config.run, roster.status)
+      ? await hostIsUpText(config.run, outageMembers.status)
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
-    ...emptyPoolLines(roster.status),
-    ...liveMapLines(config, roster.status, request.hidesToken),
-    ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(roster.status)] : []),
+    ...emptyPoolLines(outageMembers.status),
+    ...liveMapLines(config, outageMembers.status, request.hidesToken),
+    ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(outageMembers.status)] : []),
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
     ...(hasLostHosts ? lostAdvice.lines : [resilienceAdvice]),
     '',
-    ...nextHostLines(roster, nextHostToken, flags),
+    ...nextHostLines(outageMembers, nextHostToken, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
     ...(isReady && existsSync(dnsProbePath(config.run)) ? dnsNotes() : []),
   ];
-  const hosts = roster.members.map(nameOrId);
+  const hosts = outageMembers.members.map(nameOrId);
   const result = {
     member,
     network,
@@ -119,7 +119,7 @@ export async function printClosingLines(
     hosts,
     token: nextHostToken.token,
     forget: lostAdvice.commands,
-    todo,
+    todo: setupStepsLeft,
     examples,
     doctor: diagnosis,
   };
@@ -165,9 +165,9 @@ function doctorParagraph(
 
 async function hostIsUpText(runDir: string, { pools }: Status): Promise<string> {
   const known = await callAgent(runDir, 'GET /v1/pools');
-  const chosen = networkPools(known.ok ? known.value : []);
-  const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
-  return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`;
+  const chosenPools = networkPools(known.ok ? known.value : []);
+  const poolNamesText = chosenPools.ok ? chosenPools.value.map(({ name }) => name).join(' and ') : 'none';
+  return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${poolNamesText}.`;
 }
 
 /**
@@ -227,8 +227,8 @@ async function runDoctorUntilHealthy(
   hasAgentRun: boolean,
 ): Promise<Result<Diagnosis>> {
   const isHealthy = ({ problems }: Diagnosis): boolean => problems === 0;
-  const first = await runDoctor(context, status, hasAgentRun);
-  if (!first.ok || isHealthy(first.value)) return first;
+  const firstDiagnosis = await runDoctor(context, status, hasAgentRun);
+  if (!firstDiagnosis.ok || isHealthy(firstDiagnosis.value)) return firstDiagnosis;
   return waitFor(() => runDoctor(context, status, hasAgentRun), isHealthy, routesSettleTimeoutMs);
 }
 

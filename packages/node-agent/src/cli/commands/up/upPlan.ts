@@ -26,11 +26,11 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
     );
   const settings = mergeSettings(request, facts.settings);
   if (!settings.ok) return settings;
-  const modules = checkModules(facts.missingModules, {
+  const moduleCheck = checkModules(facts.missingModules, {
     ...settings.value,
     ...facts.settings.userOptions,
   });
-  if (!modules.ok) return modules;
+  if (!moduleCheck.ok) return moduleCheck;
   const forwardingOption = facts.settings.userOptions['forwarding'] ?? settings.value['forwarding'];
   const usedRanges = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
   const membership = planMembership(request, facts.membership, [
@@ -40,7 +40,7 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   if (!membership.ok) return membership;
   const usableRuntimes = runtimes.filter(({ obstacle }) => obstacle === undefined);
   const dns = planDns(settings.value, facts);
-  const start = startAgentStep(facts.hasService, usableRuntimes, dns.isOn);
+  const startStep = startAgentStep(facts.hasService, usableRuntimes, dns.isOn);
   return ok({
     notices: [
       ...membership.value.notices,
@@ -51,7 +51,7 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
     steps: [
       ...membership.value.steps,
       ...settingsSteps(dns.settings, facts.settings),
-      withEncryptionIfRequired(start, dns.settings, request, facts),
+      withEncryptionIfRequired(startStep, dns.settings, request, facts),
       ...dns.steps,
       ...networkSteps(usableRuntimes, usedRanges, dns.isOn),
       forwardingStep(forwardingOption, facts.settings),
@@ -102,8 +102,8 @@ function networkSteps(
       if (!pools.ok) return pools;
       if (at === 0) {
         // Check the existing networks of all runtimes in the first step, so that one refusal names them all.
-        const usable = checkExistingNetworks(host, runtimes, all.value);
-        if (!usable.ok) return usable;
+        const networkCheck = checkExistingNetworks(host, runtimes, all.value);
+        if (!networkCheck.ok) return networkCheck;
       }
       const overlapCheck = checkNoOverlap(pools.value, usedRanges, stillMemberText);
       if (!overlapCheck.ok) return overlapCheck;

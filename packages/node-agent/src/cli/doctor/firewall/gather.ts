@@ -32,9 +32,9 @@ async function readIptables(name: string, loadedTables: string): Promise<readonl
     return text === undefined ? [] : [parseIptables(program, text)];
   };
   // Check first whether the legacy table is loaded, because listing it would create it.
-  const loaded = await readFile(`/proc/net/${loadedTables}`, 'utf8').catch(() => '');
+  const loadedTablesText = await readFile(`/proc/net/${loadedTables}`, 'utf8').catch(() => '');
   const nftChains = await read(`${name}-nft`);
-  if (!/^filter$/m.test(loaded)) return nftChains;
+  if (!/^filter$/m.test(loadedTablesText)) return nftChains;
   const legacyChains = await read(`${name}-legacy`);
   // Fall back to the plain name: before version 1.8, iptables has one backend, and its program has no suffix.
   return nftChains.length + legacyChains.length === 0

@@ -9,13 +9,13 @@ import type { Host } from '../../system/host.ts';
 import type { Facts } from '../facts.ts';
 import { type Finding, faultFinding } from '../findings.ts';
 
-const unloadableMasquerade: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
+const badMasqueradePattern: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
 /** nft 1.1.7 prints the comment of an iptables rule before the counter, but reads it only at the end. */
-const misplacedComment: RegExp = /\scomment "hedgerow[^"]*"(.* counter)/;
+const misplacedCommentPattern: RegExp = /\scomment "hedgerow[^"]*"(.* counter)/;
 const unloadablePatterns: readonly RegExp[] = [
   unloadableDnsRulePattern,
-  unloadableMasquerade,
-  misplacedComment,
+  badMasqueradePattern,
+  misplacedCommentPattern,
 ];
 
 /** The files that the distributions load at boot. */
@@ -76,9 +76,9 @@ export function checkSavedRulesets({
 }: Pick<Facts, 'unloadableRulesets'>): readonly Finding[] {
   return unloadableRulesets.map((path) => {
     const edits = [
-      `s/${misplacedComment.source}/\\1/`,
+      `s/${misplacedCommentPattern.source}/\\1/`,
       `/${unloadableDnsRulePattern.source}/d`,
-      `s/${unloadableMasquerade.source}/\\1masquerade/`,
+      `s/${badMasqueradePattern.source}/\\1masquerade/`,
     ];
     const command = `sed -Ei '${edits.join('; ')}' ${shellQuote(path)}`;
     return faultFinding('saved-ruleset', 'unloadable', { path, command });

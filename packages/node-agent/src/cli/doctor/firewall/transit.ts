@@ -28,15 +28,15 @@ export async function gatherTransitDrops(
   for (const family of state.ownForwarding) {
     const { program } = defaultBackend(kernel, family);
     const rules = (await kernel.run(program, ['-w', '-v', '-S'])).stdout.split('\n');
-    const withTarget = (name: string, target: string): readonly string[] =>
+    const rulesWithTarget = (name: string, target: string): readonly string[] =>
       rules.filter((rule) => rule.startsWith(`-A ${name} `) && argumentOf(rule, '-j') === target);
-    const accepted = withTarget('FORWARD', 'ACCEPT').flatMap(
+    const acceptedInterfaces = rulesWithTarget('FORWARD', 'ACCEPT').flatMap(
       (rule) => argumentOf(rule, '-i') ?? [],
     );
-    for (const rule of withTarget(chain, 'DROP')) {
+    for (const rule of rulesWithTarget(chain, 'DROP')) {
       const [device, destination] = [argumentOf(rule, '-i'), argumentOf(rule, '-d')];
       const packets = Number(argumentOf(rule, '-c'));
-      if (packets > 0 && !accepted.some((each) => matchesInterface(device, each)))
+      if (packets > 0 && !acceptedInterfaces.some((each) => matchesInterface(device, each)))
         found.push({ program, chain, device, destination, packets });
     }
   }
@@ -55,12 +55,12 @@ function argumentOf(rule: string, option: string): string | undefined {
 /** Names each interface whose packets were dropped, with the rule that would accept them. */
 export function checkTransit(drops: readonly TransitDrop[] = []): readonly Finding[] {
   return drops.map(({ program, chain, device, destination, packets }) => {
-    const matches = `-i ${device ?? 'INTERFACE'}${destination ? ` -d ${destination}` : ''}`;
+    const matchArguments = `-i ${device ?? 'INTERFACE'}${destination ? ` -d ${destination}` : ''}`;
     return faultFinding('not-routed', 'dropped', {
       packets,
       device,
       destination,
-      command: `${program} -A FORWARD ${matches} -j ACCEPT`,
+      command: `${program} -A FORWARD ${matchArguments} -j ACCEPT`,
       reset: `${program} -Z ${chain}`,
     });
   });

@@ -98,17 +98,17 @@ async function attachToBridge(
   );
   if (!allocated.ok) return refuse('no-address', allocated.error.message);
   const addresses = allocated.value.map(({ address }) => address);
-  const batch = ['ip', '-batch', '-'];
+  const ipBatchCommand = ['ip', '-batch', '-'];
   const peer = `peer name ${probeInterface} mtu ${link.mtu} netns ${namespace.pid}`;
-  const port = `link add veth${namespace.id} up mtu ${link.mtu} master ${bridge} type veth ${peer}\n`;
-  const created = await hostNamespace.exec(batch, port);
+  const addVethCommand = `link add veth${namespace.id} up mtu ${link.mtu} master ${bridge} type veth ${peer}\n`;
+  const created = await hostNamespace.exec(ipBatchCommand, addVethCommand);
   if (!created.ok) return created;
-  const settings = [
+  const setupCommands = [
     `address add ${addresses[0]}/${gateway.prefixlen} dev ${probeInterface}`,
     `link set ${probeInterface} up`,
     `route add default via ${gateway.local}`,
   ];
-  const configured = await namespace.exec(batch, `${settings.join('\n')}\n`);
+  const configured = await namespace.exec(ipBatchCommand, `${setupCommands.join('\n')}\n`);
   return configured.ok ? ok(addresses) : configured;
 }
 

@@ -43,10 +43,10 @@ function checkPaths(facts: Facts, network: string, paths: ProbedPaths): readonly
       ...(egress ? [checkEgress(facts, sender, egress)] : []),
     ];
   const destination = familyOf(source) === 4 ? '0.0.0.0/0' : '::/0';
-  const reached = members.filter(({ answered }) => answered.length > 0);
+  const reachedMembers = members.filter(({ answered }) => answered.length > 0);
   return [
     faultFinding('packet-path', 'no-default-route', { network, destination }),
-    ...reached.flatMap((member) => checkMemberPath(facts, sender, member)),
+    ...reachedMembers.flatMap((member) => checkMemberPath(facts, sender, member)),
   ];
 }
 
@@ -101,14 +101,14 @@ function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): str
 }
 
 function checkEgress(facts: Facts, { network, pool }: ProbeSource, egress: EgressResult): Finding {
-  const untested = `the IPv${familyOf(pool)} way out of ${network} is untested`;
+  const untestedText = `the IPv${familyOf(pool)} way out of ${network} is untested`;
   if (egress.outcome === 'no-gateway')
     return skippedFinding(
-      `${untested}: this host has no default gateway that a container can address`,
+      `${untestedText}: this host has no default gateway that a container can address`,
     );
   const { outcome, gateway, device } = egress;
   if (outcome === 'silent')
-    return skippedFinding(`${untested}: the gateway ${gateway} ignores probes`);
+    return skippedFinding(`${untestedText}: the gateway ${gateway} ignores probes`);
   if (outcome === 'answers')
     return okFinding(`packets from ${network} reach the gateway ${gateway}`);
   const blocker = facts.firewall?.find((chain) => dropsAddress(chain, gateway));

@@ -46,9 +46,9 @@ async function examineNetwork(
     outbound: network.isInternal ? [] : (publishedState(dirs.runDir)?.state.forwarded ?? []),
     ping: [['ping'], ['busybox', 'ping']].find(([program = '']) => host.isInstalled(program)),
   };
-  const skipped = probeSkipReason(network, facts, host);
-  const outcome: ProbeOutcome = skipped
-    ? { skipped }
+  const skipReason = probeSkipReason(network, facts, host);
+  const outcome: ProbeOutcome = skipReason
+    ? { skipped: skipReason }
     : await runPacketProbe(network, dirs, targets, facts.lookup !== undefined).catch(
         ({ message }: Error) => ({ skipped: message }),
       );

@@ -75,7 +75,7 @@ function createRequestSender(
   holder.on('message', ({ serial: requestId, answer }: { serial: number; answer: unknown }) =>
     replies[requestId]?.(answer),
   );
-  const ended = new Promise((_, reject) => {
+  const holderExited = new Promise((_, reject) => {
     holder.on('error', reject);
     holder.on('exit', () => reject(new Error('"unshare --net" failed or was killed')));
   });
@@ -84,6 +84,6 @@ function createRequestSender(
       const requestId = replies.push(resolve) - 1;
       holder.send({ ...message, serial: requestId }, server);
     });
-    return Promise.race([reply, ended]);
+    return Promise.race([reply, holderExited]);
   };
 }

@@ -10,21 +10,21 @@ import type { ProbedNetwork } from './types.ts';
 
 /** The valid networks with routed pools. Of several with the same configuration, only the first is probed. */
 export function probedNetworks(facts: Facts): readonly ProbedNetwork[] {
-  const routed = facts.pools.filter(({ routes }) => routes !== 'none');
-  const isRouted = (pool: string): boolean => routed.some(({ name }) => name === pool);
-  const all = [
+  const routedPools = facts.pools.filter(({ routes }) => routes !== 'none');
+  const isRouted = (pool: string): boolean => routedPools.some(({ name }) => name === pool);
+  const allNetworks = [
     ...(facts.runtimes ?? []).flatMap((runtime) =>
-      (runtime.networks ?? []).flatMap((network) => fromRuntimeNetwork(runtime, network, routed)),
+      (runtime.networks ?? []).flatMap((network) => fromRuntimeNetwork(runtime, network, routedPools)),
     ),
     ...fromCniFiles(facts),
   ].filter(({ pools }) => pools.length > 0 && pools.every(isRouted));
-  const isFirst = (network: ProbedNetwork): boolean =>
+  const isFirstOfDuplicates = (network: ProbedNetwork): boolean =>
     network ===
-    all.find(
+    allNetworks.find(
       ({ plugin, bridge }) =>
         bridge === network.bridge && isDeepStrictEqual(plugin, network.plugin),
     );
-  return all.filter(isFirst);
+  return allNetworks.filter(isFirstOfDuplicates);
 }
 
 function fromRuntimeNetwork(
@@ -45,10 +45,10 @@ function fromRuntimeNetwork(
   }
   const pool = used.find(({ prefix }) => familyOf(prefix) === 4);
   if (pool === undefined) return [];
-  const probed = { label, isInternal, pools: [pool.name], bridge: link.bridge };
+  const commonFields = { label, isInternal, pools: [pool.name], bridge: link.bridge };
   if (id === 'docker')
-    return [{ ...probed, repair: `restart ${name}, which recreates its bridge` }];
-  return [{ ...probed, createsBridgeLate: true, repair: 'run "podman network reload --all"' }];
+    return [{ ...commonFields, repair: `restart ${name}, which recreates its bridge` }];
+  return [{ ...commonFields, createsBridgeLate: true, repair: 'run "podman network reload --all"' }];
 }
 
 function fromCniFiles({ cni, config, sysctls }: Facts): readonly ProbedNetwork[] {

@@ -75,14 +75,14 @@ function chooseTargets(
   const isAllowedByIsolation = (address: string): boolean =>
     isInSourcePool(address) || !(sourcePool?.isolated || poolOf(address)?.isolated);
   // A member with a tunnel lists the tunnel's address first.
-  const tunnel = member.port === undefined ? [] : member.addresses.slice(0, 1);
-  const listed = member.addresses.slice(tunnel.length);
-  const containers = listed.filter(
-    listed.some(isInSourcePool) ? isInSourcePool : isAllowedByIsolation,
+  const tunnelAddresses = member.port === undefined ? [] : member.addresses.slice(0, 1);
+  const otherAddresses = member.addresses.slice(tunnelAddresses.length);
+  const containers = otherAddresses.filter(
+    otherAddresses.some(isInSourcePool) ? isInSourcePool : isAllowedByIsolation,
   );
   return {
     ...member,
-    addresses: [...tunnel.filter(isAllowedByIsolation), ...containers],
+    addresses: [...tunnelAddresses.filter(isAllowedByIsolation), ...containers],
     containers,
   };
 }
@@ -123,9 +123,9 @@ async function traceMember(
   );
   // Take the last address that answers, to prefer a container. A member lists its tunnel's address first.
   const echo = echoProbes.findLast(Boolean);
-  const toCompare = echo ? [] : addresses.filter((each) => answeredHost.includes(each));
-  const fromHost = await Promise.all(
-    toCompare.map((each) => findEchoProbe(hostNamespace, each, ping)),
+  const hostAnsweredAddresses = echo ? [] : addresses.filter((each) => answeredHost.includes(each));
+  const hostEchoProbes = await Promise.all(
+    hostAnsweredAddresses.map((each) => findEchoProbe(hostNamespace, each, ping)),
   );
   const { dev: device = '' } = (await routeTo(hostNamespace, addresses[0] ?? '')) ?? {};
   const links = await Promise.all([linkOf(namespace, ownDevice), linkOf(hostNamespace, device)]);
@@ -135,7 +135,7 @@ async function traceMember(
     addresses,
     containers,
     answered: addresses.filter((_, at) => echoProbes[at]),
-    answersOnlyHost: fromHost.some(Boolean),
+    answersOnlyHost: hostEchoProbes.some(Boolean),
     device,
     fullSize: minMtu,
     maxPacketBytes: echo && (await findMaxPacketSize(echo, minMtu)),

@@ -25,8 +25,8 @@ export function forwardingRemedy(
   );
   if (suspectChains.length === 0) {
     const saveProgram = family === 4 ? 'iptables-save' : 'ip6tables-save';
-    const fault = towards === 'members' ? 'drops them' : 'drops them or prevents masquerading';
-    return `look for a rule that ${fault}: ${saveProgram} -c; nft list ruleset; ip -${family} rule`;
+    const faultText = towards === 'members' ? 'drops them' : 'drops them or prevents masquerading';
+    return `look for a rule that ${faultText}: ${saveProgram} -c; nft list ruleset; ip -${family} rule`;
   }
   const blocking = suspectChains.flatMap((chain) => findBlockingDropRule(chain, prefix) ?? []);
   const suspectRules =
@@ -36,16 +36,16 @@ export function forwardingRemedy(
           .filter((chain) => predictVerdict(chain, prefix) === 'accepted')
           .flatMap((chain) => suspectDropRules(chain, prefix));
   if (suspectRules.length > 0) {
-    const rules = suspectRules.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
+    const ruleTexts = suspectRules.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
     if (blocking.length === 0)
-      return `check whether ${rules.join(' or ')} drops these packets or their replies, and narrow it`;
-    return `narrow or delete ${rules.join(' and ')}: ${suspectRules.map(({ command }) => command).join(' && ')}`;
+      return `check whether ${ruleTexts.join(' or ')} drops these packets or their replies, and narrow it`;
+    return `narrow or delete ${ruleTexts.join(' and ')}: ${suspectRules.map(({ command }) => command).join(' && ')}`;
   }
   const commands = suspectChains.flatMap((chain) => {
     const { program, label } = chain;
     const firewalldFix = firewalldCommand(chain, pool);
     if (firewalldFix !== undefined) return firewalldFix.command;
-    const ip = family === 4 ? 'ip' : 'ip6';
+    const nftFamily = family === 4 ? 'ip' : 'ip6';
     if (program !== 'nft') {
       const options =
         towards === 'members'
@@ -55,9 +55,9 @@ export function forwardingRemedy(
     }
     const matches =
       towards === 'members'
-        ? [`saddr ${pool} ${ip} daddr ${pool}`]
+        ? [`saddr ${pool} ${nftFamily} daddr ${pool}`]
         : [`saddr ${pool}`, `daddr ${pool} ct state established,related`];
-    return matches.map((match) => `nft insert rule ${label} ${ip} ${match} accept`);
+    return matches.map((match) => `nft insert rule ${label} ${nftFamily} ${match} accept`);
   });
   return `run this ${whenToRunText(suspectChains, pool)}: ${commands.join(' && ')}`;
 }

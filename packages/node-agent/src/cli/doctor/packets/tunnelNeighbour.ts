@@ -32,11 +32,11 @@ export async function answersInTunnel(device: string, address: string): Promise<
     'probe',
   ]);
   if (!probeStarted.ok) return false;
-  const reached = await waitFor(
+  const reachableResult = await waitFor(
     async () => ok((await entryOf(address))?.state?.includes('REACHABLE') === true),
     Boolean,
     replyTimeoutMs,
   );
   await hostNamespace.exec(['ip', 'neigh', 'delete', ...entry]);
-  return reached.ok && reached.value;
+  return reachableResult.ok && reachableResult.value;
 }

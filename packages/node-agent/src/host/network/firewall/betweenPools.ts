@@ -30,8 +30,8 @@ export function withRulesBetweenPools(state: KernelState, inputs: KernelInputs):
   const { filters, nat } = rulesBetweenPools(inputs, state.forwarded.length > 0);
   if (state.firewall) return { ...state, separation: filters, betweenPools: { name, chains: nat } };
   const betweenPools = tableFromSections(name, [filters, { hooks: {}, chains: nat }]);
-  const mayExist = state.tunnel ?? inputs.hasUsedIsolation;
-  if (!mayExist && betweenPools.chains.length === 0) return state;
+  const tableMayExist = state.tunnel ?? inputs.hasUsedIsolation;
+  if (!tableMayExist && betweenPools.chains.length === 0) return state;
   return { ...state, separation: noRules, betweenPools };
 }
 
@@ -43,22 +43,22 @@ function rulesBetweenPools(
   const { network, pools, networks, probeRoutes } = inputs;
   const tunnel = tunnelDeviceName(network);
   const routed = pools.filter(({ routes }) => routes !== 'none');
-  const all = routed.map(({ prefix }) => prefix);
-  const restrictedRules = restrictedBridgeRules(inputs.closedBridges ?? [], all, tunnel);
+  const routedPrefixes = routed.map(({ prefix }) => prefix);
+  const restrictedRules = restrictedBridgeRules(inputs.closedBridges ?? [], routedPrefixes, tunnel);
   if (routed.some(({ isolated }) => isolated)) {
-    const sections = [isolatedPoolRules(routed, tunnel), forgedSourceRules(all), restrictedRules];
-    const filters = joinSections(...sections, markHostPackets(tunnel, all));
-    return { filters, nat: [preserveSourceChain(all, all)] };
+    const sections = [isolatedPoolRules(routed, tunnel), forgedSourceRules(routedPrefixes), restrictedRules];
+    const filters = joinSections(...sections, markHostPackets(tunnel, routedPrefixes));
+    return { filters, nat: [preserveSourceChain(routedPrefixes, routedPrefixes)] };
   }
   const bridges = managesForwarding ? userBridges(networks) : [];
-  const bridgedPools = all.filter((pool) =>
+  const bridgedPools = routedPrefixes.filter((pool) =>
     bridges.some(({ prefix }) => overlaps(prefixOf(pool), prefix)),
   );
   // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
-  const probes = probeRoutes.some((route) => route.tunnel) ? markHostPackets(tunnel, all) : noRules;
+  const probeMarkRules = probeRoutes.some((route) => route.tunnel) ? markHostPackets(tunnel, routedPrefixes) : noRules;
   return {
-    filters: joinSections(restrictedRules, probes),
-    nat: bridgedPools.length > 0 ? [preserveSourceChain(bridgedPools, all)] : [],
+    filters: joinSections(restrictedRules, probeMarkRules),
+    nat: bridgedPools.length > 0 ? [preserveSourceChain(bridgedPools, routedPrefixes)] : [],
   };
 }
 
@@ -79,7 +79,7 @@ function markHostPackets(tunnel: string, pools: readonly string[]): RuleSection 
 }
 
 function isolatedPoolRules(pools: readonly Pool[], tunnel: string): RuleSection {
-  const allowed = [
+  const allowedMatches = [
     // Accept only the replies of a connection, so that one which predates the isolation ends too.
     'ct direction reply',
     'ct state related',
@@ -91,22 +91,22 @@ function isolatedPoolRules(pools: readonly Pool[], tunnel: string): RuleSection 
     ),
   ];
   const prefixes = pools.map(({ prefix }) => prefix);
-  const dropped = pools
+  const dropRulesByPool = pools
     .filter(({ isolated }) => isolated)
     .flatMap(({ prefix }) => {
       const others = prefixes.filter((other) => other !== prefix);
       return [...trafficMatches([prefix], others), ...trafficMatches(others, [prefix])];
     });
   const rules = [
-    ...allowed.map((match) => `${match} return`),
+    ...allowedMatches.map((match) => `${match} return`),
     // Reset TCP connections, so that a client tries the next address of a container that is in both pools at once.
-    ...dropped.map((match) => `${match} meta l4proto tcp counter reject with tcp reset`),
-    ...dropped.map((match) => `${match} counter drop`),
+    ...dropRulesByPool.map((match) => `${match} meta l4proto tcp counter reject with tcp reset`),
+    ...dropRulesByPool.map((match) => `${match} counter drop`),
   ];
   const chain = { name: 'isolated_pools', rules };
   // Packets within one pool are the common ones, and skip the chain.
   return {
-    hooks: { forward: dropped.map((match) => `${match} jump ${chain.name}`) },
+    hooks: { forward: dropRulesByPool.map((match) => `${match} jump ${chain.name}`) },
     chains: [chain],
   };
 }

@@ -58,7 +58,7 @@ const domainChain: NftChain = { name: 'domain', rules: domainRules() };
 export function dnsRules(pools: readonly string[]): RuleSection {
   // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
   const origins = [...addressMatches('saddr', pools), 'iifname "br-*"', 'iifname "docker0"'];
-  const containers = {
+  const containersChain = {
     name: 'containers',
     rules: origins.map((from) => `${from} goto ${domainChain.name}`),
   };
@@ -71,9 +71,9 @@ export function dnsRules(pools: readonly string[]): RuleSection {
   return {
     hooks: {
       output: [`udp dport 53 jump ${domainChain.name}`],
-      prerouting: [`udp dport 53 jump ${containers.name}`],
+      prerouting: [`udp dport 53 jump ${containersChain.name}`],
     },
-    chains: [domainChain, containers, ...redirectChains],
+    chains: [domainChain, containersChain, ...redirectChains],
   };
 }
 

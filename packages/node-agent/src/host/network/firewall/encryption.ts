@@ -24,16 +24,16 @@ export function wireguardSenderFilter(
   const innerPortMatch = `udp dport ${innerVxlanPort(port)}`;
   const acceptRules =
     senders.length > 0 ? [`${innerPortMatch} ip6 saddr { ${senders.join(', ')} } return`] : [];
-  const fromPeers = { name: 'tunnel_senders', rules: [...acceptRules, 'drop'] };
+  const sendersChain = { name: 'tunnel_senders', rules: [...acceptRules, 'drop'] };
   // firewalld accepts translated packets in every zone, so this needs neither a change to it nor a reload.
-  const admit = {
+  const admitChain = {
     name: 'admit',
     hook: 'type nat hook prerouting priority -101',
     rules: [`${fromWireguard} ${innerPortMatch} dnat ip6 to ${wireguardArrivalAddress}`],
   };
   return joinSections(removedHostRules(inputs, innerVxlanPort(port), removed), {
-    hooks: { input: [`${fromWireguard} jump ${fromPeers.name}`] },
-    chains: [fromPeers, admit],
+    hooks: { input: [`${fromWireguard} jump ${sendersChain.name}`] },
+    chains: [sendersChain, admitChain],
   });
 }
 
@@ -71,15 +71,15 @@ function withTunnelBypassDrops(
   const { tunnel, blackholes, forwarded } = state;
   if (forwarded.length > 0) return state;
   const uplinks = uplinksOf(inputs);
-  const closed = containerOnlyPrefixes(inputs, uplinks);
-  const filter = joinSections(tunnel.filter, uplinkLeakDropRules(closed, uplinks));
+  const closedPrefixes = containerOnlyPrefixes(inputs, uplinks);
+  const filter = joinSections(tunnel.filter, uplinkLeakDropRules(closedPrefixes, uplinks));
   return {
     ...state,
     tunnel: { ...tunnel, filter },
     blackholes: {
       table: blackholeTable,
-      prefixes: [...closed, ...(blackholes?.prefixes ?? [])],
-      closed,
+      prefixes: [...closedPrefixes, ...(blackholes?.prefixes ?? [])],
+      closed: closedPrefixes,
     },
   };
 }
@@ -91,14 +91,14 @@ function withTunnelBypassDrops(
 function withMigrationBlackholes(state: KernelState, inputs: KernelInputs): KernelState {
   const pools = inputs.pools.filter(({ name }) => inputs.fenced.includes(name));
   if (pools.length === 0) return state;
-  const unfenced = containerOnlyPrefixes(
+  const unfencedPrefixes = containerOnlyPrefixes(
     { ...inputs, pools, fenced: [] },
     uplinksOf(inputs),
   ).flatMap((prefix) => subtract(prefixOf(prefix), inputs.fencedRanges));
-  const tunnelled = [...state.routes, ...state.unroutable]
+  const tunnelledPrefixes = [...state.routes, ...state.unroutable]
     .map(({ prefix }) => prefixOf(prefix))
     .filter((prefix) => pools.some((pool) => covers(prefixOf(pool.prefix), prefix)));
-  const added = new Set([...unfenced, ...tunnelled].map(formatPrefix));
+  const added = new Set([...unfencedPrefixes, ...tunnelledPrefixes].map(formatPrefix));
   const prefixes = [...added, ...(state.blackholes?.prefixes ?? [])];
   return { ...state, blackholes: { ...state.blackholes, table: blackholeTable, prefixes } };
 }

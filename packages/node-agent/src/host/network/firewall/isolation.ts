@@ -32,20 +32,20 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   if (firewall === undefined) return state;
   if (forwarded.length === 0) return { ...state, poolFilter: noRules };
   const uplinks = uplinksOf(inputs);
-  const closed = containerOnlyPrefixes(inputs, uplinks);
+  const closedPrefixes = containerOnlyPrefixes(inputs, uplinks);
   const hasTunnel = tunnel !== undefined;
-  const outerPackets = tunnel && tunnelPacketMatch(network, tunnel.device.port);
-  const filtered = {
+  const outerPacketMatch = tunnel && tunnelPacketMatch(network, tunnel.device.port);
+  const filteredState = {
     ...state,
-    poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel, outerPackets }),
+    poolFilter: poolFilter(network, { closed: closedPrefixes, pools, uplinks, hasTunnel, outerPackets: outerPacketMatch }),
   };
   // Without a tunnel, container traffic must use the uplink, so omit the blackhole routes and drop rules below.
-  if (!hasTunnel) return filtered;
-  const prefixes = [...closed, ...(state.blackholes?.prefixes ?? [])];
-  const drops = closed.flatMap((prefix) => finalDropRules(prefix, inputs));
+  if (!hasTunnel) return filteredState;
+  const prefixes = [...closedPrefixes, ...(state.blackholes?.prefixes ?? [])];
+  const drops = closedPrefixes.flatMap((prefix) => finalDropRules(prefix, inputs));
   return {
-    ...filtered,
-    blackholes: { table: blackholeTable, prefixes, closed },
+    ...filteredState,
+    blackholes: { table: blackholeTable, prefixes, closed: closedPrefixes },
     firewall: { ...firewall, rules: [...firewall.rules, ...drops] },
   };
 }
@@ -89,8 +89,8 @@ export function containerOnlyPrefixes(
         uplinks.includes(network.device) ||
         !(network.device === bridgeName || isPodBridge(network, pool)),
     );
-    const open = [...lans.map((lan) => lan.prefix), ...foreignRanges(pool)];
-    return subtract(prefix, open).map(formatPrefix);
+    const openPrefixes = [...lans.map((lan) => lan.prefix), ...foreignRanges(pool)];
+    return subtract(prefix, openPrefixes).map(formatPrefix);
   });
 }
 

@@ -18,10 +18,10 @@ export const masqueradeTarget: Readonly<Record<4 | 6, string>> = {
 
 /** Returns the nftables table that masquerades the marked packets of IPv6 pools. Without such pools it is removed. */
 export function masqueradeTable(network: string, pools: readonly string[]): NftTable {
-  const marked = `meta mark & ${masqueradeMark} == ${masqueradeMark} meta mark set meta mark ^ ${masqueradeMark}`;
+  const matchAndClearMark = `meta mark & ${masqueradeMark} == ${masqueradeMark} meta mark set meta mark ^ ${masqueradeMark}`;
   const rules = pools
     .filter((pool) => familyOf(pool) === 6)
-    .map((pool) => `ip6 saddr ${pool} ${marked} masquerade`);
+    .map((pool) => `ip6 saddr ${pool} ${matchAndClearMark} masquerade`);
   const chain = { name: 'outbound', hook: 'type nat hook postrouting priority 101', rules };
   return { name: `${tunnelDeviceName(network)}_nat`, chains: rules.length > 0 ? [chain] : [] };
 }

@@ -84,11 +84,11 @@ async function hasOtherForwardingUsers(
   { network, pools }: Cluster,
   family: 4 | 6,
 ): Promise<boolean> {
-  const hasGuests = (await interfaceAddresses(kernel.readIp))
+  const hasOtherContainersOrVms = (await interfaceAddresses(kernel.readIp))
     .filter(({ device, isBridge }) => isBridge || device.startsWith('veth'))
     .filter(({ address }) => address.family === family)
     .some(({ address }) => !pools.some((pool) => contains(prefixOf(pool), address)));
-  if (hasGuests) return true;
+  if (hasOtherContainersOrVms) return true;
   const saved = await kernel.run(`${defaultBackend(kernel, family).program}-save`, []);
   if (saved.status !== 0 || saved.stdout.includes('is incompatible')) return true;
   const rules = saved.stdout

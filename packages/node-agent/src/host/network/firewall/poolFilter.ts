@@ -42,7 +42,7 @@ export function poolFilter(network: string, isolation: IsolationInputs): RuleSec
 /** Drops new connections from the bridges of other networks. */
 function otherNetworkRules({ closed, pools, uplinks }: IsolationInputs): RuleSection {
   // Allow connections with destination NAT, which published ports and Kubernetes Services use.
-  const allowed = [
+  const allowedMatches = [
     'ct status dnat',
     ...addressMatches('saddr', pools),
     ...deviceMatches('iifname', uplinks),
@@ -50,7 +50,7 @@ function otherNetworkRules({ closed, pools, uplinks }: IsolationInputs): RuleSec
   const chain = {
     name: 'other_networks',
     rules: [
-      ...allowed.map((match) => `${match} return`),
+      ...allowedMatches.map((match) => `${match} return`),
       ...dropRules(['meta iifkind "bridge"'], addressMatches('daddr', closed)),
     ],
   };
@@ -67,13 +67,13 @@ function forgedSourceRules(device: string, isolation: IsolationInputs): RuleSect
     rules: checks.map((check) => `${check} counter drop`),
   };
   // A few comparisons are faster than a lookup in a set.
-  const fromOtherDevice = [bridgeName, device, 'lo']
+  const otherDeviceMatch = [bridgeName, device, 'lo']
     .map((each) => `iifname != "${each}"`)
     .join(' ');
   const prerouting = [
     ...forgedMemberRules(isolation),
     ...addressMatches('saddr', closed).map(
-      (from) => `${from} ${fromOtherDevice} jump ${poolSources.name}`,
+      (from) => `${from} ${otherDeviceMatch} jump ${poolSources.name}`,
     ),
   ];
   return { hooks: { prerouting }, chains: [memberSourcesChain, poolSources] };
@@ -94,8 +94,8 @@ export function uplinkLeakDropRules(
 /** Keeps a container from sending to the tunnel with the address of a member's host. */
 function forgedMemberRules({ outerPackets, uplinks }: IsolationInputs): readonly string[] {
   if (outerPackets === undefined) return [];
-  const fromInside = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
-  return [`${fromInside} jump ${memberSourcesChain.name}`];
+  const nonUplinkMatch = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
+  return [`${nonUplinkMatch} jump ${memberSourcesChain.name}`];
 }
 
 /** Returns one nftables address match for each family among the prefixes. */

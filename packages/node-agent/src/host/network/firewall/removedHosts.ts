@@ -45,20 +45,20 @@ export function removedHostRules(
 ): RuleSection {
   if (removed.length === 0) return noRules;
   const device = tunnelDeviceName(network);
-  const answers = validAddresses(tunnelAddresses).flatMap(({ family, value }) => {
+  const probeAnswerRules = validAddresses(tunnelAddresses).flatMap(({ family, value }) => {
     const { header, to, unreachable, reply } = innerPacketMatches[family];
     return [unreachable, reply].map((kind) => `${header} ${to(value)} ${kind} return`);
   });
-  const fromRemoved = { name: 'from_removed', rules: [...answers, 'drop'] };
-  const inbound = addressMatches('saddr', removed).map(
-    (from) => `${tunnelPacketMatch(network, port)} ${from} jump ${fromRemoved.name}`,
+  const fromRemovedChain = { name: 'from_removed', rules: [...probeAnswerRules, 'drop'] };
+  const inboundRules = addressMatches('saddr', removed).map(
+    (from) => `${tunnelPacketMatch(network, port)} ${from} jump ${fromRemovedChain.name}`,
   );
   const dropUnsolicited = `iifname "${device}" udp sport ${probePort} ct state new drop`;
   // The probe's routes would also carry the packets of containers to the removed host.
-  const probed = probeRoutes.map(({ prefix }) => prefix);
-  const outbound = addressMatches('daddr', probed).map((to) => `oifname "${device}" ${to} drop`);
+  const probedPrefixes = probeRoutes.map(({ prefix }) => prefix);
+  const outboundRules = addressMatches('daddr', probedPrefixes).map((to) => `oifname "${device}" ${to} drop`);
   return {
-    hooks: { input: [...inbound, dropUnsolicited], forward: outbound },
-    chains: [fromRemoved],
+    hooks: { input: [...inboundRules, dropUnsolicited], forward: outboundRules },
+    chains: [fromRemovedChain],
   };
 }

@@ -36,14 +36,14 @@ export async function planSysctls(
     const forwarding = forwardingSysctls[family].replaceAll('.', '/');
     const prerequisites =
       family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
-    const differing = [...prerequisites, [forwarding, '1'] as const].filter(
+    const differingSettings = [...prerequisites, [forwarding, '1'] as const].filter(
       ([path, value]) => !['', value].includes(readSysctlValue(kernel, path)),
     );
-    if (differing.length === 0) continue;
+    if (differingSettings.length === 0) continue;
     repairs.push({
-      changes: differing.map(([path, value]) => `sysctl ${path}=${value}`),
+      changes: differingSettings.map(([path, value]) => `sysctl ${path}=${value}`),
       async apply() {
-        for (const [path, value] of differing) {
+        for (const [path, value] of differingSettings) {
           if (path === forwarding && !ownFamilies.includes(family))
             throw new Error(awaitingDockerMessage);
           kernel.writeFile(`/proc/sys/${path}`, value);

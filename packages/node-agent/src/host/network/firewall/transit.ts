@@ -23,7 +23,7 @@ import { memberHosts } from './memberHosts.ts';
 import { probePort } from './removedHosts.ts';
 
 /** The interfaces of other runtimes that work at once, even while the agent is down. */
-const guestInterfaces = ['docker+', 'br-+', 'podman+', 'virbr+', 'veth+'];
+const otherRuntimeInterfaces = ['docker+', 'br-+', 'podman+', 'virbr+', 'veth+'];
 
 /** The usual interfaces of VPNs and of VMs without a bridge. They too work at once, even without an address. */
 const vpnAndVmInterfaces = ['wg+', 'tun+', 'tap+', 'vnet+'];
@@ -52,12 +52,12 @@ function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): 
   const { pools, hostBridges = [] } = inputs;
   const addressedDevices = uplinksOf(inputs);
   const uplinks = addressedDevices.filter((device) => leadsToOtherMachines(device, inputs));
-  const clients = new Set([
+  const vpnAndVmDevices = new Set([
     ...vpnAndVmInterfaces,
     ...addressedDevices.filter((each) => !uplinks.includes(each)),
   ]);
   const familyPools = pools.filter(({ prefix }) => familyOf(prefix) === family);
-  const containers = familyPools
+  const containerPrefixes = familyPools
     .filter(({ routes }) => routes !== 'none')
     .flatMap((pool) => poolPrefixesOutsideLans(inputs, pool));
   const exemptMatches = [
@@ -67,16 +67,16 @@ function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): 
     // With br_netfilter, frames within a bridge pass FORWARD too.
     ...hostBridges.map((bridge) => `-i ${bridge} -o ${bridge}`),
   ];
-  const guests = [
-    ...guestInterfaces,
+  const otherRuntimeDevices = [
+    ...otherRuntimeInterfaces,
     ...hostBridges.filter((bridge) => !state.bridges?.includes(bridge)),
   ];
   return [
     ...exemptMatches.map((match) => `${match} -j RETURN`),
     ...uplinks.map((uplink) => `-i ${uplink} -j DROP`),
-    ...guests.map((guest) => `-i ${guest} -j RETURN`),
-    ...[...clients].flatMap((device) => [
-      ...containers.map((prefix) => `-i ${device} -d ${formatPrefix(prefix)} -j DROP`),
+    ...otherRuntimeDevices.map((guest) => `-i ${guest} -j RETURN`),
+    ...[...vpnAndVmDevices].flatMap((device) => [
+      ...containerPrefixes.map((prefix) => `-i ${device} -d ${formatPrefix(prefix)} -j DROP`),
       `-i ${device} -j RETURN`,
     ]),
     '-j DROP',
@@ -109,9 +109,9 @@ function untunnelledTrafficMatches(
   inputs: KernelInputs,
   pool: Pool,
 ): readonly string[] {
-  const closed = tunnel ? containerOnlyPrefixes(inputs, uplinksOf(inputs)).map(prefixOf) : [];
-  const open = poolPrefixesOutsideLans(inputs, pool).flatMap((prefix) => subtract(prefix, closed));
-  const destinations = open.map((prefix) => `-d ${formatPrefix(prefix)}`);
+  const closedPrefixes = tunnel ? containerOnlyPrefixes(inputs, uplinksOf(inputs)).map(prefixOf) : [];
+  const openPrefixes = poolPrefixesOutsideLans(inputs, pool).flatMap((prefix) => subtract(prefix, closedPrefixes));
+  const destinations = openPrefixes.map((prefix) => `-d ${formatPrefix(prefix)}`);
   if (!pool.isolated || inputs.options.routes !== 'host-gw') return destinations;
   const fromMembers = memberHosts(inputs)
     .filter((host) => familyOf(host) === familyOf(pool.prefix))

@@ -30,7 +30,7 @@ export function scriptState(
 }
 
 /** The rules of 0.2.0's firewall script as `iptables-save` prints them, with `POOL` for each prefix. */
-const scriptRules: ReadonlyMap<string, 'first' | 'last'> = new Map([
+const positionByScriptRule: ReadonlyMap<string, 'first' | 'last'> = new Map([
   ['-s POOL -d POOL -j ACCEPT', 'first'],
   ['-s POOL -j ACCEPT', 'last'],
   ['-d POOL -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT', 'last'],
@@ -44,7 +44,7 @@ export function placeOfScriptRule(
 ): 'first' | 'last' | undefined {
   const comment = / -m comment --comment "?hedgerow"?(?= )/;
   if (!comment.test(rule)) return undefined;
-  const shape = rule
+  const normalizedRule = rule
     .replace(/^-A \S+ /, '')
     .replace(comment, '')
     .replace(/\S+\/\d+/g, (text) => {
@@ -53,5 +53,5 @@ export function placeOfScriptRule(
         ? 'POOL'
         : text;
     });
-  return scriptRules.get(shape);
+  return positionByScriptRule.get(normalizedRule);
 }

@@ -38,17 +38,17 @@ export function createReadIp(
 ): RunIp {
   const cache = new Map<string, ReturnType<RunIp>>();
   let lastFingerprint: string | undefined;
-  let sinceMs = 0;
+  let cachedSinceMs = 0;
   return (args, input) => {
     const fingerprint = readFingerprint();
     if (
       fingerprint === undefined ||
       fingerprint !== lastFingerprint ||
-      performance.now() - sinceMs > maxCacheAgeMs
+      performance.now() - cachedSinceMs > maxCacheAgeMs
     ) {
       cache.clear();
       lastFingerprint = fingerprint;
-      sinceMs = performance.now();
+      cachedSinceMs = performance.now();
     }
     const key = args.join(' ');
     const result = cache.get(key) ?? run(args, input);

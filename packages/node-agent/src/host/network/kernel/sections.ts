@@ -34,10 +34,10 @@ export function joinSections(...sections: readonly RuleSection[]): RuleSection {
 /** Returns the table with these sections. Without rules it has no chains, so it is removed. */
 export function tableFromSections(name: string, sections: readonly RuleSection[]): NftTable {
   const { hooks, chains } = joinSections(...sections);
-  const shared = Object.entries(hooks).map(([hook, rules]) => ({
+  const hookChains = Object.entries(hooks).map(([hook, rules]) => ({
     name: hook,
     hook: `type filter hook ${hook} priority ${hookPriorities[hook as Hook]}`,
     rules,
   }));
-  return { name, chains: [...chains, ...shared] };
+  return { name, chains: [...chains, ...hookChains] };
 }

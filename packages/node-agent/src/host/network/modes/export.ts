@@ -46,8 +46,8 @@ function bridgeBypassRoutes(inputs: KernelInputs): readonly Route[] {
     const bridge = networks.find((network) => isPodBridge(network, pool));
     const hop = defaultHops.find(({ address }) => address.family === bridge?.prefix.family);
     if (bridge === undefined || hop === undefined || hop.device === bridge.device) return [];
-    const remote = [...view.pieces(pool.name)].filter(({ owner }) => owner !== self);
-    const prefixes = mergePrefixes(remote.map(({ prefix }) => prefixOf(prefix)));
+    const remotePieces = [...view.pieces(pool.name)].filter(({ owner }) => owner !== self);
+    const prefixes = mergePrefixes(remotePieces.map(({ prefix }) => prefixOf(prefix)));
     return clipToPool(bridge.prefix, prefixes).map((prefix) => ({
       prefix: formatPrefix(prefix),
       via: formatAddress(hop.address),

@@ -9,7 +9,7 @@ import { standInRoutes } from '../tunnel/standIn.ts';
 /** Routes to the space of other members, and blackholes for this node's. */
 export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): RoutingState {
   const { members, self, chooseHop, isAdmitted, pools, networks, probeRoutes } = inputs;
-  const all = desiredRoutes(
+  const routesAndUnroutable = desiredRoutes(
     routableView(inputs),
     members,
     self,
@@ -18,31 +18,31 @@ export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): Routin
     tunnel,
     (owner) => modeConflict(inputs, owner),
   );
-  const { routes, unroutable } = filterRoutable(all, pools, networks);
+  const { routes, unroutable } = filterRoutable(routesAndUnroutable, pools, networks);
   // Without a blackhole, traffic for a member that encrypts would follow the default route in clear text.
   const otherModePrefixes = unroutable
     .filter(({ isOtherMode }) => isOtherMode)
     .map(({ prefix }) => prefix);
   const own = ownBlackholes(inputs);
-  const isKnown = own !== undefined || otherModePrefixes.length > 0;
+  const areBlackholesKnown = own !== undefined || otherModePrefixes.length > 0;
   const blackholes = { table: blackholeTable, prefixes: [...(own ?? []), ...otherModePrefixes] };
   const standIns = (inputs.draining ?? [])
     .filter((member) => member !== self && modeConflict(inputs, member) === undefined)
     .flatMap((member) => (tunnel ? standInRoutes(inputs, tunnel, member) : []));
   // Two members may draw the same address, and the kernel refuses a second route to it.
-  const distinct = new Map(standIns.map((route) => [route.prefix, route]));
+  const standInRouteByPrefix = new Map(standIns.map((route) => [route.prefix, route]));
   return {
-    routes: [...routes, ...distinct.values(), ...probeRoutes],
+    routes: [...routes, ...standInRouteByPrefix.values(), ...probeRoutes],
     unroutable,
-    blackholes: isKnown ? blackholes : undefined,
+    blackholes: areBlackholesKnown ? blackholes : undefined,
   };
 }
 
 /** Explains why a member gets no route, if only one of it and this node encrypts. */
 function modeConflict({ members, sessions }: KernelInputs, member: string): string | undefined {
-  const body = members.get(member);
+  const announcement = members.get(member);
   const encrypts = sessions !== undefined;
-  if (body === undefined || encrypts === (body.tunnelKey !== undefined)) return undefined;
+  if (announcement === undefined || encrypts === (announcement.tunnelKey !== undefined)) return undefined;
   return encrypts
     ? `${member} has announced no WireGuard key`
     : `${member} accepts only encrypted traffic, and this host does not encrypt`;

@@ -30,11 +30,11 @@ export const vxlanMode: RouteMode = {
       route: tunnelRouteBuilder(network, probeRoutes),
     });
     const members = memberHosts(inputs).filter((host) => isIP(host) === family);
-    const probed = canonicalAddresses(probeRoutes.flatMap(({ tunnel }) => tunnel?.host ?? []));
-    const removed = probed.filter((host) => !members.includes(host));
+    const probedHosts = canonicalAddresses(probeRoutes.flatMap(({ tunnel }) => tunnel?.host ?? []));
+    const removedHostAddresses = probedHosts.filter((host) => !members.includes(host));
     const filter = joinSections(
-      tunnelFilter(network, port, [...members, ...removed]),
-      removedHostRules(inputs, port, removed),
+      tunnelFilter(network, port, [...members, ...removedHostAddresses]),
+      removedHostRules(inputs, port, removedHostAddresses),
       vpnOnlyTunnelRules(network, device, inputs.vpn ?? []),
     );
     return { ...routing, tunnel: { device, filter } };

@@ -31,10 +31,10 @@ export const wireguardMode: RouteMode = {
     const filter = wireguardSenderFilter(inputs, port, addressesOf(hosts), addressesOf(probed));
     // WireGuard ignores a peer with the device's own key.
     const omittedKeys = [sessions.key, ...sessions.expired];
-    const written = new Map(sessions.written?.map((peer) => [peer.key, peer]));
+    const writtenPeersByKey = new Map(sessions.written?.map((peer) => [peer.key, peer]));
     const peers = mergeByKey(sessions.isSilenced ? [] : hosts)
       .filter(({ key }) => !omittedKeys.includes(key))
-      .map((peer) => ({ ...peer, outdated: outdatedEndpoints(written.get(peer.key), peer) }));
+      .map((peer) => ({ ...peer, outdated: outdatedEndpoints(writtenPeersByKey.get(peer.key), peer) }));
     return { ...routing, tunnel: { device, filter, peers } };
   },
 };
@@ -104,7 +104,7 @@ function outdatedEndpoints(
   before: WireguardPeer | undefined,
   current: WireguardPeer,
 ): readonly string[] {
-  const withdrawn = before?.announced?.filter((each) => !current.announced?.includes(each)) ?? [];
-  if (before?.endpoint === undefined || before.endpoint === current.endpoint) return withdrawn;
-  return [...withdrawn, before.endpoint];
+  const formerAddresses = before?.announced?.filter((each) => !current.announced?.includes(each)) ?? [];
+  if (before?.endpoint === undefined || before.endpoint === current.endpoint) return formerAddresses;
+  return [...formerAddresses, before.endpoint];
 }

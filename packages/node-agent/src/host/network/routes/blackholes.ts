@@ -50,7 +50,7 @@ export async function planBlackholes(
   ] as const) {
     const familyPools = pools.filter((pool) => prefixOf(pool).family === family);
     if (familyPools.length === 0) continue;
-    const list = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
+    const listPresentLines = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
       (
         await readShowCommandRows<RouteOrRuleRow>(kernel, `ip -${family} -N -details ${command}`)
       ).flatMap((row) => {
@@ -62,8 +62,8 @@ export async function planBlackholes(
           : [];
       });
     const present = new Set([
-      ...(await list('route show table all type blackhole', routeLine)),
-      ...(await list('rule show', ruleLine)),
+      ...(await listPresentLines('route show table all type blackhole', routeLine)),
+      ...(await listPresentLines('rule show', ruleLine)),
     ]);
     const wanted = new Set(
       familyPools.flatMap((pool) => {
@@ -95,6 +95,6 @@ function routeLine(prefix: string, table: number): string {
 
 /** Returns the `ip` command that adds a pool's policy rule, ahead of the kernel's rule for the main table (32766). */
 function ruleLine(pool: string, table: number): string {
-  const rank = table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
-  return `rule add to ${pool} table ${table} ${rank} protocol ${routeProtocol}`;
+  const priorityArgs = table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
+  return `rule add to ${pool} table ${table} ${priorityArgs} protocol ${routeProtocol}`;
 }

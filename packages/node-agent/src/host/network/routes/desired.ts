@@ -89,9 +89,9 @@ export function desiredRoutes(
         const unannouncedText = `${owner} has not announced its host address yet`;
         const reason =
           addresses === undefined ? unannouncedText : noHopReason(owner, family, announced);
-        const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
+        const unannouncedFlag = addresses === undefined ? { isUnannounced: true as const } : {};
         const addressTakenFlag = announced.length > 0 && { isAddressTaken: true as const };
-        unroutable.push({ prefix: text, owner, reason, ...unannounced, ...addressTakenFlag });
+        unroutable.push({ prefix: text, owner, reason, ...unannouncedFlag, ...addressTakenFlag });
       } else {
         const reason = `its owner ${owner} is no longer a member: run "hedgerow forget" to reclaim its addresses`;
         unroutable.push({ prefix: text, owner, reason });
@@ -151,12 +151,12 @@ export function filterRoutable(
   const wanted = routes.filter(({ prefix, via, tunnel }) => isRouted(prefix, tunnel?.host ?? via));
   // Split a route into halves if a container bridge has the same prefix, because only longer prefixes beat its route.
   const localPrefixes = new Set(networks.map(({ prefix }) => formatPrefix(prefix)));
-  const split = (route: Route): readonly Route[] => {
+  const splitIfLocalPrefix = (route: Route): readonly Route[] => {
     const parts = localPrefixes.has(route.prefix) ? halves(prefixOf(route.prefix)) : undefined;
     return parts?.map((half) => ({ ...route, prefix: formatPrefix(half) })) ?? [route];
   };
   return {
-    routes: wanted.flatMap(split),
+    routes: wanted.flatMap(splitIfLocalPrefix),
     unroutable: unroutable.filter(({ prefix }) => isRouted(prefix)),
   };
 }

@@ -33,8 +33,8 @@ export function withCurrentAddresses(
   const infos = Object.entries(byInterface).flatMap(([name, all = []]) =>
     name === localNetwork.tunnel ? [] : all,
   );
-  const newest = infos.flatMap(({ address, scopeid }) =>
+  const currentAddresses = infos.flatMap(({ address, scopeid }) =>
     scopeid ? [] : validAddresses([address]),
   );
-  return { ...localNetwork, addresses: [...localNetwork.addresses, ...newest] };
+  return { ...localNetwork, addresses: [...localNetwork.addresses, ...currentAddresses] };
 }

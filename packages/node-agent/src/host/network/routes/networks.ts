@@ -154,7 +154,7 @@ function parseHostRoutes(json: string): readonly HostRoute[] {
       ...(typeof gateway === 'string' && { gateway }),
       ...(typeof dev === 'string' && { device: dev }),
     };
-    const isLearned = /^(bird|12|bgp|186)$/.test(String(protocol));
-    return [{ prefix: prefix.value, ...hop, isLearned }];
+    const isLearnedByBgp = /^(bird|12|bgp|186)$/.test(String(protocol));
+    return [{ prefix: prefix.value, ...hop, isLearned: isLearnedByBgp }];
   });
 }

@@ -68,18 +68,18 @@ export function createNextHopTracker(reach: 'on-link' | 'routed' = 'on-link'): N
         ...networks.map(({ address }) => formatAddress(address)),
       ]);
       const last = lastHop(member, familyOf(announced[0] ?? ''));
-      const others = announced.filter(
+      const eligibleAddresses = announced.filter(
         (address) => !localAddresses.has(address) && (address === last || !belongsToOther(address)),
       );
-      const onLink = others.filter((address) => isOnNetwork(networks, address));
+      const onLink = eligibleAddresses.filter((address) => isOnNetwork(networks, address));
       // Prefer addresses on a local network. If there is none, let the kernel decide: it also knows point-to-point
       // links.
-      const candidates = reach === 'on-link' && onLink.length > 0 ? onLink : others;
+      const candidates = reach === 'on-link' && onLink.length > 0 ? onLink : eligibleAddresses;
       const previous = candidates.filter((address) => address === last);
-      const ranked = [...previous, ...onLink, ...candidates];
-      const connectedHop = ranked.find((address) => connectedAt.includes(address));
+      const rankedAddresses = [...previous, ...onLink, ...candidates];
+      const connectedHop = rankedAddresses.find((address) => connectedAt.includes(address));
       if (connectedHop !== undefined) remember(member, connectedHop);
-      return connectedHop ?? ranked[0];
+      return connectedHop ?? rankedAddresses[0];
     },
     retainMembers(members) {
       for (const [key, { member }] of workingHops)

@@ -47,7 +47,7 @@ export function overlapWarnings(
       migrated.includes(pool.name) &&
       isContainerBridge(network, routers) &&
       covers(prefix, network.prefix);
-    const found =
+    const poolWarnings =
       pool.routes === 'none'
         ? [
             ...overlapping.flatMap((network) => hostAddressWarnings(pool, network)),
@@ -74,7 +74,7 @@ export function overlapWarnings(
               .slice(0, maxWarnings),
           ];
     // Remove duplicate warnings, which arise when an interface has several addresses in one network.
-    return [...new Map(found.map((each) => [JSON.stringify(each.args), each])).values()];
+    return [...new Map(poolWarnings.map((each) => [JSON.stringify(each.args), each])).values()];
   });
 }
 

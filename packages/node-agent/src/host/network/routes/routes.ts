@@ -24,15 +24,15 @@ export async function planRoutes(
   pools: readonly string[],
   { routes, unroutable }: DesiredRoutes,
 ): Promise<readonly Repair[]> {
-  const all = createRouteTable((args, input) => kernel.run('ip', args, input), kernel.readIp);
-  const table = poolRouteTable(() => pools.map((prefix) => ({ prefix })), all);
-  const unannounced = unroutable.flatMap((each) =>
+  const fullRouteTable = createRouteTable((args, input) => kernel.run('ip', args, input), kernel.readIp);
+  const table = poolRouteTable(() => pools.map((prefix) => ({ prefix })), fullRouteTable);
+  const unannouncedPrefixes = unroutable.flatMap((each) =>
     each.isUnannounced ? prefixOf(each.prefix) : [],
   );
   const changes = routeChanges(await table.list(), routes).filter(
     ({ action, route }) =>
       action !== 'delete' ||
-      !unannounced.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
+      !unannouncedPrefixes.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
   );
   if (changes.length === 0) return [];
   return [

@@ -27,9 +27,9 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
     pieces(pool) {
       const fence = takeovers.get(pool);
       if (fence === undefined) return view.pieces(pool);
-      const old = prefixesOfOldNetwork(inputs, pool, fence);
+      const oldNetworkPrefixes = prefixesOfOldNetwork(inputs, pool, fence);
       return [...view.pieces(pool)].flatMap((piece) => {
-        const omitted = subtractPrefixes(old, importedRange(fence, self, piece.owner));
+        const omitted = subtractPrefixes(oldNetworkPrefixes, importedRange(fence, self, piece.owner));
         const parts = subtract(prefixOf(piece.prefix), omitted);
         return parts.map((part) => ({ ...piece, prefix: formatPrefix(part) }));
       });

@@ -14,9 +14,9 @@ export async function planExposedDevicesDown(
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
   const tunnel = tunnelDeviceName(network);
-  const carrier = wireguardDeviceName(tunnel);
+  const wireguardDevice = wireguardDeviceName(tunnel);
   const devices: string[] = [];
-  if (settings?.key === undefined && deviceExists(kernel, carrier)) devices.push(carrier);
+  if (settings?.key === undefined && deviceExists(kernel, wireguardDevice)) devices.push(wireguardDevice);
   if (deviceExists(kernel, tunnel) && (await isVxlanPortExposed(kernel, tunnel, settings)))
     devices.push(tunnel);
   return batchRepair(
@@ -32,8 +32,8 @@ async function isVxlanPortExposed(
   tunnel: string,
   settings: TunnelSettings | undefined,
 ): Promise<boolean> {
-  const kind = (await aliasOf(kernel, tunnel)) ?? '';
-  if (kind.includes(wireguardDeviceName(tunnel))) return false;
+  const deviceAlias = (await aliasOf(kernel, tunnel)) ?? '';
+  if (deviceAlias.includes(wireguardDeviceName(tunnel))) return false;
   if (settings === undefined || settings.key !== undefined) return true;
-  return !kind.includes(` dstport ${settings.port} `);
+  return !deviceAlias.includes(` dstport ${settings.port} `);
 }

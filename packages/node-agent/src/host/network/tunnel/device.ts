@@ -103,21 +103,21 @@ export async function planDevice(
   const addresses = [...settings.addresses, ...(settings.standIns ?? [])];
   const [device, mac] = [tunnelDeviceName(network), macOf(settings.self)];
   const links = await readShowCommandRows<LinkRow>(kernel, 'ip address show');
-  const kind = `vxlan id ${tunnelId(network)} ${underlayArgs(device, settings, links)} nolearning`;
+  const linkTypeArgs = `vxlan id ${tunnelId(network)} ${underlayArgs(device, settings, links)} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
   // report all.
-  const reusable =
-    found?.address === mac && (await aliasOf(kernel, device)) === kind ? found : undefined;
-  const deleteCommands = found && !reusable ? [`link delete ${device}`] : [];
+  const reusableLink =
+    found?.address === mac && (await aliasOf(kernel, device)) === linkTypeArgs ? found : undefined;
+  const deleteCommands = found && !reusableLink ? [`link delete ${device}`] : [];
   // Set the MAC address in the call that creates the device, because udev would otherwise replace it.
-  const createCommands = reusable
+  const createCommands = reusableLink
     ? []
-    : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
+    : [`link add ${device} address ${mac} type ${linkTypeArgs}`, `link set ${device} alias "${linkTypeArgs}"`];
   const mtu = mtuOf(settings, links);
-  const present = reusable?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
+  const present = reusableLink?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
   const fixCommands = [
-    ...(reusable?.mtu === mtu && reusable.flags.includes('UP')
+    ...(reusableLink?.mtu === mtu && reusableLink.flags.includes('UP')
       ? []
       : [`link set ${device} mtu ${mtu} up`]),
     ...addresses
@@ -213,30 +213,30 @@ export async function planPeerEntries(
   routes: readonly Route[],
   isEncrypted: boolean,
 ): Promise<readonly Repair[]> {
-  const carrier = isEncrypted ? ` via ${wireguardDeviceName(tunnelDeviceName(network))}` : '';
+  const viaWireguardArg = isEncrypted ? ` via ${wireguardDeviceName(tunnelDeviceName(network))}` : '';
   const dev = `dev ${tunnelDeviceName(network)}`;
   const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
   const entries = await readShowCommandRows<{ mac: string; dst: string }>(
     kernel,
     `bridge fdb show ${dev}`,
   );
-  const forwarding = entryChanges(
+  const fdbCommands = entryChanges(
     'fdb',
     new Map(entries.map(({ mac, dst }) => [mac, dst])),
     new Map(peers.map(({ mac, host }) => [mac, isEncrypted ? linkLocalOf(mac) : host])),
-    (host) => `${dev} dst ${host}${carrier} self permanent`,
+    (host) => `${dev} dst ${host}${viaWireguardArg} self permanent`,
   );
   const neighbourRows = await readShowCommandRows<{ dst: string; lladdr: string }>(
     kernel,
     `ip neigh show ${dev} nud permanent`,
   );
-  const neighbours = entryChanges(
+  const neighbourCommands = entryChanges(
     'neigh',
     new Map(neighbourRows.map(({ dst, lladdr }) => [dst, lladdr])),
     new Map(peers.map(({ via, mac }) => [via, mac])),
     (mac) => `${dev} lladdr ${mac} nud permanent`,
   );
-  return [...batchRepair(kernel, 'bridge', forwarding), ...batchRepair(kernel, 'ip', neighbours)];
+  return [...batchRepair(kernel, 'bridge', fdbCommands), ...batchRepair(kernel, 'ip', neighbourCommands)];
 }
 
 function entryChanges(

@@ -33,14 +33,14 @@ export function announcedEndpoints(
   hosts: readonly string[],
   previous: readonly string[] = [],
 ): readonly string[] {
-  const advertised = hostsIn(advertise);
-  if (advertised.length === 0 || hosts.length === 0) return hosts;
-  const isLocal = advertised.every((address) => hosts.includes(address));
+  const advertisedHosts = hostsIn(advertise);
+  if (advertisedHosts.length === 0 || hosts.length === 0) return hosts;
+  const isLocal = advertisedHosts.every((address) => hosts.includes(address));
   // If the node last announced exactly the advertised addresses, keep announcing only those. Otherwise an interface
   // that comes up late would make the host appear to be behind NAT.
-  const wasLocal = previous.join() === advertised.join();
-  if (isLocal || wasLocal) return advertised;
-  return [...new Set([...advertised, ...hosts])].slice(0, maxAnnouncedAddresses);
+  const wasLocal = previous.join() === advertisedHosts.join();
+  if (isLocal || wasLocal) return advertisedHosts;
+  return [...new Set([...advertisedHosts, ...hosts])].slice(0, maxAnnouncedAddresses);
 }
 
 /**
@@ -53,8 +53,8 @@ export function preferAdvertised(
 ): readonly string[] {
   if (announced.length < 2) return announced;
   const advertised = hostsIn(dial);
-  const both = announced.filter((address) => advertised.includes(address));
-  return both.length > 0 ? both : announced;
+  const advertisedAddresses = announced.filter((address) => advertised.includes(address));
+  return advertisedAddresses.length > 0 ? advertisedAddresses : announced;
 }
 
 /**

@@ -13,12 +13,12 @@ export function tunnelPacketMatch(network: string, port: number): string {
  * masquerading would give a container's packet this host's address, which the other members trust.
  */
 export function tunnelFilter(network: string, port: number, hosts: readonly string[]): RuleSection {
-  const members = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
+  const memberRules = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
     const familyHosts = hosts.filter((host) => isIP(host) === family);
     return familyHosts.length === 0 ? [] : `${ip} saddr { ${familyHosts.join(', ')} } return`;
   });
-  const senders = { name: 'tunnel_senders', rules: [...members, 'drop'] };
+  const sendersChain = { name: 'tunnel_senders', rules: [...memberRules, 'drop'] };
   // These hooks follow destination NAT, which can turn any packet into one for the tunnel's port.
-  const rules = [`${tunnelPacketMatch(network, port)} jump ${senders.name}`];
-  return { hooks: { input: rules, forward: rules }, chains: [senders] };
+  const rules = [`${tunnelPacketMatch(network, port)} jump ${sendersChain.name}`];
+  return { hooks: { input: rules, forward: rules }, chains: [sendersChain] };
 }

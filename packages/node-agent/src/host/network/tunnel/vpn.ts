@@ -115,10 +115,10 @@ export function preferVpn(
   announced: readonly string[],
   vpn: readonly InterfaceAddress[],
 ): readonly string[] {
-  const inside = announced.filter((address) =>
+  const addressesInVpn = announced.filter((address) =>
     vpn.some((each) => isInInterfaceNetwork(each, address)),
   );
-  if (inside.length > 0) return inside;
+  if (addressesInVpn.length > 0) return addressesInVpn;
   const [ownAddress] = validAddresses(vpn.map(({ address }) => address));
   if (ownAddress === undefined) return announced;
   return validAddresses(announced)
@@ -138,13 +138,13 @@ export function vpnOnlyTunnelRules(
 ): RuleSection {
   if (vpn.length === 0) return noRules;
   const devices = [...new Set(vpn.map(({ device }) => JSON.stringify(device)))].join(', ');
-  const drops = (link: 'iifname' | 'oifname', peer: 'saddr' | 'daddr'): readonly string[] => {
+  const dropRulesFor = (link: 'iifname' | 'oifname', peer: 'saddr' | 'daddr'): readonly string[] => {
     const drop = `${tunnelPacketMatch(network, port)} ${link} != { ${devices} } drop`;
     if (source !== undefined) return [drop];
     return vpn.map(
       ({ prefix }) => `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} ${peer} ${prefix} ${drop}`,
     );
   };
-  const hooks = { postrouting: drops('oifname', 'daddr'), input: drops('iifname', 'saddr') };
+  const hooks = { postrouting: dropRulesFor('oifname', 'daddr'), input: dropRulesFor('iifname', 'saddr') };
   return { hooks, chains: [] };
 }

@@ -29,16 +29,16 @@ export async function planWireguard(
   const device = wireguardDeviceName(tunnel);
   if (settings?.key === undefined) {
     if (!deviceExists(kernel, device)) return [];
-    const filter = settings ? [] : await planTables(kernel, [{ name: tunnel, chains: [] }]);
-    return [...filter, ...batchRepair(kernel, 'ip', [`link delete ${device}`])];
+    const filterRemoval = settings ? [] : await planTables(kernel, [{ name: tunnel, chains: [] }]);
+    return [...filterRemoval, ...batchRepair(kernel, 'ip', [`link delete ${device}`])];
   }
   const links = await readShowCommandRows<LinkRow>(kernel, 'ip address show');
   const found = links.find(({ ifname }) => ifname === device);
   const isUnencrypted =
     deviceExists(kernel, tunnel) && !(await aliasOf(kernel, tunnel))?.includes(device);
   // If the device cannot be read, the repair of its key reports why.
-  const listed = found && (await readWireguard(kernel, device).catch(() => undefined));
-  const hasKeyAndPort = listed?.key === settings.key && listed.port === settings.port;
+  const deviceConfig = found && (await readWireguard(kernel, device).catch(() => undefined));
+  const hasKeyAndPort = deviceConfig?.key === settings.key && deviceConfig.port === settings.port;
   return [
     // An unencrypted tunnel goes first, even if the rest fails. It also occupies the UDP port.
     ...batchRepair(kernel, 'ip', isUnencrypted ? [`link delete ${tunnel}`] : []),

@@ -51,12 +51,12 @@ function policyXml(sources: readonly string[]): string {
  * default zone, so that containers keep their access to the host.
  */
 function zoneXml(sources: readonly string[], defaultZone: string): string {
-  const listed = (label: string): readonly string[] => itemsOf(defaultZone, label);
+  const defaultZoneItems = (label: string): readonly string[] => itemsOf(defaultZone, label);
   const items = [
     ...sources.map((prefix) => `<source address="${prefix}"/>`),
-    ...listed('services').map((service) => `<service name="${service}"/>`),
-    ...listed('ports').map((port) => port.replace(/(.*)\/(.*)/, '<port port="$1" protocol="$2"/>')),
+    ...defaultZoneItems('services').map((service) => `<service name="${service}"/>`),
+    ...defaultZoneItems('ports').map((port) => port.replace(/(.*)\/(.*)/, '<port port="$1" protocol="$2"/>')),
   ];
-  const target = listed('target').includes('ACCEPT') ? ' target="ACCEPT"' : '';
+  const target = defaultZoneItems('target').includes('ACCEPT') ? ' target="ACCEPT"' : '';
   return `<zone${target}>${items.join('')}</zone>`;
 }

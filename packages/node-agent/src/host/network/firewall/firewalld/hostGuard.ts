@@ -25,16 +25,16 @@ export function hostGuardTable(
 ): NftTable {
   const name = `${device}_host`;
   if (pools.length === 0) return { name, chains: [] };
-  const byInterface = zones.flatMap((zone) =>
+  const interfaceRules = zones.flatMap((zone) =>
     zone.interfaces.flatMap((each) =>
       zoneRules(kernel, zone).map((rule) => `iifname "${each.replace(/\+$/, '*')}" ${rule}`),
     ),
   );
-  const fallback = zones.find(({ isDefault }) => isDefault);
+  const defaultZone = zones.find(({ isDefault }) => isDefault);
   const rules = [
     ...alwaysAdmittedMatches.map((match) => `${match} accept`),
-    ...byInterface,
-    ...(fallback === undefined ? ['reject'] : zoneRules(kernel, fallback)),
+    ...interfaceRules,
+    ...(defaultZone === undefined ? ['reject'] : zoneRules(kernel, defaultZone)),
   ];
   const input = {
     name: 'input',

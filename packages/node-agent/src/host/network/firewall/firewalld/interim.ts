@@ -50,7 +50,7 @@ export async function planInterimTrustedZone(
   const removed = present.filter((source) => !wanted.includes(source));
   // `firewall-cmd --runtime-to-permanent` stores the sources, but not their guard.
   const stored = storedSources(kernel, 'zone', trustedZone)?.filter(isOwn) ?? [];
-  const change = (
+  const planSourceChange = (
     program: readonly [string, ...string[]],
     verb: string,
     sources: readonly string[],
@@ -60,14 +60,14 @@ export async function planInterimTrustedZone(
       [...program, `--zone=${trustedZone}`],
       sources.map((source) => `--${verb}-source=${source}`),
     );
-  const sources = [
-    ...change(['firewall-cmd'], 'add', added),
-    ...change(['firewall-cmd'], 'remove', removed),
-    ...change(permanentConfigCommand(running !== undefined), 'remove', stored),
+  const sourceRepairs = [
+    ...planSourceChange(['firewall-cmd'], 'add', added),
+    ...planSourceChange(['firewall-cmd'], 'remove', removed),
+    ...planSourceChange(permanentConfigCommand(running !== undefined), 'remove', stored),
   ];
-  const guard = await planTables(kernel, [hostGuardTable(kernel, device, trustedPools, zones)]);
+  const guardRepairs = await planTables(kernel, [hostGuardTable(kernel, device, trustedPools, zones)]);
   return [
-    ...(trustedPools.length > 0 ? [...guard, ...sources] : [...sources, ...guard]),
+    ...(trustedPools.length > 0 ? [...guardRepairs, ...sourceRepairs] : [...sourceRepairs, ...guardRepairs]),
     ...pendingPools.flatMap((pool) => reloadRequest(pool, userAssignedZone(zones, pool) ?? zone)),
   ];
 }

@@ -50,18 +50,18 @@ export async function planFirewalld(
   const device = tunnelDeviceName(network);
   const running = await runningFirewalld(kernel);
   // A stopped firewalld gets nothing new. Its start changes the kernel's rules, which makes the agent read them again.
-  const objects = running ? await readSources(kernel, running, device, sources) : [];
-  const isLoaded = objects.every(({ active, wanted }) => active || wanted.length === 0);
+  const policiesAndZones = running ? await readSources(kernel, running, device, sources) : [];
+  const isLoaded = policiesAndZones.every(({ active, wanted }) => active || wanted.length === 0);
   // The stored policy names the pools if `down` has lost them with the database, so it is deleted last.
-  const stored = objects.flatMap((object) => object.stored ?? []);
-  const known = [...pools, ...stored.filter((prefix) => parseCidr(prefix).ok)];
+  const stored = policiesAndZones.flatMap((object) => object.stored ?? []);
+  const knownPrefixes = [...pools, ...stored.filter((prefix) => parseCidr(prefix).ok)];
   const isRemoving = sources.length === 0;
   const steps = [
-    ...(isRemoving ? [] : objects.flatMap((object) => planPermanentConfig(kernel, object))),
-    ...objects.flatMap((object) => sourceChanges(kernel, object, 'active')),
+    ...(isRemoving ? [] : policiesAndZones.flatMap((object) => planPermanentConfig(kernel, object))),
+    ...policiesAndZones.flatMap((object) => sourceChanges(kernel, object, 'active')),
     ...(await planInterimTrustedZone(kernel, running, {
       device,
-      pools: known,
+      pools: knownPrefixes,
       pendingPools: isLoaded ? [] : sources,
     })),
     ...(isRemoving ? planPolicyAndZoneRemoval(kernel, device, running !== undefined) : []),
@@ -93,10 +93,10 @@ async function readZone(
   pools: readonly string[],
 ): Promise<PolicyOrZoneSources> {
   const stored = storedSources(kernel, 'zone', name);
-  const dispatched = sourcesSentToZone(rules, name);
+  const sourcesInKernel = sourcesSentToZone(rules, name);
   // The kernel's rules suffice while the zone has all pools.
-  if (pools.every((pool) => dispatched.includes(pool)))
-    return { kind: 'zone', name, wanted: pools, stored, active: dispatched };
+  if (pools.every((pool) => sourcesInKernel.includes(pool)))
+    return { kind: 'zone', name, wanted: pools, stored, active: sourcesInKernel };
   const zones = await runningZones(kernel, rules);
   // Skip prefixes that another zone has. A source can be in only one zone, and the user's zone works as well.
   const otherZoneSources = zones.flatMap((zone) => (zone.name === name ? [] : zone.sources));

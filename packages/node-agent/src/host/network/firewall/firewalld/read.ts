@@ -50,11 +50,11 @@ export async function runningFirewalld(
 
 /** Returns the source prefixes that firewalld's rules send to this zone. Version 2.5 adds a suffix to its chain. */
 export function sourcesSentToZone(rules: string, zone: string): readonly string[] {
-  const dispatch = new RegExp(
+  const zoneJumpPattern = new RegExp(
     `(?:saddr|-s) (\\S+) (?:jump|goto|-j|-g) \\w*IN_${zone}(?:_|$)`,
     'gm',
   );
-  return [...new Set(firstCaptureGroups(rules, dispatch))];
+  return [...new Set(firstCaptureGroups(rules, zoneJumpPattern))];
 }
 
 /**

@@ -24,10 +24,10 @@ export function defaultBackend(kernel: KernelAccess, family: 4 | 6): Backend {
  */
 export async function backendsInUse(base: Backend): Promise<readonly Backend[]> {
   const { kernel, family, program } = base;
-  const modern = { ...base, program: `${program}-nft` };
-  const legacy = { ...base, program: `${program}-legacy` };
-  const loaded = kernel.readFile(`/proc/self/net/${family === 4 ? 'ip' : 'ip6'}_tables_names`);
-  if (!/^filter$/m.test(loaded)) return [modern];
-  const forward = await kernel.run('nft', [`list chain ${nftTableName(family, 'filter')} FORWARD`]);
-  return forward.status === 0 ? [modern, legacy] : [legacy];
+  const nftBackend = { ...base, program: `${program}-nft` };
+  const legacyBackend = { ...base, program: `${program}-legacy` };
+  const legacyTableNames = kernel.readFile(`/proc/self/net/${family === 4 ? 'ip' : 'ip6'}_tables_names`);
+  if (!/^filter$/m.test(legacyTableNames)) return [nftBackend];
+  const forwardChainListing = await kernel.run('nft', [`list chain ${nftTableName(family, 'filter')} FORWARD`]);
+  return forwardChainListing.status === 0 ? [nftBackend, legacyBackend] : [legacyBackend];
 }

@@ -35,9 +35,9 @@ interface SharedChainRule extends ListedRule {
 /** Returns the changes in the order in which to apply them: a chain exists whenever a rule jumps to it. */
 export function tableChanges(facts: TableFacts): readonly Change[] {
   const { listed, own } = facts;
-  const shared = new Set([...listed.keys(), ...own.map(({ parent }) => parent)]);
-  for (const { name } of own) shared.delete(name);
-  const jumps = [...shared].flatMap((parent) => {
+  const sharedChains = new Set([...listed.keys(), ...own.map(({ parent }) => parent)]);
+  for (const { name } of own) sharedChains.delete(name);
+  const jumps = [...sharedChains].flatMap((parent) => {
     const changes = jumpChanges(facts, parent);
     return [...changes, ...finalJumpChanges(facts, parent, changes.length > 0)];
   });
@@ -83,8 +83,8 @@ function classifySharedChainRule(
   // `finalJumpChanges` places this jump, so the others treat it as any rule.
   if (target?.isFinal) return { ...rule, kind: 'foreign', place: undefined };
   if (target) return { ...rule, kind: 'jump', place: target.place };
-  const place = olderPlace(rule);
-  return { ...rule, kind: place === undefined ? 'foreign' : 'older', place };
+  const olderJumpPosition = olderPlace(rule);
+  return { ...rule, kind: olderJumpPosition === undefined ? 'foreign' : 'older', place: olderJumpPosition };
 }
 
 /** Gives a shared chain one jump to each chain with rules, and deletes the rules of older releases. */
@@ -98,8 +98,8 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   );
   const deletion = (rule: ListedRule): Change => deletionFrom(parent, rule);
   const jumps = present.filter(({ kind }) => kind === 'jump');
-  const older = present.filter(({ kind }) => kind === 'older');
-  if (wanted.length === 0) return [...older, ...jumps].map(deletion);
+  const olderVersionRules = present.filter(({ kind }) => kind === 'older');
+  if (wanted.length === 0) return [...olderVersionRules, ...jumps].map(deletion);
   const positions = wantedJumpPositions(facts, parent, present);
   const isInPlace = ({ place }: OwnChain, at: number): boolean => {
     const jump = jumps[at];
@@ -107,7 +107,7 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     const hasComment = jump.hidesComment || jumpPositionInComment(network, jump.text) === place;
     return hasComment && countForeignRulesAhead(present, 'jump', place) === positions[place];
   };
-  if (jumps.length === wanted.length && wanted.every(isInPlace)) return older.map(deletion);
+  if (jumps.length === wanted.length && wanted.every(isInPlace)) return olderVersionRules.map(deletion);
   // The rules that nft deletes still count when iptables inserts the new ones.
   const foreignNumbers = present
     .filter(({ kind, handle }) => kind === 'foreign' || handle !== undefined)
@@ -118,7 +118,7 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     const command = isAtEnd ? `-A ${parent}` : `-I ${parent} ${precedingRule + at + 1}`;
     return `${command} ${withComment(network, place, `-j ${name}`)}`;
   });
-  return [...older.map(deletion), ...jumps.map(deletion), ...additions];
+  return [...olderVersionRules.map(deletion), ...jumps.map(deletion), ...additions];
 }
 
 /** Keeps the jump to a final chain at the end of its parent. Only the same jump of another cluster may follow it. */
@@ -133,9 +133,9 @@ function finalJumpChanges(
   const jumps = present.filter((rule) => isJump(chain, parent, rule));
   const deletions = jumps.map((rule) => deletionFrom(parent, rule));
   if (chain.rules.length === 0) return deletions;
-  const rest = present.slice(present.findIndex((rule) => jumps.includes(rule)));
-  const isLast = rest.every(({ text }) => /-j hedgerow\w+-transit$/.test(text));
-  if (jumps.length === 1 && isLast && !hasChanged) return [];
+  const rulesFromJumpOn = present.slice(present.findIndex((rule) => jumps.includes(rule)));
+  const isJumpLast = rulesFromJumpOn.every(({ text }) => /-j hedgerow\w+-transit$/.test(text));
+  if (jumps.length === 1 && isJumpLast && !hasChanged) return [];
   return [...deletions, `-A ${parent} ${withComment(network, chain.place, `-j ${chain.name}`)}`];
 }
 

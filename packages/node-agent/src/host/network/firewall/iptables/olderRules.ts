@@ -27,8 +27,8 @@ export function olderRuleClassifier(
   const hidden = olderRulesWithoutComments(listing, network, own);
   return (rule) => {
     if (rule.hidesComment) return redirectPattern.test(rule.text) ? 'first' : hidden.get(rule);
-    const scriptPlace = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
-    return scriptPlace ?? jumpPositionInComment(network, rule.text);
+    const scriptRulePosition = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
+    return scriptRulePosition ?? jumpPositionInComment(network, rule.text);
   };
 }
 
@@ -41,7 +41,7 @@ function olderRulesWithoutComments(
   network: string,
   own: readonly OwnChain[],
 ): ReadonlyMap<ListedRule, JumpPosition> {
-  const found = new Map<ListedRule, JumpPosition>();
+  const positionByRule = new Map<ListedRule, JumpPosition>();
   for (const { table, parent, name, place, rules, isOptional, isFinal } of own) {
     if (rules.length === 0 || isFinal) continue;
     const listed = listing.get(table)?.get(parent) ?? [];
@@ -49,15 +49,15 @@ function olderRulesWithoutComments(
     if (listed.some(({ text }) => jumpPositionInComment(network, text) === place)) continue;
     const hidden = listed.filter(({ hidesComment }) => hidesComment);
     // One rule served both replies and DNAT, and nft shows only its DNAT.
-    const run = rules.filter((text) => !text.includes('RELATED,ESTABLISHED'));
+    const expectedRules = rules.filter((text) => !text.includes('RELATED,ESTABLISHED'));
     const start = hidden.findLastIndex((_, from) =>
-      run.every((text, at) => hidden[from + at]?.text === text),
+      expectedRules.every((text, at) => hidden[from + at]?.text === text),
     );
     if (start < 0 && isOptional) continue;
     if (start < 0) return new Map();
-    for (const rule of hidden.slice(start, start + run.length)) found.set(rule, place);
+    for (const rule of hidden.slice(start, start + expectedRules.length)) positionByRule.set(rule, place);
   }
-  return found;
+  return positionByRule;
 }
 
 /**

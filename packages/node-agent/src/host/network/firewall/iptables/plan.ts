@@ -37,7 +37,7 @@ export async function planFirewall(
   const wanted = rules.filter((rule) => rule.family === family);
   const isUnused = wanted.length === 0 && !pools.some((pool) => familyOf(pool) === family);
   if (isUnused && !coversBothFamilies) return [];
-  const goal: DesiredChains = {
+  const desiredChains: DesiredChains = {
     network,
     pools,
     scriptRules,
@@ -45,11 +45,11 @@ export async function planFirewall(
     chains: ownChains(network, wanted),
   };
   const base = defaultBackend(kernel, family);
-  const defaultRepairs = await planBackend(base, goal);
+  const defaultRepairs = await planBackend(base, desiredChains);
   if (defaultRepairs !== undefined) return defaultRepairs;
   const repairs: Repair[] = [];
   for (const backend of await backendsInUse(base)) {
-    const planned = await planBackend(backend, goal);
+    const planned = await planBackend(backend, desiredChains);
     if (planned !== undefined) repairs.push(...planned);
     else if (wanted.length > 0) throw new Error(`${base.program}-save: not installed`);
   }
@@ -61,10 +61,10 @@ async function planBackend(
   backend: Backend,
   goal: DesiredChains,
 ): Promise<readonly Repair[] | undefined> {
-  const used = goal.chains.filter(({ rules }) => rules.length > 0);
+  const nonEmptyChains = goal.chains.filter(({ rules }) => rules.length > 0);
   // kube-proxy's nat table can be huge and changes often. With only the rules of `forwarding: accept`, skip it while
   // the filter table is right: every other setting leaves its traces there too.
-  if (used.length === 1 && used[0]?.parent === 'FORWARD') {
+  if (nonEmptyChains.length === 1 && nonEmptyChains[0]?.parent === 'FORWARD') {
     const repairs = await planTables(backend, goal, 'filter');
     if (repairs === undefined || repairs.length === 0) return repairs;
   }
@@ -81,21 +81,21 @@ async function planTables(
   const saveProgram = `${backend.program}-save`;
   const saved = await backend.kernel.run(saveProgram, onlyTable ? ['-t', onlyTable] : []);
   if (saved.status === notInstalledStatus) return undefined;
-  const isMixed = needsNft(saved);
-  if (goal.isUnused && saved.status !== 0 && !isMixed) return [];
-  const listing = isMixed
+  const hasNftOnlyRules = needsNft(saved);
+  if (goal.isUnused && saved.status !== 0 && !hasNftOnlyRules) return [];
+  const listing = hasNftOnlyRules
     ? await listMixedTables(backend, tables, goal.chains)
     : parseIptablesSave(outputOf(saveProgram, saved));
   if (goal.scriptRules === 'await' && !hasScriptRules(listing, goal.pools)) return [];
   const chains: OwnChain[] = [];
   for (const chain of goal.chains)
     chains.push((await shouldOmitChain(backend, listing, chain)) ? { ...chain, rules: [] } : chain);
-  const olderPlace = olderRuleClassifier(listing, goal, chains, goal.scriptRules);
+  const classifyOlderRule = olderRuleClassifier(listing, goal, chains, goal.scriptRules);
   const byTable = new Map<string, readonly Change[]>();
   for (const table of tables) {
     const own = chains.filter((chain) => chain.table === table);
     const listed = listing.get(table) ?? new Map();
-    const changes = tableChanges({ ...goal, listed, own, olderPlace });
+    const changes = tableChanges({ ...goal, listed, own, olderPlace: classifyOlderRule });
     if (changes.length > 0) byTable.set(table, changes);
   }
   return byTable.size === 0 ? [] : [buildRepair(backend, byTable)];
