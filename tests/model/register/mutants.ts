@@ -49,7 +49,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'handleRequest.ts',
-        "record: ballotComparison === 0 ? record : { ...record, promised: ballot },",
+        'record: ballotComparison === 0 ? record : { ...record, promised: ballot },',
         'record,',
       ],
     ],
@@ -60,7 +60,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'justification.ts',
-        "const basisBallot = verifyBasis(rules, { owner, set }, ballot, digest, basis);",
+        'const basisBallot = verifyBasis(rules, { owner, set }, ballot, digest, basis);',
         "const basisBallot = verifyBasis(rules, { owner, set }, ballot, digest, basis) ?? { counter: 0, proposer: '', bootNonce: '' };",
       ],
     ],

@@ -42,8 +42,8 @@ export const adviceMutants: readonly Mutant[] = [
       'noAdviceWithoutQuorum',
       'a node without a quorum does not advise a force-forget',
       plannerFile,
-      "lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absentMembers);",
-      "lacksMemberToConfirmState(node, absentMembers);",
+      'lostGuardians(node, isAbsent).length > 0 || lacksMemberToConfirmState(node, absentMembers);',
+      'lacksMemberToConfirmState(node, absentMembers);',
     ),
   ),
   withSituation(
@@ -52,8 +52,8 @@ export const adviceMutants: readonly Mutant[] = [
       'neverAdviseForget',
       'no node advises forgetting a dead member that it does not wait for',
       remediesFile,
-      "const overdueMembers = isStalledByAbsence ? silentMembers : membersAbsentFor(reclaimMs);",
-      "const overdueMembers = isStalledByAbsence ? silentMembers : [];",
+      'const overdueMembers = isStalledByAbsence ? silentMembers : membersAbsentFor(reclaimMs);',
+      'const overdueMembers = isStalledByAbsence ? silentMembers : [];',
     ),
   ),
   withSituation(
@@ -72,8 +72,8 @@ export const adviceMutants: readonly Mutant[] = [
       'adviceSkipsSealed',
       'the advised force-forget omits departed members that still own space',
       plannerFile,
-      "const leftoverSpaceOwners = membersWithLeftoverSpace(node);",
-      "const leftoverSpaceOwners: MemberId[] = [];",
+      'const leftoverSpaceOwners = membersWithLeftoverSpace(node);',
+      'const leftoverSpaceOwners: MemberId[] = [];',
     ),
   ),
   withSituation(

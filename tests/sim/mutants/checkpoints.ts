@@ -145,7 +145,7 @@ const retentionMutants: readonly Mutant[] = [
     'checkpointNothingVoid',
     'a base record still owns what it had given away',
     'ownership/lineage.ts',
-    " && claims.every(didParentOwnRegion)",
+    ' && claims.every(didParentOwnRegion)',
     '',
   ),
   situationMutant(
@@ -204,7 +204,7 @@ const trustMutants: readonly Mutant[] = [
     'checkpointOwnWitnesses',
     'members that a sponsor admitted count beside it as witnesses',
     'replica/checkpoints.ts',
-    "sponsor === undefined || authoritiesAndFounders.has(sponsor) ? member : sponsor",
+    'sponsor === undefined || authoritiesAndFounders.has(sponsor) ? member : sponsor',
     'member',
   ),
   situationMutant(
@@ -212,7 +212,7 @@ const trustMutants: readonly Mutant[] = [
     'checkpointOverGuardians',
     'guardians cannot object to a checkpoint',
     trustFile,
-    "dissentingGuardians.length < neededWitnessCount && ",
+    'dissentingGuardians.length < neededWitnessCount && ',
     '',
   ),
   situationMutant(

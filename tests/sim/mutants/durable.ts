@@ -114,7 +114,7 @@ export const durable: readonly Mutant[] = [
     'durableKeyTwice',
     'an heir stores one key for two addresses',
     'estate/durableTransfer.ts',
-    "usedKeys.has(uniqueKey)",
+    'usedKeys.has(uniqueKey)',
     'false',
   ),
   inheritanceMutant(

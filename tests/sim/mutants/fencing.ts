@@ -61,7 +61,7 @@ export const fenceMutants: readonly Mutant[] = [
       'heldUnfenced',
       'held addresses are not fenced',
       fenceFile,
-      ", ...[...heldAddressesByMember.values()].flat()]",
+      ', ...[...heldAddressesByMember.values()].flat()]',
       ']',
     ),
   ),

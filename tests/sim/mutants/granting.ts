@@ -79,7 +79,7 @@ export const grantMutants: readonly Mutant[] = [
         replace:
           'mergePrefixes(holdings.filter((h) => h.pool === pool).map((h) => prefixOf(h.prefix)))',
       },
-      { file: changeFile, search: "part.use === requiredUse &&", replace: '' },
+      { file: changeFile, search: 'part.use === requiredUse &&', replace: '' },
     ],
   },
   mutant(

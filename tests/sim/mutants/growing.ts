@@ -8,8 +8,8 @@ export const growthMutants: readonly Mutant[] = [
     'growOverOthers',
     'a pool grows without a look at the other pools',
     growthFile,
-    "  return checkPools(pools.map((each) => (each === current ? grownPool : each)));",
-    "  return { ok: true, value: pools.map((each) => (each === current ? grownPool : each)) };",
+    '  return checkPools(pools.map((each) => (each === current ? grownPool : each)));',
+    '  return { ok: true, value: pools.map((each) => (each === current ? grownPool : each)) };',
   ),
   mutant(
     'growFromEarlier',

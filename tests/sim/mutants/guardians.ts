@@ -97,8 +97,8 @@ export const guardians: readonly Mutant[] = [
       'moveBeforeReady',
       'old guardians are stopped when only a quorum of the new ones knows the register',
       'register/proposer.ts',
-      "readyGuardianKeys.length < next.members.length",
-      "readyGuardianKeys.length < quorumOf(next)",
+      'readyGuardianKeys.length < next.members.length',
+      'readyGuardianKeys.length < quorumOf(next)',
     ),
   ),
   withSituation(

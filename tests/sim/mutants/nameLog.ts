@@ -67,8 +67,8 @@ export const nameLog: readonly Mutant[] = [
     'logKeepsAbsent',
     'a spare member does not replace an absent voter',
     'nameLog/voters.ts',
-    "...lostVoters, ...absentVoters,",
-    "...lostVoters,",
+    '...lostVoters, ...absentVoters,',
+    '...lostVoters,',
   ),
   killedBySituation(
     'has just lost its volume',
@@ -83,8 +83,8 @@ export const nameLog: readonly Mutant[] = [
     'logKeepsFourth',
     'an absent fourth voter keeps raising the majority',
     'nameLog/voters.ts',
-    "if (voters.length % 2 === 0) candidateVoterLists",
-    "if (false) candidateVoterLists",
+    'if (voters.length % 2 === 0) candidateVoterLists',
+    'if (false) candidateVoterLists',
   ),
   killedBySituation(
     'member on a slow link',
@@ -152,7 +152,7 @@ export const nameLog: readonly Mutant[] = [
     'logPromisesLaggard',
     'a candidate that lags gets a promise',
     'nameLog/election.ts',
-    "mustReadMissedSeal || ",
+    'mustReadMissedSeal || ',
     '',
   ),
   killedByUnitTest(
@@ -160,7 +160,7 @@ export const nameLog: readonly Mutant[] = [
     'logPromisesTwice',
     'two candidates get a promise for one term',
     'nameLog/election.ts',
-    "isPromisedToOtherStart || ",
+    'isPromisedToOtherStart || ',
     '',
   ),
   killedByUnitTest(
@@ -240,7 +240,7 @@ export const nameLog: readonly Mutant[] = [
     'logTakesAnySnapshot',
     'a replica takes a contradicting snapshot from any peer',
     'nameLog/catchUp.ts',
-    "isFork && !isFromWinningRival",
+    'isFork && !isFromWinningRival',
     'false',
   ),
   killedByRestore(
@@ -296,7 +296,7 @@ export const nameLog: readonly Mutant[] = [
     'logLeaveBlocked',
     'two absent voters of five keep a third from leaving',
     'nameLog/voters.ts',
-    "leavingVoters.length > 0",
+    'leavingVoters.length > 0',
     'false',
   ),
   killedByUnitTest(

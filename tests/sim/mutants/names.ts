@@ -134,7 +134,7 @@ export const names: readonly Mutant[] = [
     'refusedLastResortFirst',
     'a kept address that its owner never grants is requested again before the others',
     'cluster/names/awaited.ts',
-    "lastRefusalMs(one) - lastRefusalMs(other)",
+    'lastRefusalMs(one) - lastRefusalMs(other)',
     '0',
   ),
   situationMutant(

@@ -77,7 +77,7 @@ export const pins: readonly Mutant[] = [
     'pinNeverEnds',
     'a later confirmation ends no pin',
     'cluster/recovery/confirmations.ts',
-    "if (entryCount > 0) queueIntent(",
+    'if (entryCount > 0) queueIntent(',
     'if (false) queueIntent(',
   ),
   situationMutant(
@@ -149,7 +149,7 @@ export const pins: readonly Mutant[] = [
     'fixedStaysOffline',
     'an empty offline block never moves for a fixed address',
     'cluster/blocks/movable.ts',
-    "return firstNonStaticBlock?.prefix !== block.prefix;",
+    'return firstNonStaticBlock?.prefix !== block.prefix;',
     'return false;',
   ),
   situationMutant(
@@ -157,7 +157,7 @@ export const pins: readonly Mutant[] = [
     'firstPinMoves',
     'a request takes the only pinned block of a node',
     'cluster/blocks/movable.ts',
-    "return firstNonStaticBlock?.prefix !== block.prefix;",
+    'return firstNonStaticBlock?.prefix !== block.prefix;',
     'return true;',
   ),
   situationMutant(

@@ -25,7 +25,7 @@ export const recoveryMutants: readonly Mutant[] = [
     'reclaimTwice',
     'space that one heir took stays in the estate for a second heir',
     recoveryFile,
-    "    holdings: estate.holdings.filter((each) => !reclaimedHoldings.includes(each)),",
+    '    holdings: estate.holdings.filter((each) => !reclaimedHoldings.includes(each)),',
     '    holdings: estate.holdings,',
   ),
   withSituation(
@@ -35,7 +35,7 @@ export const recoveryMutants: readonly Mutant[] = [
       'the estate of a forgotten member is not sealed',
       recoveryFile,
       "  return ok(kind === 'seal' ? { ...estateAfterReclaim, sealed: true } : estateAfterReclaim);",
-      "  return ok(estateAfterReclaim);",
+      '  return ok(estateAfterReclaim);',
     ),
   ),
   mutant(

@@ -11,7 +11,7 @@ export const registers: readonly Mutant[] = [
     'forgetPromise',
     'a guardian does not store its promise',
     handlerFile,
-    "record: ballotComparison === 0 ? record : { ...record, promised: ballot },",
+    'record: ballotComparison === 0 ? record : { ...record, promised: ballot },',
     'record,',
   ),
   mutant(
@@ -91,7 +91,7 @@ export const registers: readonly Mutant[] = [
       },
       {
         file: 'register/choice.ts',
-        search: "if (trustedPromises.length < quorumOf(set)) return [];",
+        search: 'if (trustedPromises.length < quorumOf(set)) return [];',
         replace: '',
       },
     ],
@@ -117,7 +117,8 @@ export const registers: readonly Mutant[] = [
       {
         file: 'register/refusals.ts',
         search: '  return prepare(rules, { ...next, tries: 1 });',
-        replace: "  if (phase.kind === 'preparing') return prepare(rules, { ...next, tries: 1 });\n  const ballot = { ...phase.held.ballot, counter: highestCounter + 1 };\n  const again = { ...phase, held: { ...phase.held, ballot }, votes: {}, outbiddingGuardianKeys: [] };\n  return sendRequests(rules, { ...next, highestCounter: ballot.counter, tries: 1, phase: again });",
+        replace:
+          "  if (phase.kind === 'preparing') return prepare(rules, { ...next, tries: 1 });\n  const ballot = { ...phase.held.ballot, counter: highestCounter + 1 };\n  const again = { ...phase, held: { ...phase.held, ballot }, votes: {}, outbiddingGuardianKeys: [] };\n  return sendRequests(rules, { ...next, highestCounter: ballot.counter, tries: 1, phase: again });",
       },
       {
         file: 'register/refusals.ts',

@@ -46,7 +46,7 @@ export const starvation: readonly Mutant[] = [
     'smallPoolHoarded',
     'nodes keep the usual spares of a small pool',
     'state/state',
-    "Math.min(spareAddressLimit, tuning.lowFree)",
+    'Math.min(spareAddressLimit, tuning.lowFree)',
     'tuning.lowFree',
   ),
   situationMutant(
@@ -86,8 +86,8 @@ export const starvation: readonly Mutant[] = [
     'fullWithoutAllOwners',
     'a pool is called full although an owner did not answer',
     'supply/survey',
-    "if (unansweredOwners.length > 0) return",
-    "if (unansweredOwners.length < 0) return",
+    'if (unansweredOwners.length > 0) return',
+    'if (unansweredOwners.length < 0) return',
   ),
   situationMutant(
     'narrowNetwork',

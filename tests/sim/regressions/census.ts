@@ -38,7 +38,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/heir.ts',
-        search: "if (overrides.length < unrestoredRegisters.length) return startRound(census, []);",
+        search: 'if (overrides.length < unrestoredRegisters.length) return startRound(census, []);',
         replace: '',
       },
     ],
@@ -108,7 +108,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/contradiction.ts',
-        search: "if (unreportedPiece === undefined) continue;",
+        search: 'if (unreportedPiece === undefined) continue;',
         replace: 'continue;',
       },
     ],

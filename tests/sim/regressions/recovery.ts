@@ -166,7 +166,9 @@ export const recovery: readonly Regression[] = [
     name: 'missedSealNotRead',
     says: 'a guardian that missed a seal never reads the register',
     fix: '44ec4d33',
-    patches: [{ file: 'cluster/recovery/checkGuarded.ts', search: "mustReadMissedSeal || ", replace: '' }],
+    patches: [
+      { file: 'cluster/recovery/checkGuarded.ts', search: 'mustReadMissedSeal || ', replace: '' },
+    ],
     test: ['cluster/recovery/openingCases.test.ts', 'a seal that its own copy lacks'],
   },
   {
@@ -323,7 +325,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/checkGuarded.ts',
-        search: "turn.state.accepted.has(member) && !isLookupDue",
+        search: 'turn.state.accepted.has(member) && !isLookupDue',
         replace: 'false',
       },
     ],

@@ -149,7 +149,7 @@ export const registers: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/register/adopt.ts',
-        search: "if (!isValueKnown) register.decided",
+        search: 'if (!isValueKnown) register.decided',
         replace: 'register.decided',
       },
     ],
@@ -219,8 +219,8 @@ export const registers: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/reducer/timers.ts',
-        search: "Math.min(listensUntilMs, nextRetryAtMs)",
-        replace: "nextRetryAtMs",
+        search: 'Math.min(listensUntilMs, nextRetryAtMs)',
+        replace: 'nextRetryAtMs',
       },
     ],
     test: [

@@ -7,6 +7,8 @@ export function readAliases({ name, runtimeConfig }: JsonObject): Pick<AttachCon
   const byNetwork = isObject(runtimeConfig) ? runtimeConfig['aliases'] : undefined;
   const rawAliases = isObject(byNetwork) ? byNetwork[String(name)] : undefined;
   if (!Array.isArray(rawAliases)) return {};
-  const aliases = rawAliases.filter((each) => typeof each === 'string' && /^[\w.-]{1,253}$/.test(each));
+  const aliases = rawAliases.filter(
+    (each) => typeof each === 'string' && /^[\w.-]{1,253}$/.test(each),
+  );
   return aliases.length === 0 ? {} : { aliases };
 }

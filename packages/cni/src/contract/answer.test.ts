@@ -1,7 +1,12 @@
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import { describe, expect, test } from 'vitest';
-import { type AllocatedAddress, buildAddResult, listAddresses, buildVersionAnswer } from './answer.ts';
+import {
+  type AllocatedAddress,
+  buildAddResult,
+  buildVersionAnswer,
+  listAddresses,
+} from './answer.ts';
 import type { IpamConfig } from './ipam.ts';
 import { supportedVersions } from './versions.ts';
 

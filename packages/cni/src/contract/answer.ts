@@ -71,7 +71,10 @@ const codesWithAgentDetails: readonly number[] = [
   errorCode.limited,
 ];
 
-export function buildErrorAnswer(version: CniVersion, { code, msg, details }: CniError): JsonObject {
+export function buildErrorAnswer(
+  version: CniVersion,
+  { code, msg, details }: CniError,
+): JsonObject {
   const shortDetails = codesWithAgentDetails.includes(code)
     ? shorten(details, maxDetailsLength)
     : details;

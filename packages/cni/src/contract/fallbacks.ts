@@ -94,7 +94,9 @@ export function checkFallbacks(
 ): CniResult<undefined> {
   if (ipam.fallbackPools === undefined) return ok(undefined);
   const knownPoolNames = allPoolNames(config, ipam.pools);
-  const unknownPoolName = [...ipam.fallbackPools.keys()].find((name) => !knownPoolNames.includes(name));
+  const unknownPoolName = [...ipam.fallbackPools.keys()].find(
+    (name) => !knownPoolNames.includes(name),
+  );
   if (unknownPoolName !== undefined) {
     const details = `name a pool of this network (${knownPoolNames.join(', ')}), and list all its fallbacks in order`;
     return cniError('config', `ipam.fallbackPools.${unknownPoolName} would never be used`, details);

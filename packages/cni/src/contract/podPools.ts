@@ -39,7 +39,10 @@ interface NamespaceRule {
 /** True if the configuration lets different containers of the network use different pools. */
 export function hasPerPodPools({ ipam }: JsonObject): boolean {
   const ipamObject = readObject(ipam, 'ipam');
-  return ipamObject.ok && (ipamObject.value.poolsByNamespace ?? ipamObject.value.allowedPools) !== undefined;
+  return (
+    ipamObject.ok &&
+    (ipamObject.value.poolsByNamespace ?? ipamObject.value.allowedPools) !== undefined
+  );
 }
 
 /** Each pool list of `ipam.poolsByNamespace`, followed by `defaultPools`, the value of `ipam.pools`. */

@@ -41,7 +41,9 @@ export function readRangeSets(ipam: JsonObject): CniResult<RangeSets | undefined
   const listedRangeSets = readRangesField(ipam.ranges ?? []);
   if (!listedRangeSets.ok) return listedRangeSets;
   if (ipam.subnet === undefined)
-    return listedRangeSets.value.length > 0 ? listedRangeSets : badField('ipam.ranges', rangeSetsRule);
+    return listedRangeSets.value.length > 0
+      ? listedRangeSets
+      : badField('ipam.ranges', rangeSetsRule);
   const gateway = ipam.gateway === 'none' ? undefined : ipam.gateway;
   const first = readRange({ ...ipam, gateway }, 'ipam');
   return first.ok ? ok([[first.value], ...listedRangeSets.value]) : first;
@@ -58,7 +60,11 @@ function checkKeysBesideRanges(ipam: JsonObject): CniResult<undefined> {
     );
   const misplacedKey = rangeKeys.find((key) => ipam[key] && ipam[key] !== 'none');
   if (rangeKey === 'ranges' && misplacedKey !== undefined)
-    return cniError('config', `ipam.${misplacedKey} is outside ipam.ranges`, 'move it into its range');
+    return cniError(
+      'config',
+      `ipam.${misplacedKey} is outside ipam.ranges`,
+      'move it into its range',
+    );
   if (!ipam.resolvConf) return ok(undefined);
   const advice = 'write its settings into `ipam.dns`, as in {"nameservers": ["192.0.2.53"]}';
   return cniError('config', 'hedgerow-ipam does not support ipam.resolvConf', advice);
@@ -86,7 +92,9 @@ function readRangeSet(
 ): CniResult<readonly Range[]> {
   const set: Range[] = [];
   for (const [at, fields] of rawRanges.entries()) {
-    const unknownKey = Object.keys(fields).find((key) => !rangeKeys.includes(key) && !isComment(key));
+    const unknownKey = Object.keys(fields).find(
+      (key) => !rangeKeys.includes(key) && !isComment(key),
+    );
     if (unknownKey !== undefined) {
       const msg = `${field}[${at}].${unknownKey} is not a key of a range`;
       return cniError('config', msg, `write only ${rangeKeys.join(', ')}`);

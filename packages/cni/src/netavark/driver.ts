@@ -67,7 +67,9 @@ function createNetwork(port: DriverPort, input: unknown): Result<JsonObject> {
     const why = 'Containers get their addresses from the pools of the cluster';
     return refuse('subnet', `${why}: omit --subnet, and select pools with -o pools=default.`);
   }
-  const ipamDriver = isObject(raw['ipam_options']) ? stringField(raw['ipam_options'], 'driver') : '';
+  const ipamDriver = isObject(raw['ipam_options'])
+    ? stringField(raw['ipam_options'], 'driver')
+    : '';
   if (ipamDriver !== '' && ipamDriver !== 'none') {
     return refuse('ipam', `Hedgerow allocates the addresses: omit --ipam-driver ${ipamDriver}.`);
   }

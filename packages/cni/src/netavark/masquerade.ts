@@ -62,8 +62,8 @@ export function removeMasquerade(port: DriverPort, owner: string): Result<undefi
   // If the firewall was flushed, the table is gone and there is nothing to remove.
   if (listResult === undefined || listResult.status !== 0) return ok(undefined);
   const tableJson: unknown = JSON.parse(listResult.output);
-  const sets = objectListField(isObject(tableJson) ? tableJson : {}, 'nftables').flatMap(({ set }) =>
-    isObject(set) ? [set] : [],
+  const sets = objectListField(isObject(tableJson) ? tableJson : {}, 'nftables').flatMap(
+    ({ set }) => (isObject(set) ? [set] : []),
   );
   const lines = sets.flatMap((set) =>
     setElementsOfOwner(set, owner).map(

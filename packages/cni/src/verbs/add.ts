@@ -139,7 +139,12 @@ export const add: Verb = (request) => {
   recordAddDuration(request, place, attachResult.ok);
   if (!attachResult.ok) return buildAddError(waitState, attachResult.error, chains);
   request.onUndelivered(() => takeBack(port.files, place, attachment.value, attachResult.value));
-  const allocated = pairAddressesWithPools(attachResult.value, latestPools, requests.value, ipam.value);
+  const allocated = pairAddressesWithPools(
+    attachResult.value,
+    latestPools,
+    requests.value,
+    ipam.value,
+  );
   announceStickyName(port, context, agent, allocated);
   return ok(buildAddResult(version, allocated, ipam.value));
 };

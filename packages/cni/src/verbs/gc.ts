@@ -46,7 +46,8 @@ export const gc: Verb = (request) => {
   const paths = [place.boot, attachmentsPath(place)];
   const pathCheck = toCniResult(checkPlain(port, [...paths, networkPath(place, network.value)]));
   if (!pathCheck.ok) return pathCheck;
-  const isValid = (attachment: Attachment): boolean => validAttachments.value.has(attachmentName(attachment));
+  const isValid = (attachment: Attachment): boolean =>
+    validAttachments.value.has(attachmentName(attachment));
   const { files } = port;
   const isAlive = (netns: string): boolean => isNamespace(port, netns);
   const collected = collectGarbage(files, place, network.value, isValid, port.wallMs(), isAlive);

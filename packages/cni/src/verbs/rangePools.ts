@@ -65,7 +65,9 @@ function missingPoolError(
     const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
     return cniError(startupCode, 'the agent has not been ready since it started', why);
   }
-  const agentPoolNames = Object.keys(agent.pools).filter((name) => !agent.pools[name]?.isDurableOnly);
+  const agentPoolNames = Object.keys(agent.pools).filter(
+    (name) => !agent.pools[name]?.isDurableOnly,
+  );
   const names = [...new Set([...openPoolNames(port.files, place), ...agentPoolNames])];
   const pools = readPools(port, place, { pools: names, setting: field }, agent, startupCode);
   if (!pools.ok) return pools;

@@ -17,8 +17,14 @@ export function countAllocatable(
 ): bigint {
   const exclusions = [...(pool.excluded ?? []), ...excluded].filter((each) => overlaps(each, area));
   const allowed = withoutSpans([spanOf(area)], exclusions.map(spanOf));
-  const spansOutsideRanges = withoutSpans(allowed, [...(pool.ranges ?? []), ...(pool.statics ?? [])]);
-  const spans = [...withoutSpans(allowed, spansOutsideRanges), ...(pool.ranges ? [] : spansOutsideRanges)];
+  const spansOutsideRanges = withoutSpans(allowed, [
+    ...(pool.ranges ?? []),
+    ...(pool.statics ?? []),
+  ]);
+  const spans = [
+    ...withoutSpans(allowed, spansOutsideRanges),
+    ...(pool.ranges ? [] : spansOutsideRanges),
+  ];
   return spans.reduce((sum, span) => sum - countReserved(pool, span), countSpans(spans));
 }
 

@@ -32,7 +32,8 @@ export function reservedReason(
   const role = reservedRoles(pool, block).get(address.value);
   if (role) return role;
   const matchingExclusion = pool.excluded?.find((prefix) => contains(prefix, address));
-  if (matchingExclusion !== undefined) return pool.fenced?.includes(matchingExclusion) ? 'fenced' : 'pool-excluded';
+  if (matchingExclusion !== undefined)
+    return pool.fenced?.includes(matchingExclusion) ? 'fenced' : 'pool-excluded';
   if (pool.ranges !== undefined && !isInRangeOrStaticArea(pool, address)) return 'outside-range';
   return excluded.some((prefix) => contains(prefix, address)) ? 'excluded' : undefined;
 }

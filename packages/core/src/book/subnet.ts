@@ -158,7 +158,9 @@ export function ipEntry(pool: BookPool, address: Address, gateway?: Address | 'n
   const configured =
     gateway === 'none' ? gateway : (sameFamilyGateway(gateway, address) ?? pool.gateway);
   const chosenGateway = configured === 'none' ? undefined : (configured ?? gatewayOf(pool, block));
-  return chosenGateway ? { address: text, gateway: formatAddress(chosenGateway) } : { address: text };
+  return chosenGateway
+    ? { address: text, gateway: formatAddress(chosenGateway) }
+    : { address: text };
 }
 
 function sameFamilyGateway(gateway: Address | undefined, address: Address): Address | undefined {

@@ -210,7 +210,8 @@ export class Proposals {
     const { member, signature } = envelope;
     const [generation, round, id, statement] = envelope.fields;
     const proposalRef = { generation, round, id };
-    if (!this.#verify(member, signingBytes(body.network, proposalRef, statement), signature)) return;
+    if (!this.#verify(member, signingBytes(body.network, proposalRef, statement), signature))
+      return;
     const proposal = this.#ensureProposal(proposalRef);
     if (statement !== null && statement !== 'support')
       return addCutPart(proposal, member, statement);

@@ -96,7 +96,10 @@ type AttachResult = Result<readonly entry.HeldAddress[], AttachRefusal>;
 const maxAddDigits = 60;
 
 /** Allocates one address for each request, in their order: all or none. */
-export function attach(context: allocation.AttachContext, wishes: readonly PoolWish[]): AttachResult;
+export function attach(
+  context: allocation.AttachContext,
+  wishes: readonly PoolWish[],
+): AttachResult;
 /** @deprecated Pass an `AttachContext`. This form takes no address in cooldown, and reports `held` as `other-held`. */
 export function attach(context: ClaimAttachContext, wishes: readonly PoolWish[]): AttachResult;
 /** Implements both overloads. Only the current form of the context has `newAdd`. */
@@ -134,7 +137,9 @@ function attachWithPreferences(
   );
   if (attached.ok) return attached;
   const isUnavailable = attached.error.pool === request.pool.name || attached.error.code === 'held';
-  return isUnavailable ? attachWithPreferences(context, withRequestReplaced(baseRequest)) : attached;
+  return isUnavailable
+    ? attachWithPreferences(context, withRequestReplaced(baseRequest))
+    : attached;
 }
 
 function hasPreference({ pool, excluded, requested, preferred }: PoolWish): boolean {

@@ -111,7 +111,8 @@ export interface WaitingArguments {
       };
     /** The forgotten member `pinnedBy` pins this many blocks of the pool. */
     pinned: ShortageArgs & WithNeedsKey & { readonly pinnedBy: string; readonly blocks: number };
-    cooldown: SurveyedShortageArgs & Members & { readonly cooling: number; readonly seconds: number };
+    cooldown: SurveyedShortageArgs &
+      Members & { readonly cooling: number; readonly seconds: number };
     'owners-unreachable': SurveyedShortageArgs & Members & WithRemovalAdvice;
   };
   'hold-down': {

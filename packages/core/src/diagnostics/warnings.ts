@@ -103,7 +103,11 @@ export interface WarningArguments {
       readonly link?: string;
     };
   };
-  'dns-copies': { volume: DuplicateServiceArgs; stopped: DuplicateServiceArgs; unreachable: DuplicateServiceArgs };
+  'dns-copies': {
+    volume: DuplicateServiceArgs;
+    stopped: DuplicateServiceArgs;
+    unreachable: DuplicateServiceArgs;
+  };
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: NoArguments; two: NoArguments };
 }
@@ -240,7 +244,9 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/host-networking.md#other-machines-on-the-lan',
     messages: {
       machines: ({ pool, machines }) => {
-        const machineTexts = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
+        const machineTexts = machines.map(
+          ({ address, mac, device }) => `${address} (${mac} on ${device})`,
+        );
         const excludeSettings = machines
           .slice(0, maxSuggestedExclusions)
           .map(({ address }) => `exclude+=${address}`);

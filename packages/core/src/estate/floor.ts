@@ -52,7 +52,10 @@ export function countersAfterAccept(
   const latestGeneration = Math.max(lastGeneration(estate, donor), grant.generation ?? 0);
   const counters = { in: { ...estate.in, [donor]: counter } };
   if (floor === 0 && latestGeneration === 0) return counters;
-  return { ...counters, generations: { ...estate.generations, [donor]: { floor, last: latestGeneration } } };
+  return {
+    ...counters,
+    generations: { ...estate.generations, [donor]: { floor, last: latestGeneration } },
+  };
 }
 
 /** Drops the counter of grants from a member, and raises the floor above the generations of all those grants. */

@@ -73,7 +73,8 @@ export function pickGrant(
   const reserveBlockCount = countReserveBlocksExactly(estate.holdings, pool.name, pool.blockLength);
   const spareBlockCount = reserveBlockCount - BigInt(keep);
   if (spareBlockCount < 1n) return undefined;
-  const maxBlocks = spareBlockCount < reserveBlockCount / 2n ? spareBlockCount : reserveBlockCount / 2n;
+  const maxBlocks =
+    spareBlockCount < reserveBlockCount / 2n ? spareBlockCount : reserveBlockCount / 2n;
   const minLength = pool.blockLength - floorLog2(maxBlocks);
   const wantedLength = Math.max(Math.min(length, pool.blockLength), minLength);
   const source = bestFitPrefix(mergedReservePrefixes(estate, pool.name), wantedLength);

@@ -84,7 +84,9 @@ export function computeFence(
   const orderedRanges = isEnded
     ? []
     : mergePrefixes(currentTrustedStatements.flatMap((each) => each.ordered));
-  const proposedRanges = mayAnyMemberFence ? currentStatements.flatMap(([, each]) => each.range) : [];
+  const proposedRanges = mayAnyMemberFence
+    ? currentStatements.flatMap(([, each]) => each.range)
+    : [];
   const range = mergePrefixes([...orderedRanges, ...proposedRanges]);
   const state = isEnded ? 'ended' : range.length > 0 ? 'open' : 'none';
   const othersExclusiveRanges = currentStatements.flatMap(([member, each]) =>
@@ -97,10 +99,23 @@ export function computeFence(
   const droppedMemberIds = [...new Set(trustedStatements.flatMap((each) => each.dropped))].sort();
   const isDropped = (member: MemberId): boolean =>
     hasDeparted(member) && droppedMemberIds.includes(shortMemberId(member));
-  const heldAddressStatements = all.filter(([member, each]) => each.held.length > 0 && !isDropped(member));
-  const heldAddressesByMember = new Map(state === 'none' ? [] : heldAddressStatements.map(([member, { held }]) => [member, held]));
-  const fencedPrefixes = mergePrefixes([...subtractPrefixes(range, ownExclusiveRanges), ...[...heldAddressesByMember.values()].flat()]);
-  const rangeFields = { range, ordered: orderedRanges, own: ownExclusiveRanges, othersOwn: othersExclusiveRanges, fenced: fencedPrefixes };
+  const heldAddressStatements = all.filter(
+    ([member, each]) => each.held.length > 0 && !isDropped(member),
+  );
+  const heldAddressesByMember = new Map(
+    state === 'none' ? [] : heldAddressStatements.map(([member, { held }]) => [member, held]),
+  );
+  const fencedPrefixes = mergePrefixes([
+    ...subtractPrefixes(range, ownExclusiveRanges),
+    ...[...heldAddressesByMember.values()].flat(),
+  ]);
+  const rangeFields = {
+    range,
+    ordered: orderedRanges,
+    own: ownExclusiveRanges,
+    othersOwn: othersExclusiveRanges,
+    fenced: fencedPrefixes,
+  };
   return {
     state,
     generation,

@@ -88,8 +88,12 @@ export class Fences {
     const wasAdmitted = (member: MemberId): boolean => this.#admissions.wasAdmitted(member);
     const fences = new Map<string, Fence>();
     for (const [pool, { latest, membersInUse }] of [...this.#pools].sort(byKey)) {
-      const latestOfAdmittedMembers = [...latest].filter(([member]) => wasAdmitted(member)).sort(byKey);
-      const statements = new Map(latestOfAdmittedMembers.map(([member, { statement }]) => [member, statement]));
+      const latestOfAdmittedMembers = [...latest]
+        .filter(([member]) => wasAdmitted(member))
+        .sort(byKey);
+      const statements = new Map(
+        latestOfAdmittedMembers.map(([member, { statement }]) => [member, statement]),
+      );
       const isInUse = [...membersInUse].some(wasAdmitted);
       fences.set(pool, computeFence(self, { statements, isInUse }, this.standings));
     }

@@ -382,7 +382,8 @@ function updateSeenUndoCounts(fence: Fence, before: MemberCounters): MemberCount
   const seenUndoCounts = new Map(before);
   for (const member of membersThatUndidImport(fence)) {
     const returns = fence.statements.get(member)?.returns ?? 0;
-    if (returns > (seenUndoCounts.get(shortMemberId(member)) ?? 0)) seenUndoCounts.set(shortMemberId(member), returns);
+    if (returns > (seenUndoCounts.get(shortMemberId(member)) ?? 0))
+      seenUndoCounts.set(shortMemberId(member), returns);
   }
   return [...seenUndoCounts];
 }

@@ -94,7 +94,13 @@ export class Authorities {
     const proposalKey = authorities.join();
     const known = proposals.get(proposalKey);
     if (known !== undefined) return known;
-    const proposal = { sequence, name: proposalKey, authorities, votes: new Map(), hasMajority: false };
+    const proposal = {
+      sequence,
+      name: proposalKey,
+      authorities,
+      votes: new Map(),
+      hasMajority: false,
+    };
     proposals.set(proposalKey, proposal);
     return proposal;
   }
@@ -116,7 +122,8 @@ export class Authorities {
       next.hasMajority = true;
       this.#electedLists.set(sequence, [...(this.#electedLists.get(sequence) ?? []), next]);
       for (const authority of authorities) this.#allAuthorities.add(authority);
-      for (const after of this.#proposals.get(sequence + 1)?.values() ?? []) proposalsToCheck.push(after);
+      for (const after of this.#proposals.get(sequence + 1)?.values() ?? [])
+        proposalsToCheck.push(after);
     }
   }
 

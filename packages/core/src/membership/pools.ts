@@ -167,7 +167,8 @@ export class Pools {
     const { current: authorities, ever } = this.#authorities;
     const { added } = this.#view;
     const cacheInputCount = added.length + ever.size;
-    if (this.#cachedAuthorities === authorities && this.#cachedInputCount === cacheInputCount) return;
+    if (this.#cachedAuthorities === authorities && this.#cachedInputCount === cacheInputCount)
+      return;
     this.#cachedAuthorities = authorities;
     this.#cachedInputCount = cacheInputCount;
     if (added.length > 0) this.#applyAdditions(added);

@@ -54,7 +54,11 @@ export class Rulings {
   /** Adds one signer's copy of a resolution. Its signature must have been verified. */
   add({ body, writer }: SignedRuling): void {
     const resolutionKey = JSON.stringify([body.sequence, body.stands, body.yields]);
-    const resolution = this.#resolutions.get(resolutionKey) ?? { name: resolutionKey, body, signers: new Set() };
+    const resolution = this.#resolutions.get(resolutionKey) ?? {
+      name: resolutionKey,
+      body,
+      signers: new Set(),
+    };
     this.#resolutions.set(resolutionKey, resolution);
     resolution.signers.add(writer);
     // Any member can publish many resolutions, so one that no authority signed must not cause a recomputation.
@@ -87,7 +91,9 @@ export class Rulings {
     const signedResolutionStates = this.#signedResolutions().map(({ body, signers }) => {
       return { body, missing: body.yields.filter((member) => !signers.has(member)) };
     });
-    const upheld = signedResolutionStates.flatMap(({ body, missing }) => (missing.length === 0 ? body.stands : []));
+    const upheld = signedResolutionStates.flatMap(({ body, missing }) =>
+      missing.length === 0 ? body.stands : [],
+    );
     if (!isSameList(upheld, this.#upheldRecords)) this.#upheldRecords = upheld;
     const upheldIds = new Set(upheld);
     this.#waiting = signedResolutionStates.filter(

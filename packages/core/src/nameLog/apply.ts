@@ -12,7 +12,8 @@ import type { NameBinding, NameChange } from './types.ts';
 export function applyEntry(replica: Replica, entry: Entry): void {
   const { storage } = replica;
   for (const row of entry.rows) {
-    const releasedBinding = row.kind === 'released' && storage.table.byAddress(row.pool, row.address);
+    const releasedBinding =
+      row.kind === 'released' && storage.table.byAddress(row.pool, row.address);
     if (releasedBinding) reportChange(replica, 'released', releasedBinding);
     if (row.kind === 'bound') reportChange(replica, 'allocated', row);
     storage.put(storage.head.generation, storage.table, row);
@@ -49,7 +50,11 @@ export function applySnapshot(
 
 function appendToRecentEntries(replica: Replica, entry: Entry): void {
   const previousPosition = replica.storage.head.at;
-  replica.tail.set(previousPosition.index, { after: previousPosition, entry, appliedMs: replica.nowMs });
+  replica.tail.set(previousPosition.index, {
+    after: previousPosition,
+    entry,
+    appliedMs: replica.nowMs,
+  });
   replica.tailWeight += entryWeight(entry);
   if (replica.tailWeight <= replica.sizes.tailRows) return;
   for (const [index, oldest] of replica.tail) {

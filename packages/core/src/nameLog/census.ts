@@ -67,7 +67,8 @@ export function censusRows(
   const rows: Row[] = inheritedRows.filter(({ kind }) => kind !== 'voters' && kind !== 'authors');
   rows.push({ kind: 'voters', voters, index: head.at.index + 1 });
   if (mayHaveLostChanges) rows.push({ kind: 'unverified', isSet: true });
-  const lastRevision = inheritedRows.findLast((row) => row.kind === 'revision')?.last ?? table.revision;
+  const lastRevision =
+    inheritedRows.findLast((row) => row.kind === 'revision')?.last ?? table.revision;
   if (mayHaveLostChanges && lastRevision > 0)
     rows.push({ kind: 'revision', last: skipLostRevisions(lastRevision) });
   return rows;

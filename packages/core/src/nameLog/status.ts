@@ -26,7 +26,8 @@ export function statusOf(replica: Replica): NameLogStatus {
     leader: leaderOf(replica),
     voters: table.voters.map(({ member }) => member),
     needed: awaitedMembers,
-    missing: state === 'serving' ? [] : awaitedMembers.filter((member) => !reachablePeer(replica, member)),
+    missing:
+      state === 'serving' ? [] : awaitedMembers.filter((member) => !reachablePeer(replica, member)),
     index: head.at.index,
     hasJoined: isSelfVoter || hasAllVoters(replica),
     mayLeave: replica.view.isLeaving && !isSelfVoter && isVoterListStored(replica),

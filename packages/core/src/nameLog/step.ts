@@ -3,7 +3,7 @@ import type { MemberId } from '../crypto/types.ts';
 import { learnEntry } from './apply.ts';
 import { forwardCallsIfDue, onForward, onRenew } from './calls.ts';
 import { catchUpIfDue, onChunk, onEntries, onFetch } from './catchUp.ts';
-import { confirmStoreIfReady, answerOrRecordWitness } from './confirmation.ts';
+import { answerOrRecordWitness, confirmStoreIfReady } from './confirmation.ts';
 import { clearForkIfVerified } from './discarded.ts';
 import { campaignIfDue, onPrepare, onPromise, requestPromises } from './election.ts';
 import {

@@ -43,7 +43,8 @@ export function isLost({ self, peers, view }: Replica, { member, store }: Voter)
  */
 export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] | undefined {
   const { voters } = replica.storage.table;
-  const votersWithout = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
+  const votersWithout = (removed: Voter): readonly Voter[] =>
+    voters.filter((each) => each !== removed);
   const lostVoters = voters.filter((voter) => isLost(replica, voter));
   const leavingVoters = voters.filter(({ member }) => reachablePeer(replica, member)?.isLeaving);
   const timeoutMs = voters.length === maxVoters ? absenceTimeoutMs : peerTimeoutMs;
@@ -57,7 +58,12 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   leader.standbyReadySinceMs = standby && (leader.standbyReadySinceMs ?? replica.nowMs);
   const candidateVoterLists: (readonly Voter[])[] = [];
   if (standby) {
-    candidateVoterLists.push(...[...lostVoters, ...absentVoters, ...leavingVoters].map((voter) => [...votersWithout(voter), standby]));
+    candidateVoterLists.push(
+      ...[...lostVoters, ...absentVoters, ...leavingVoters].map((voter) => [
+        ...votersWithout(voter),
+        standby,
+      ]),
+    );
     if (mayAddVoter(replica, leader)) candidateVoterLists.push([...voters, standby]);
   }
   candidateVoterLists.push(...lostVoters.map(votersWithout));
@@ -67,8 +73,11 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   // With one of three or two of five voters absent, a leave would end the majority, so the absent ones go first.
   if (leavingVoters.length > 0) candidateVoterLists.push(...absentVoters.map(votersWithout));
   // A leader of release 0.3.0 replaces a voter by first adding a sixth.
-  if (voters.length > maxVoters) candidateVoterLists.push(...voters.toReversed().map(votersWithout));
-  return candidateVoterLists.find((option) => isMajority(option, (voter) => isReachable(replica, voter)));
+  if (voters.length > maxVoters)
+    candidateVoterLists.push(...voters.toReversed().map(votersWithout));
+  return candidateVoterLists.find((option) =>
+    isMajority(option, (voter) => isReachable(replica, voter)),
+  );
 }
 
 /**

@@ -89,7 +89,10 @@ export class OwnershipTree {
       const { family, value } = piece.prefix;
       const length = piece.prefix.length + 1;
       const upperHalfStart = value + (1n << BigInt(bits - length));
-      stack.push({ node: upperChild as PieceNode, prefix: { family, value: upperHalfStart, length } });
+      stack.push({
+        node: upperChild as PieceNode,
+        prefix: { family, value: upperHalfStart, length },
+      });
       stack.push({ node: lowerChild, prefix: { family, value, length } });
     }
   }

@@ -90,7 +90,10 @@ function treesOfRoots(roots: readonly RecordBody[]): ReadonlyMap<string, Ownersh
   const rootPrefixByPool = new Map<string, Prefix>();
   for (const { pool, prefix } of roots) {
     const rootPrefix = prefixOf(prefix);
-    rootPrefixByPool.set(pool, commonSupernet(rootPrefixByPool.get(pool) ?? rootPrefix, rootPrefix));
+    rootPrefixByPool.set(
+      pool,
+      commonSupernet(rootPrefixByPool.get(pool) ?? rootPrefix, rootPrefix),
+    );
   }
   const sortedPoolPrefixes = [...rootPrefixByPool].sort(([a], [b]) => compareText(a, b));
   return new Map(sortedPoolPrefixes.map(([pool, base]) => [pool, new OwnershipTree(pool, base)]));

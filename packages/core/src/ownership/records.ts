@@ -105,7 +105,10 @@ export class RecordGraph {
     return records.map((record) => {
       const prefix = prefixOf(record.prefix);
       const ownedPrefixes = record.owns.map(prefixOf);
-      if (!this.partitions.grow(record.pool, prefix) || !ownedPrefixes.every((each) => covers(prefix, each)))
+      if (
+        !this.partitions.grow(record.pool, prefix) ||
+        !ownedPrefixes.every((each) => covers(prefix, each))
+      )
         throw new Error(`${record.prefix} does not fit pool ${record.pool}`);
       const state = this.createState(record.id, record, prefix);
       state.status = 'active';
@@ -263,8 +266,10 @@ export class RecordGraph {
         if (verdict === 'void') work.push([successor, 'void']);
         else work.push(...verdictsToQueue(successor));
       }
-      const activatedPoolAddition = verdict === 'active' ? this.poolAdditions.get(state) : undefined;
-      if (activatedPoolAddition !== undefined) work.push(...this.createPoolRoots(activatedPoolAddition));
+      const activatedPoolAddition =
+        verdict === 'active' ? this.poolAdditions.get(state) : undefined;
+      if (activatedPoolAddition !== undefined)
+        work.push(...this.createPoolRoots(activatedPoolAddition));
     }
   }
 

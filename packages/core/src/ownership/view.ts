@@ -257,11 +257,20 @@ class View implements OwnershipView {
       const { record: id, pool, version, owner } = piece;
       if (piece.disputed) return undefined;
       const { prefix, kind } = this.records.get(id) as RecordState;
-      const emptyBaseRecord = { id, pool, prefix: formatPrefix(prefix), version, owner, kind, owns: [] };
+      const emptyBaseRecord = {
+        id,
+        pool,
+        prefix: formatPrefix(prefix),
+        version,
+        owner,
+        kind,
+        owns: [],
+      };
       if (!records.has(id)) records.set(id, emptyBaseRecord);
       records.get(id)?.owns.push(piece.prefix);
     }
-    const overruledIds = [...this.records.active()].flatMap(({ id, isOverruled }) => isOverruled ? [id] : [],
+    const overruledIds = [...this.records.active()].flatMap(({ id, isOverruled }) =>
+      isOverruled ? [id] : [],
     );
     return {
       records: [...records.values()],

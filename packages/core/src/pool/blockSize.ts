@@ -35,9 +35,14 @@ export function autoBlockLength(pool: Pool): number {
   const { prefix, range = [prefix], exclude = [] } = pool;
   const spansOf = (items: readonly string[]): Span[] => items.map((item) => must(parseSpan(item)));
   const staticOrExcludedSpans = spansOf([...(pool.static ?? []), ...exclude]);
-  const usableAddressCount = Number(countSpans(withoutSpans(spansOf(range), staticOrExcludedSpans)));
+  const usableAddressCount = Number(
+    countSpans(withoutSpans(spansOf(range), staticOrExcludedSpans)),
+  );
   const bits = bitsOf(prefixOf(prefix).family);
-  if (usableAddressCount <= (pool.static === undefined ? singleAddressPoolLimit : singleAddressStaticLimit))
+  if (
+    usableAddressCount <=
+    (pool.static === undefined ? singleAddressPoolLimit : singleAddressStaticLimit)
+  )
     return bits;
   return Math.max(largeLength, bits - Math.round(Math.log2(usableAddressCount / targetBlockCount)));
 }

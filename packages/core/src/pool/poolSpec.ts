@@ -50,7 +50,9 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
   const checked = checkPool(withoutReserve);
   if (!checked.ok) return checked;
   const autoSizedPool = checkPool(withBlockLength(autoBlockLength(poolWithLargeBlocks)));
-  return autoSizedPool.ok || !checkPool(poolWithLargeBlocks).ok ? autoSizedPool : ok(poolWithLargeBlocks);
+  return autoSizedPool.ok || !checkPool(poolWithLargeBlocks).ok
+    ? autoSizedPool
+    : ok(poolWithLargeBlocks);
 }
 
 /**

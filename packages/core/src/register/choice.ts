@@ -63,7 +63,9 @@ export function selectPromises<R extends Reading>(
   // Wait for more promises if another cell under the same ballot may have been decided. Its Byzantine proposer and the
   // guardians that have not answered may have voted for it.
   const missingCount = set.members.length - trustedPromises.length;
-  return other !== undefined && countReports(other) + missingCount >= quorumOf(set) ? [] : usablePromises;
+  return other !== undefined && countReports(other) + missingCount >= quorumOf(set)
+    ? []
+    : usablePromises;
 }
 
 function isSameCell(one: Proposal, other: Proposal): boolean {
@@ -135,7 +137,9 @@ export function verifyBasis<V, C>(
   const prevailingPromise = doEarlierPromisesPrevail(set, shown, basis.readings, highestReported)
     ? highestPromise(rules, context, shown.ballot, shown.readings)
     : highestReported;
-  return prevailingPromise?.accepted.digest === digest ? prevailingPromise.accepted.ballot : undefined;
+  return prevailingPromise?.accepted.digest === digest
+    ? prevailingPromise.accepted.ballot
+    : undefined;
 }
 
 /** Verifies promises for `ballot`, and returns the one to continue from. Undefined if they are too few or invalid. */

@@ -107,7 +107,9 @@ function fillAcrossZones(
   for (let maxPerZone = 1; maxPerZone <= size; maxPerZone += 1) {
     for (const each of others) {
       if (picked.length >= size) return picked;
-      const pickedInZoneCount = picked.filter(({ zone }) => zone === each.zone && zone !== '').length;
+      const pickedInZoneCount = picked.filter(
+        ({ zone }) => zone === each.zone && zone !== '',
+      ).length;
       if (!picked.includes(each) && pickedInZoneCount < maxPerZone) picked.push(each);
     }
   }

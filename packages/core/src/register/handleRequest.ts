@@ -200,7 +200,9 @@ function handleSeed<V, C>(
     return { record, answer: { ...answerHeader(record), type: 'seeded' } };
   const nextGuardianSet = seed.stop.next;
   const isForThisGuardian =
-    nextGuardianSet !== undefined && nextGuardianSet.epoch === record.set.epoch && isGuardian(nextGuardianSet, guardian);
+    nextGuardianSet !== undefined &&
+    nextGuardianSet.epoch === record.set.epoch &&
+    isGuardian(nextGuardianSet, guardian);
   if (!record.ready || !isForThisGuardian || !isSeedValid(rules, owner, seed, previous)) {
     return refuseRequest(record, 'seed', 'invalid');
   }

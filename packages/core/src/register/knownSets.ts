@@ -44,7 +44,8 @@ export class ProvenGuardianSets {
     const text = this.encodeSet(set);
     const epochStartIndex = lowerBound(setHistory.epochs, epoch);
     const epochEndIndex = lowerBound(setHistory.epochs, epoch + 1);
-    for (let at = epochStartIndex; at < epochEndIndex; at += 1) if (setHistory.sets[at] === text) return false;
+    for (let at = epochStartIndex; at < epochEndIndex; at += 1)
+      if (setHistory.sets[at] === text) return false;
     // Compute the sort key only if the epoch already has another set, which never happens with an honest owner.
     const sortKey = epochStartIndex === epochEndIndex ? '' : computeGuardianSetText(set);
     const at = binarySearch(epochStartIndex, epochEndIndex, (each) => {

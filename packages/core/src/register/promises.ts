@@ -158,7 +158,11 @@ function verifyReportedCell<V, C>(
     return knownCell && matchesDigest(knownCell) ? knownCell : undefined;
   const verifiedJustification =
     grounds && verifyJustification(rules, { owner, set }, ballot, grounds, knownCell);
-  if (verifiedJustification === undefined || from === undefined || !sameBallot(verifiedJustification.from, from))
+  if (
+    verifiedJustification === undefined ||
+    from === undefined ||
+    !sameBallot(verifiedJustification.from, from)
+  )
     return undefined;
   return matchesDigest(verifiedJustification.cell) ? verifiedJustification.cell : undefined;
 }

@@ -60,7 +60,16 @@ export function openProposer<V, C>(
   seen?: Seen<V>,
 ): ProposerState<V, C> {
   const seenField = seen === undefined ? {} : { seen };
-  return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...seenField };
+  return {
+    owner,
+    member,
+    bootNonce,
+    set,
+    highest,
+    phase: { kind: 'idle' },
+    tries: 0,
+    ...seenField,
+  };
 }
 
 /** Starts a read, a write or a change of guardians. Throws if another goal is in progress, which is a bug. */
@@ -134,7 +143,10 @@ function onGuardianReady<V, C>(
   const stateWithReadyGuardian = { ...state, phase: { ...phase, ready: readyGuardianKeys } };
   const { next } = phase;
   if (readyGuardianKeys.length < next.members.length) return noEffects(stateWithReadyGuardian);
-  return proposeOrPrepare(rules, { ...stateWithReadyGuardian, goal: { kind: 'move', next, ready: true } });
+  return proposeOrPrepare(rules, {
+    ...stateWithReadyGuardian,
+    goal: { kind: 'move', next, ready: true },
+  });
 }
 
 function onAccepted<V, C>(

@@ -97,7 +97,11 @@ function onOutbid<V, C>(
     capReportedCounter(state.highest, counter),
     reportedCounters[1] ?? 0,
   );
-  const next = { ...state, highest: highestCounter, phase: { ...phase, outbid: outbiddingGuardianKeys, named: reportedCounters } };
+  const next = {
+    ...state,
+    highest: highestCounter,
+    phase: { ...phase, outbid: outbiddingGuardianKeys, named: reportedCounters },
+  };
   if (outbiddingGuardianKeys.length <= set.members.length - quorumOf(set)) return noEffects(next);
   if (state.tries > 0) return noEffects({ ...next, phase: { kind: 'waiting' } });
   return prepare(rules, { ...next, tries: 1 });

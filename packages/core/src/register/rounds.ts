@@ -137,7 +137,8 @@ export function proposeStep<V, C>(
   const digest = rules.digest(state.owner, state.set.epoch, cell);
   const { goal } = state;
   const proposedCell = { digest, version: cell.version, mark: cell.mark };
-  const nextState = goal?.kind === 'write' ? { ...state, goal: { ...goal, sent: proposedCell } } : state;
+  const nextState =
+    goal?.kind === 'write' ? { ...state, goal: { ...goal, sent: proposedCell } } : state;
   const body: Body<V, C> = { kind: 'step', parent: parent.digest, step };
   const justifyingCell = state.member === state.owner ? undefined : parent.cell;
   return startAccept(rules, nextState, { ballot, digest, cell }, body, 'decided', justifyingCell);

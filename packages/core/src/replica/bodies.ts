@@ -189,7 +189,11 @@ export class EntryBytesStore implements EntryBytesSource {
     if (structs[to] instanceof GC) to += 1;
     const replacedStructs = structs.slice(from, to);
     const positionCount = replacedStructs.reduce((sum, struct) => sum + struct.length, 0);
-    structs.splice(from, to - from, new GC(replacedStructs[0]?.id ?? createID(client, clock), positionCount));
+    structs.splice(
+      from,
+      to - from,
+      new GC(replacedStructs[0]?.id ?? createID(client, clock), positionCount),
+    );
     if (structs.length === 1) this.#doc.store.clients.delete(client);
   }
 

@@ -149,12 +149,17 @@ export function countIndependentMembers(
   members: Iterable<MemberId>,
 ): number {
   const { authorities, roots } = admissions;
-  const authoritiesAndFounders = new Set([...authorities.current, ...roots.founders.map(({ member }) => member)]);
+  const authoritiesAndFounders = new Set([
+    ...authorities.current,
+    ...roots.founders.map(({ member }) => member),
+  ]);
   const sponsorGroups = new Set<MemberId>();
   for (const member of members) {
     if (!admissions.isAdmitted(member)) continue;
     const sponsor = admissions.standing(member)?.by;
-    sponsorGroups.add(sponsor === undefined || authoritiesAndFounders.has(sponsor) ? member : sponsor);
+    sponsorGroups.add(
+      sponsor === undefined || authoritiesAndFounders.has(sponsor) ? member : sponsor,
+    );
   }
   return sponsorGroups.size;
 }

@@ -97,7 +97,8 @@ export class ReplicaCore {
       throw new Error('shared replicas take no checkpoints');
     const droppedEntries = runToEnd(after.lostEntries());
     const publishedCount = content.log.next(core.client);
-    core.#isRolledBack ||= publishedCount > 0 && after.content.log.next(core.client) > publishedCount;
+    core.#isRolledBack ||=
+      publishedCount > 0 && after.content.log.next(core.client) > publishedCount;
     content.set = after.content.set;
     content.log = after.content.log;
     core.#republished.clear();

@@ -216,7 +216,10 @@ export abstract class CoreReplica implements Replica {
     const positionsToSend = this.firstWithin(log.missing(nextClockByLog), maxBytes);
     if (positionsToSend.length === 0) return undefined;
     const more = positionsToSend.length < log.countMissing(nextClockByLog);
-    return { update: this.write(more ? withoutPartialProof(positionsToSend) : positionsToSend), more };
+    return {
+      update: this.write(more ? withoutPartialProof(positionsToSend) : positionsToSend),
+      more,
+    };
   }
 
   lacks(vector: Vector): boolean {

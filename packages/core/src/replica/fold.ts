@@ -80,14 +80,21 @@ export function* computeCheckpointBase(
   yield view.records.length;
   const generation = (previous?.generation ?? 0) + 1;
   const departedAtGeneration = departureGenerations(set.ledger, owners, generation);
-  const retiredMembers = membersToRetire(set.ledger, owners, departedAtGeneration, admitted, generation);
+  const retiredMembers = membersToRetire(
+    set.ledger,
+    owners,
+    departedAtGeneration,
+    admitted,
+    generation,
+  );
   for (const member of retiredMembers) departedAtGeneration.delete(member);
   const retainedEntries = new Map<RecordId, Uint8Array>();
   for (const [id, { entry }] of positions) {
     if (mustRetain(set, entry, retiredMembers)) retainedEntries.set(id, encodeEntry(entry));
     yield 1;
   }
-  for (const { addition } of view.added) retainedEntries.set(entryId(addition), encodeEntry(addition));
+  for (const { addition } of view.added)
+    retainedEntries.set(entryId(addition), encodeEntry(addition));
   const listedOwners = owners.filter((owner) => !retiredMembers.has(owner));
   return {
     ...view,

@@ -80,14 +80,22 @@ export class Log {
   /** Appends a position if it is next in its log, and returns `new`. Any other result changes nothing. */
   offer(place: Place): AppendOutcome {
     const { client, publisher } = place;
-    const publisherLog = this.#logs.get(client) ?? { positions: [], length: 0, firstClock: 0, publisher };
+    const publisherLog = this.#logs.get(client) ?? {
+      positions: [],
+      length: 0,
+      firstClock: 0,
+      publisher,
+    };
     if (place.clock < publisherLog.firstClock) return 'known';
     if (place.clock > publisherLog.length) return 'gap';
     if (place.clock < publisherLog.length) {
-      return publisherLog.positions[place.clock - publisherLog.firstClock]?.id === place.id ? 'known' : 'taken';
+      return publisherLog.positions[place.clock - publisherLog.firstClock]?.id === place.id
+        ? 'known'
+        : 'taken';
     }
     const storedCount = publisherLog.length - publisherLog.firstClock;
-    if (publisherLog.positions.length > storedCount) publisherLog.positions = publisherLog.positions.slice(0, storedCount);
+    if (publisherLog.positions.length > storedCount)
+      publisherLog.positions = publisherLog.positions.slice(0, storedCount);
     this.#size += 1;
     this.#vector = undefined;
     publisherLog.positions = appendItem(publisherLog.positions, place);
@@ -222,7 +230,10 @@ export function findNonMemberLogs(
   const nonMemberLogs = new Set<number>();
   for (const [at, { client, clock, publisher }] of positions.entries()) {
     if (clock > 0 || log.next(client) > 0) continue;
-    const leadingPositions = leadingMembershipEntries(positions.slice(at, at + maxProofEntries), client);
+    const leadingPositions = leadingMembershipEntries(
+      positions.slice(at, at + maxProofEntries),
+      client,
+    );
     const proof = leadingPositions.map(({ entry }) => entry).filter(isMembershipEntry);
     if (!provesAdmission(roots, publisher, proof)) nonMemberLogs.add(client);
   }

@@ -40,7 +40,9 @@ export function createEntryCheck(network: NetworkId, verify: Verify): EntryCheck
     const cached = cache.get(entry);
     if (cached !== undefined) return cached;
     const shapeCheck = checkEntry(entry);
-    const result = shapeCheck.ok ? checkClusterAndSignature(entry, { network, verify }) : shapeCheck;
+    const result = shapeCheck.ok
+      ? checkClusterAndSignature(entry, { network, verify })
+      : shapeCheck;
     if (typeof entry === 'object' && entry !== null) cache.set(entry, result);
     return result;
   };

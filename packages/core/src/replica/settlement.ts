@@ -53,7 +53,9 @@ export function settlementOf(replica: Replica, settling: Settling): Settlement {
     rulings: buildResolutions(replica, settling, winners, losers),
     undecided: losers.flatMap((loser) => {
       if (loser.rank !== 'taken') return [];
-      const winner = rankedContenders.find((each) => upheldIds.has(each.record) && conflictsWith(each, loser));
+      const winner = rankedContenders.find(
+        (each) => upheldIds.has(each.record) && conflictsWith(each, loser),
+      );
       return winner === undefined ? [] : [[loser, winner] as const];
     }),
   };

@@ -10,8 +10,8 @@ import { checkEntry, encodeEntry, type RecordId, type SignedEntry } from '../ent
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import {
   EntryBytesStore,
-  LazyLogPosition,
   inMemoryUpdateNumber,
+  LazyLogPosition,
   type ReadAgain,
   readOrFallback,
 } from './bodies.ts';
@@ -158,7 +158,8 @@ export class YjsReplica extends CoreReplica {
       return rejectedResult(refuse('invalid', 'an update is too long; nothing was changed').error);
     }
     const preparedPositions = this.core.outgoing.placesOf(update);
-    const positions = preparedPositions === undefined ? this.#validate(structs.value) : ok(preparedPositions);
+    const positions =
+      preparedPositions === undefined ? this.#validate(structs.value) : ok(preparedPositions);
     if (!positions.ok) return rejectedResult(positions.error);
     const fault = this.faultOf(sender, positions.value);
     if (fault !== undefined) return rejectedResult(fault);
@@ -168,7 +169,8 @@ export class YjsReplica extends CoreReplica {
       sender !== undefined,
     );
     if (accepted.places.length === 0) return acceptedResult(accepted, undefined);
-    const isFullyAccepted = preparedPositions !== undefined && preparedPositions.length === accepted.places.length;
+    const isFullyAccepted =
+      preparedPositions !== undefined && preparedPositions.length === accepted.places.length;
     const newStructs = structsAt(structs.value, accepted.places);
     return acceptedResult(
       accepted,
@@ -187,7 +189,9 @@ export class YjsReplica extends CoreReplica {
     const extendedUpdate = encodeUpdate([...earlierStructs, ...keylessStructs]);
     // Gossip does not send an update larger than `defaultDiffBytes`. If prepending the log's earlier positions exceeds
     // that size, send the update without them.
-    return extendedUpdate.length <= defaultDiffBytes ? extendedUpdate : encodeUpdate(keylessStructs);
+    return extendedUpdate.length <= defaultDiffBytes
+      ? extendedUpdate
+      : encodeUpdate(keylessStructs);
   }
 
   /**

@@ -218,7 +218,8 @@ function attemptAllocation(
     if (earlier.delete(attachResult.error.pool ?? ''))
       return attemptAllocation(context, validated, budget, earlier);
     const getShortage = () => unmetRequest && budget.shortageOf(place, unmetRequest);
-    const buildRefusal = () => explainRefusal(context, place, attachResult.error, requests.value, getShortage());
+    const buildRefusal = () =>
+      explainRefusal(context, place, attachResult.error, requests.value, getShortage());
     return { ok: false, pause, refusal: buildRefusal };
   }
   const allocated = attachResult.value.flatMap(({ address, pool: name }) => {
@@ -271,7 +272,8 @@ function buildPoolRequests(
     validated.chains.map(({ length }) => remainingPools.splice(0, length)),
     validated.requested,
   );
-  if (!chainsInZone.ok) return refuse(chainsInZone.error.code, `${chainsInZone.error.message}: ${zoneAdvice}`);
+  if (!chainsInZone.ok)
+    return refuse(chainsInZone.error.code, `${chainsInZone.error.message}: ${zoneAdvice}`);
   const { chains, requested } = chainsInZone.value;
   const pools = chains.flat();
   const valid = checkFallbackPools(chains);

@@ -51,7 +51,9 @@ export function installStandardPlugins(
   const incompatible = missingPlugins
     .filter(({ glibc }) => glibc > (hostGlibc ?? neededGlibc))
     .map(({ name }) => name);
-  const warnings = bundledPlugins.flatMap((name) => brokenLinkWarning(join(binDir, name), root) ?? []);
+  const warnings = bundledPlugins.flatMap(
+    (name) => brokenLinkWarning(join(binDir, name), root) ?? [],
+  );
   if (incompatible.length > 0) {
     const why = `the bundled plugins ${incompatible.join(', ')} need glibc 2.${neededGlibc}, and this host has ${hostGlibc ? `2.${hostGlibc}` : 'no glibc'}`;
     const advice =
@@ -67,7 +69,9 @@ export function installStandardPlugins(
     );
   }
   const files: string[] = [];
-  for (const { name, contents } of missingPlugins.filter(({ name }) => !incompatible.includes(name))) {
+  for (const { name, contents } of missingPlugins.filter(
+    ({ name }) => !incompatible.includes(name),
+  )) {
     const target = join(binDir, name);
     const done = installFile(target, contents, 0o755);
     if (!done.ok) return done;

@@ -42,7 +42,10 @@ export function startAdvice(
     `(add ${how} to install routes to containers on other hosts)`;
   if (environment === 'pod') {
     const startText = "Kubernetes starts the agent, in the DaemonSet's pod on this host";
-    return { start: startText, routes: '(it takes its options, such as routes, from its ConfigMap)' };
+    return {
+      start: startText,
+      routes: '(it takes its options, such as routes, from its ConfigMap)',
+    };
   }
   const commandWords = agentCommandLine(command);
   const hasUnit = unitDirs.some((folder) => exists(`${folder}/hedgerow.service`));

@@ -42,7 +42,10 @@ export async function promptLine(streams: ReadLineOptions, question: string): Pr
     terminal.once('close', () => resolve(undefined)),
   );
   try {
-    const typed = await Promise.race([terminal.question(question).catch(() => undefined), terminalClosed]);
+    const typed = await Promise.race([
+      terminal.question(question).catch(() => undefined),
+      terminalClosed,
+    ]);
     if (typed === undefined) streams.output?.write('\n');
     return typed ?? '';
   } finally {

@@ -63,12 +63,14 @@ export function checkLeave(roster: OutageMembers, command: LeaveCommandName): Re
   if (removalAlarmCode(status)) return ok(undefined);
   const others = members.filter(({ member, name }) => member !== status.member && name !== '');
   const reachableOthers = others.filter((each) => !unreachable.includes(each));
-  if (others.length > 0 && reachableOthers.length === 0) return cannotLeaveRefusal('no-recipient', others);
+  if (others.length > 0 && reachableOthers.length === 0)
+    return cannotLeaveRefusal('no-recipient', others);
   const missingGuardians = guardians.connections.filter(
     ({ member, connected }) => !connected || unreachable.some((each) => each.member === member),
   );
   const lacksQuorum =
-    missingGuardians.length > 0 && guardians.members.length - missingGuardians.length < guardians.quorum;
+    missingGuardians.length > 0 &&
+    guardians.members.length - missingGuardians.length < guardians.quorum;
   if (others.length > 0 && lacksQuorum) return cannotLeaveRefusal('guardians', missingGuardians);
   if (state === 'joining' || state === 'quarantined')
     return refusal('cannot-leave', 'not-ready', { state });

@@ -183,8 +183,11 @@ function unknownOptionText(command: Command, typedWord: string): string {
   const [flag = typedWord] = typedWord.split('=');
   const flags = command.options.flatMap(({ long }) => long ?? []);
   if (flags.includes(flag)) return `${flag} takes no value.`;
-  const commandsWithFlag = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
-  const commandWithFlag = commandsWithFlag.find((each) => command.args.includes(each.name())) ?? commandsWithFlag[0];
+  const commandsWithFlag = subcommands(command).filter(({ options }) =>
+    options.some((o) => o.long === flag),
+  );
+  const commandWithFlag =
+    commandsWithFlag.find((each) => command.args.includes(each.name())) ?? commandsWithFlag[0];
   if (commandWithFlag !== undefined) {
     return `${flag} is not an option of ${fullCommandName(command)}: write it after the command, as in ${fullCommandName(commandWithFlag)} ${flag}.`;
   }

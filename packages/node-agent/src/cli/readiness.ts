@@ -59,7 +59,8 @@ export function removalAlarmCode({ alarms }: Status): string | undefined {
 function notReadyReason({ state, waiting, alarms }: Status): string {
   const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
   const omittedCount = reasons.length - maxListedReasons;
-  const moreText = omittedCount > 0 ? `; and ${omittedCount} more, which "hedgerow status" lists` : '';
+  const moreText =
+    omittedCount > 0 ? `; and ${omittedCount} more, which "hedgerow status" lists` : '';
   const reasonsText = reasons.slice(0, maxListedReasons).join('; ');
   return `The host is ${state}${reasonsText === '' ? '' : `: ${reasonsText}${moreText}`}.`;
 }

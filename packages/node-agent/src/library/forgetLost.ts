@@ -39,7 +39,8 @@ export function createForgetter(
     if (!plan.ok) return plan;
     const step = plan.value.steps.find((each) => each.members.some((id) => lost.includes(id)));
     // Without a step, order a plain `forget`, whose refusal says why.
-    const next = pendingReports.find(({ member }) => step?.members.includes(member)) ?? pendingReports[0];
+    const next =
+      pendingReports.find(({ member }) => step?.members.includes(member)) ?? pendingReports[0];
     if (next === undefined) return ok(undefined);
     const forcedMembers = step?.action === 'force-forget' ? step.members : [];
     const checked = checkForcedWereRequested(agent, forcedMembers, members);

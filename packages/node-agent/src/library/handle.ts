@@ -81,12 +81,17 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
       const checked = check(options, scopeOptionKinds);
       if (!checked.ok) return withPublicCode(checked);
       const pools = selectPools(currentPoolNames(), options);
-      return pools.ok ? ok(watchChanges(agent, closeController.signal, options)) : withPublicCode(pools);
+      return pools.ok
+        ? ok(watchChanges(agent, closeController.signal, options))
+        : withPublicCode(pools);
     },
     async setPool(spec, options = {}) {
       const checked = check(options, { signal: 'an AbortSignal?' });
       if (!checked.ok) return withPublicCode(checked);
-      const signal = AbortSignal.any([closeController.signal, options.signal ?? closeController.signal]);
+      const signal = AbortSignal.any([
+        closeController.signal,
+        options.signal ?? closeController.signal,
+      ]);
       return withPublicCode(await setPool(agent, membership, spec, signal));
     },
     async invite(options = {}) {

@@ -109,13 +109,19 @@ export function readBlockJournal(
     );
   }
   const phaseByBlock = readPhasesFromRunDir(files, place);
-  const unwrittenNotes: Record<string, string | undefined> = { [sequenceNoteName]: `${last} ${bootId}` };
+  const unwrittenNotes: Record<string, string | undefined> = {
+    [sequenceNoteName]: `${last} ${bootId}`,
+  };
   for (const name of bootNotes.keys()) unwrittenNotes[name] = undefined;
   for (const [name, phase] of phaseByBlock) unwrittenNotes[name] = `${phase} ${bootId}`;
   // Continue even if this write fails, because the journal's next write includes these changes.
   const isWritten = store.putNotes(unwrittenNotes).ok;
   return ok(
-    createJournal(store, bootId, { phaseByBlock, unwritten: isWritten ? {} : unwrittenNotes, counter }),
+    createJournal(store, bootId, {
+      phaseByBlock,
+      unwritten: isWritten ? {} : unwrittenNotes,
+      counter,
+    }),
   );
 }
 

@@ -180,7 +180,8 @@ export function advanceWithdrawal(context: BlockContext, block: BlockRef): Block
   if (closeOutcome !== undefined) return closeOutcome;
   const prefix = prefixOf(block.prefix);
   const closingState = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
-  if (closingState.kind === 'busy') return waitingOutcome(`addresses still in use: ${closingState.taken}`);
+  if (closingState.kind === 'busy')
+    return waitingOutcome(`addresses still in use: ${closingState.taken}`);
   if (closingState.kind === 'resting' && !block.skipsCooldown)
     return { kind: 'waiting', reason: 'in cooldown', cooldownMs: closingState.leftMs };
   if (closingState.kind === 'failed') return failedOutcome('inspect the block', closingState.error);

@@ -262,7 +262,9 @@ export class DurableAddresses {
   /** Stores the durable name of these allocations in the database. For new ones, it also stores the current time. */
   storeName(ids: readonly string[], name: string): Result<void> {
     const idsToName = ids.filter((id) => !this.#names.has(id) || !this.#bindings.has(id));
-    const allocatedAtField = idsToName.some((id) => this.#bindings.has(id)) ? [] : [new Date().toISOString()];
+    const allocatedAtField = idsToName.some((id) => this.#bindings.has(id))
+      ? []
+      : [new Date().toISOString()];
     const stored = this.#putNames(idsToName, JSON.stringify([name, ...allocatedAtField]));
     if (stored.ok) for (const id of idsToName) this.#names.set(id, name);
     for (const id of idsToName) if (this.#bindings.has(id)) this.#unnamedIds.add(id);

@@ -152,7 +152,10 @@ export function createHeartbeat(
     const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
     if (confirmed) timeLimit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
-      timeLimit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
+      timeLimit = offlineLimit(
+        Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2),
+        now,
+      );
     timeLimit = withQuorumDeadline(timeLimit, readiness, forgetRestMs, now);
     const pinFields = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
     const state = { ready, wasReady, reasons, pools, ...pinFields };
@@ -170,7 +173,10 @@ export function createHeartbeat(
     },
     beat() {
       const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
-      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(timeLimit, periodSeconds))
+      if (
+        isMissing ||
+        uptimeSeconds() - writtenAt >= writeIntervalSeconds(timeLimit, periodSeconds)
+      )
         write();
     },
     stop(why) {
@@ -253,7 +259,8 @@ function withQuorumDeadline(
   if (leftMs === undefined) return limit;
   const sinceConfirmedMs = (nowSeconds - limit.confirmedSeconds) * 1000;
   const forgetRestMs = 2 * Math.floor(sinceConfirmedMs + Math.max(leftMs, minAllocationWindowMs));
-  const isDeadlineSooner = forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
+  const isDeadlineSooner =
+    forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
   return isDeadlineSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
 }
 

@@ -179,7 +179,9 @@ function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => 
     const untrackedBlocks = [...observed.values()].filter(
       (each) => isOpen(each) && !blocks.has(keyOf(each)),
     );
-    const trackedUsage = [...blocks].flatMap(([key, block]) => checkBlock(key, block, observed.get(key)));
+    const trackedUsage = [...blocks].flatMap(([key, block]) =>
+      checkBlock(key, block, observed.get(key)),
+    );
     reportUsage([...trackedUsage, ...untrackedBlocks.map((each) => usageRowOf(each, true))]);
   }
   return { blocks, setGoal, advance, discover, poll };

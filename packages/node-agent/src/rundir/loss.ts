@@ -63,13 +63,18 @@ export function createLossHandler(options: LossOptions): LossHandler {
     if (lost.length === 0) return { lost };
     const addressScan = await options.inUse();
     const liveHolderText = describeLiveHolder(options, lost, addressScan);
-    return { lost, ...(liveHolderText && { inUse: liveHolderText }), ...(addressScan.unseen && { unseen: addressScan.unseen }) };
+    return {
+      lost,
+      ...(liveHolderText && { inUse: liveHolderText }),
+      ...(addressScan.unseen && { unseen: addressScan.unseen }),
+    };
   }
   return {
     report,
     async accept(ignoreBlind = false) {
       const lossReport = await report();
-      if (lossReport.inUse !== undefined) return refuse('in-use', lostAddressInUseText(lossReport.inUse));
+      if (lossReport.inUse !== undefined)
+        return refuse('in-use', lostAddressInUseText(lossReport.inUse));
       if (lossReport.unseen !== undefined && !ignoreBlind)
         return refuse('blind', uninspectedNetnsText(lossReport.unseen));
       if (lossReport.lost.length === 0 && isRunDirIntact(context)) return ok(lossReport);

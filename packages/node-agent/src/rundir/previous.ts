@@ -193,7 +193,8 @@ export class PreviousAddresses {
       readLinkTarget(files, this.#path(name)) ?? unnamedHolderKey,
       attachment.containerId,
     ];
-    const isSameHolder = before && (before.container === container || haveCommonKey(before.keys, keys));
+    const isSameHolder =
+      before && (before.container === container || haveCommonKey(before.keys, keys));
     const sinceMs = isSameHolder ? before.sinceMs : wallMs();
     this.#set(name, {
       state: 'used',

@@ -184,7 +184,9 @@ function blocksOf(files: Files, place: RunPlace, durable?: DurableAddresses): re
       .flatMap((name) => parseBlockName(name) ?? [])
       .map((block) => ({ pool, block })),
   );
-  const presentBlocks = new Set(durable?.blocks.size ? all.map(({ block }) => formatPrefix(block)) : []);
+  const presentBlocks = new Set(
+    durable?.blocks.size ? all.map(({ block }) => formatPrefix(block)) : [],
+  );
   for (const { pool, prefix } of durable?.blocks.values() ?? [])
     if (!presentBlocks.has(prefix)) all.push({ pool, block: prefixOf(prefix) });
   return all.sort((a, b) => compareAddress(a.block, b.block));

@@ -164,8 +164,10 @@ export class WaitingAdds {
         tracked.ticket !== undefined && this.#requests.has(tracked.ticket.requestName);
       // Expire a ticket early if the agent does not know its request for space, as after a restart. The waiting plugin
       // then repeats the request.
-      const isDue = nowMs - tracked.leaseStartMs >= (isRequestKnown ? ticketLifetimeMs : wakeIntervalMs);
-      const isExpired = isDue && !(isRequestKnown && hasReader(`${wakeupTicketsPath(place)}/${name}`));
+      const isDue =
+        nowMs - tracked.leaseStartMs >= (isRequestKnown ? ticketLifetimeMs : wakeIntervalMs);
+      const isExpired =
+        isDue && !(isRequestKnown && hasReader(`${wakeupTicketsPath(place)}/${name}`));
       if (isDue) tracked.leaseStartMs = nowMs;
       if (isExpired) this.#wake(name, true);
       else this.#tickets.set(name, tracked);

@@ -167,7 +167,9 @@ it('the migration from schema 7 adds the checkpoint table', () => {
 });
 
 it('the migration from schema 6 adds checksums in one transaction, or changes nothing', () => {
-  const dropped = Object.keys(checksumSqlByTable).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
+  const dropped = Object.keys(checksumSqlByTable).map(
+    (table) => `ALTER TABLE ${table} DROP COLUMN sum;`,
+  );
   const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
   alter(
     `${dropped.join('')} DROP TABLE checkpoint; DROP TABLE name_log; PRAGMA user_version = 6; ${failing}`,

@@ -206,7 +206,8 @@ export function tryStorage<T>(
       return storageRefusal('storage-corrupt', path, error.message);
     const { code, errcode, message } = error as Error & { code?: string; errcode?: number };
     if (code !== 'ERR_SQLITE_ERROR' || errcode === undefined) throw error;
-    const isSchemaMismatch = errcode === sqliteGenericErrorCode && !badStatementPattern.test(message);
+    const isSchemaMismatch =
+      errcode === sqliteGenericErrorCode && !badStatementPattern.test(message);
     const fault = isSchemaMismatch
       ? queryFault
       : (faultsBySqliteCode[errcode & 0xff] ?? 'storage-internal');

@@ -33,5 +33,7 @@ export function storeRecoveryFlags(
   const note = store.note(recoveryFlagsNoteName);
   if (!note.ok) return note;
   const current = enabledRecoveryFlags(options).join(' ') || undefined;
-  return current === note.value ? ok(undefined) : store.putNotes({ [recoveryFlagsNoteName]: current });
+  return current === note.value
+    ? ok(undefined)
+    : store.putNotes({ [recoveryFlagsNoteName]: current });
 }

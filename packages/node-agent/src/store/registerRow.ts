@@ -18,7 +18,11 @@ interface RegisterRow {
 }
 
 /** Returns the reader and writer of the database row that holds this member's register. */
-export function createRegisterRow(database: DatabaseSync, path: string, member: MemberId): RegisterRow {
+export function createRegisterRow(
+  database: DatabaseSync,
+  path: string,
+  member: MemberId,
+): RegisterRow {
   const refuseCorrupt = (detail: string): StorageResult<never> =>
     storageRefusal('storage-corrupt', path, `register of ${member}: ${detail}`);
   let put: StatementSync | undefined;

@@ -139,9 +139,7 @@ function assembleStore(
     preallocate: preallocation.preallocate,
     close() {
       try {
-        writer.close(
-          options.releasesPreallocated ? () => database.close() : preallocation.close,
-        );
+        writer.close(options.releasesPreallocated ? () => database.close() : preallocation.close);
       } finally {
         unlock();
       }

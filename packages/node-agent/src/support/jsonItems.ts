@@ -10,7 +10,10 @@ const whitespaceBytes = new Set(Buffer.from(' \t\r\n'));
 /** Returns the bytes without the white space at either end. It copies nothing. */
 export function trimBytes(bytes: Buffer): Buffer {
   const isNotWhitespace = (byte: number): boolean => !whitespaceBytes.has(byte);
-  return bytes.subarray(Math.max(0, bytes.findIndex(isNotWhitespace)), bytes.findLastIndex(isNotWhitespace) + 1);
+  return bytes.subarray(
+    Math.max(0, bytes.findIndex(isNotWhitespace)),
+    bytes.findLastIndex(isNotWhitespace) + 1,
+  );
 }
 
 /**

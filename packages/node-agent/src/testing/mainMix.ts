@@ -252,7 +252,10 @@ function drawStartAndJoins(
   const length = random.chance(2 / 3) ? size - nodes : 0;
   const joins = Array.from({ length }, () => action(random.below(400_000), 'join'));
   const hasJoinDuringOutage = nodes === 2 && random.chance(0.6);
-  return { nodes, joins: hasJoinDuringOutage ? [...drawJoinDuringOutage(random), ...joins] : joins };
+  return {
+    nodes,
+    joins: hasJoinDuringOutage ? [...drawJoinDuringOutage(random), ...joins] : joins,
+  };
 }
 
 /** Draws actions in which a third node joins just as one of the first two stops, for minutes or permanently. */

@@ -80,9 +80,14 @@ export function probedBlocksChecker(): Checker {
     stepped(node, input) {
       if (input.type !== 'probed') return undefined;
       const { space } = node.cluster;
-      const answeredKeys = input.answered.map((text) => keyOf(node, space.numberOf(input.pool, text) >> 8));
+      const answeredKeys = input.answered.map((text) =>
+        keyOf(node, space.numberOf(input.pool, text) >> 8),
+      );
       for (const key of keysOf(node, input.pool, input.prefix))
-        hasAlwaysAnswered.set(key, answeredKeys.includes(key) && hasAlwaysAnswered.get(key) !== false);
+        hasAlwaysAnswered.set(
+          key,
+          answeredKeys.includes(key) && hasAlwaysAnswered.get(key) !== false,
+        );
       return undefined;
     },
     register(node, before, after) {
@@ -96,7 +101,10 @@ export function probedBlocksChecker(): Checker {
           use === 'reserve' &&
           keysOf(node, pool, prefix).some((key) => answeringBlocks.includes(key)),
       );
-      return releasedHolding && `${node.name} releases ${releasedHolding.prefix}, which answered its probes`;
+      return (
+        releasedHolding &&
+        `${node.name} releases ${releasedHolding.prefix}, which answered its probes`
+      );
     },
   };
 }

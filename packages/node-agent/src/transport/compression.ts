@@ -98,7 +98,14 @@ export function buildDictionary(network: NetworkId): Uint8Array {
   const guardianSet = { epoch: 2, members: [guardian, guardian] };
   const digest = '';
   const ballot = { counter: 6, proposer: key, bootNonce: '' };
-  const head = { mark: '', next: guardianSet, estate: digest, sealed: false, records: digest, version: 6 };
+  const head = {
+    mark: '',
+    next: guardianSet,
+    estate: digest,
+    sealed: false,
+    records: digest,
+    version: 6,
+  };
   const samples = [
     {
       type: 'registerAnswer',

@@ -143,7 +143,10 @@ export class ConnectionAdmission {
     if (fromMember >= maxConnectionsPerMember) return true;
     if (this.#openCount >= this.#limits.maxConnections && !this.permanentPeers.has(member))
       return true;
-    if (!this.membership.admits(member) && (this.#openCount >= halfOfMaxConnections || fromHost >= halfOfMaxConnections / 2))
+    if (
+      !this.membership.admits(member) &&
+      (this.#openCount >= halfOfMaxConnections || fromHost >= halfOfMaxConnections / 2)
+    )
       return true;
     this.#count(keys, 1);
     connection.addEventListener('close', () => this.#count(keys, -1));

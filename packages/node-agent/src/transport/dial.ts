@@ -103,7 +103,8 @@ export function isOwnAddress(
     if (port !== listenPort) return false;
     if (!unspecifiedPattern.test(listenHost)) return host === listenHost;
     return (
-      host.includes(':') === listenHost.includes(':') && (localIps.has(host) || loopbackPattern.test(host))
+      host.includes(':') === listenHost.includes(':') &&
+      (localIps.has(host) || loopbackPattern.test(host))
     );
   });
 }

@@ -37,7 +37,10 @@ export async function lookUpHost(host: string, options: LookupOptions = {}): Pro
         () => undefined,
         () => undefined,
       );
-      const found = await Promise.race([systemLookupEnded, directLookup.then((all) => (all[0] ? all : systemLookupEnded))]);
+      const found = await Promise.race([
+        systemLookupEnded,
+        directLookup.then((all) => (all[0] ? all : systemLookupEnded)),
+      ]);
       if (found !== undefined) return found;
     }
     if (isSameLookup) return current.answer;

@@ -174,7 +174,10 @@ export class Libp2pTransport implements Transport {
 
   send(to: MemberId, message: Message): void {
     const pushOutcome = this.#sessions.push(to, message);
-    if (pushOutcome === 'queued' || (pushOutcome === 'absent' && this.#onDemand.queueAndDial(to, message)))
+    if (
+      pushOutcome === 'queued' ||
+      (pushOutcome === 'absent' && this.#onDemand.queueAndDial(to, message))
+    )
       return;
     this.#traffic.dropped();
     if (pushOutcome === 'absent') this.#redialer.dialNow(to);

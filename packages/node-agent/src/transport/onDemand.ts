@@ -160,7 +160,9 @@ export class OnDemandConnections {
   /** The peers of the on-demand connections that this node dialled, and must therefore close. */
   #dialledPeers(): readonly MemberId[] {
     const { node, redialer, lookUpAddresses } = this.#options;
-    const outboundConnections = node.getConnections().filter(({ direction }) => direction === 'outbound');
+    const outboundConnections = node
+      .getConnections()
+      .filter(({ direction }) => direction === 'outbound');
     return [...new Set(outboundConnections.map(({ remotePeer }) => remotePeer.toString()))].filter(
       (peer) =>
         !this.#closing.has(peer) &&

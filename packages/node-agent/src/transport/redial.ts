@@ -191,7 +191,10 @@ export class Redialer {
       if (member === this.#options.self || addresses.length === 0) continue;
       const knownTarget = this.#members.get(member);
       if (knownTarget !== undefined) updateAddresses(knownTarget, addresses);
-      newTargets.set(member, knownTarget ?? newDialTarget(member, addresses, this.#dialDelayMs(member)));
+      newTargets.set(
+        member,
+        knownTarget ?? newDialTarget(member, addresses, this.#dialDelayMs(member)),
+      );
     }
     this.#members = newTargets;
     this.#scheduleDials();
@@ -217,7 +220,9 @@ export class Redialer {
 
   /** Dials the useful contacts now, whatever their backoff. Resolves when each attempt has ended. */
   async attemptContacts(): Promise<readonly DialResult[]> {
-    const dialResults = await Promise.all(this.#usefulContacts().map((target) => this.#dial(target)));
+    const dialResults = await Promise.all(
+      this.#usefulContacts().map((target) => this.#dial(target)),
+    );
     this.#scheduleDials();
     return dialResults;
   }

@@ -169,7 +169,8 @@ export class Sessions {
     const sessionStream = this.#sessions.get(to)?.stream;
     for (const connection of this.#options.node.getConnections(peerIdFromString(to))) {
       if (connection.streams.some((stream) => stream === sessionStream)) continue;
-      const sideStreamOpened = this.#sideStreams.get(connection) ?? this.#openSideStream(connection);
+      const sideStreamOpened =
+        this.#sideStreams.get(connection) ?? this.#openSideStream(connection);
       this.#sideStreams.set(connection, sideStreamOpened);
       sideStreamOpened
         .then((sideStream) => {

@@ -32,7 +32,8 @@ export function alarmSummary(
 ): string {
   const { title = 'The agent reports an alarm', runbook = 'docs/reference/diagnostics.md' } =
     adviceFor('alarm', code) ?? {};
-  const moreAlarmsText = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
+  const moreAlarmsText =
+    others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
   const risk = riskOf('alarm', { code });
   const suffix = `${moreAlarmsText}.${risk === undefined ? '' : ` Risk: ${risk}`} See ${runbook}`;
   const headline = `${title}: ${printable(first?.message ?? '')}`;

@@ -84,7 +84,8 @@ function prepareClaim(
 ): ClaimOutcome | undefined {
   const { files, place, attachment } = context;
   const writeError = writeRecord(context, claim, record);
-  if (writeError !== undefined) return { kind: 'failed', error: writeError, action: 'write a claim' };
+  if (writeError !== undefined)
+    return { kind: 'failed', error: writeError, action: 'write a claim' };
   const path = preparedClaimPath(place, attachment, claim);
   const error = files.mkdir(path) ?? files.symlink(ownerText(attachment), `${path}/${claim}`);
   if (error === undefined) return undefined;

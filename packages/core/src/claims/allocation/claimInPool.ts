@@ -104,11 +104,13 @@ export function claimAnyAddress(
       leftMs: inCooldown[0]?.leftMs ?? 0,
       ...preferenceField,
     };
-    const shortage = stickyCount > 0 ? { ...cooldownShortage, kept: stickyCount } : cooldownShortage;
+    const shortage =
+      stickyCount > 0 ? { ...cooldownShortage, kept: stickyCount } : cooldownShortage;
     if (context.waitForSpace(request, shortage)) continue;
     const mayTakeSticky =
       !request.isFreeOnly && (names === undefined || context.takesFollowed !== false);
-    const reuseCandidates = inCooldown.length > 0 || !mayTakeSticky ? inCooldown : outcomeOrReusable;
+    const reuseCandidates =
+      inCooldown.length > 0 || !mayTakeSticky ? inCooldown : outcomeOrReusable;
     const allowed = reuseCandidates.filter(
       ({ leftMs }) => leftMs === 0 || context.takesResting !== false,
     );

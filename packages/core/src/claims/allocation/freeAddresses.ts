@@ -105,7 +105,10 @@ function cooldownsOf(
     const { value } = blockOf(pool, address);
     const maxSoFarMs = maxCooldownByBlock.get(value);
     if (maxSoFarMs !== undefined)
-      maxCooldownByBlock.set(value, Math.max(maxSoFarMs, restLeft(files, place, pool, address, wallMs)));
+      maxCooldownByBlock.set(
+        value,
+        Math.max(maxSoFarMs, restLeft(files, place, pool, address, wallMs)),
+      );
   }
   return maxCooldownByBlock;
 }

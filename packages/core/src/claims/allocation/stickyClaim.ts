@@ -243,7 +243,11 @@ function refuseSticky(
         ? obstacleText(pool, line.address, owner)
         : 'try again, and check `hedgerow status` on both hosts; an offline block never moves';
       const why = `it did not arrive from host ${node} in time`;
-      return refusal('not-here', why, `${nextStepAdvice}; to start with another address, run ${dropCommand}`);
+      return refusal(
+        'not-here',
+        why,
+        `${nextStepAdvice}; to start with another address, run ${dropCommand}`,
+      );
     }
   }
 }

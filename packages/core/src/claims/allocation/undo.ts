@@ -51,7 +51,8 @@ export function undoClaim(
     if (typeof read === 'string' && !isAbsent(read)) return read;
     const knownRecord = typeof read === 'string' ? record : (parseRecord(read.target) ?? record);
     const releaseError =
-      knownRecord && freeCandidates(files, place, claim, knownRecord, rest ? attachment : undefined);
+      knownRecord &&
+      freeCandidates(files, place, claim, knownRecord, rest ? attachment : undefined);
     if (releaseError !== undefined) return releaseError;
   }
   const unlinkError = files.unlink(path);

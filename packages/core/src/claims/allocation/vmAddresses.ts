@@ -65,7 +65,8 @@ export function requiredAddresses(
     pools,
   );
   const unavailableAddress = inherited.find(
-    (used) => !isSameInterface(context, used) || !includesAddress(knownAddresses, prefixOf(used.prefix)),
+    (used) =>
+      !isSameInterface(context, used) || !includesAddress(knownAddresses, prefixOf(used.prefix)),
   );
   if (unavailableAddress !== undefined)
     return refuseVmAddressTakeover(context, unavailableAddress, pools);

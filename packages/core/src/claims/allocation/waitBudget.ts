@@ -96,10 +96,12 @@ export class WaitBudget<T extends WakeupTicket> {
     };
     this.#steps.set(key, poolWait);
     if (request.requested === undefined && this.#wakeCount > poolWait.wakesBefore) {
-      const reportedShortage = poolWait.shortage ?? readShortage(this.#host, place, request, poolWait.wallMs);
+      const reportedShortage =
+        poolWait.shortage ?? readShortage(this.#host, place, request, poolWait.wallMs);
       // Stop waiting if the shortage will last. An ADD with another choice, such as a fallback pool, stops at any
       // shortage, even one that a cooldown or an unreachable node causes.
-      if (hasNextChoice || isPermanentShortage(reportedShortage)) poolWait.shortage = reportedShortage;
+      if (hasNextChoice || isPermanentShortage(reportedShortage))
+        poolWait.shortage = reportedShortage;
       if (poolWait.shortage !== undefined) return undefined;
     }
     const fromMs = hasNextChoice ? poolWait.atMs : this.#startedAtMs;

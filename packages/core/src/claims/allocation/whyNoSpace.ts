@@ -88,9 +88,13 @@ export function noSpaceNotes(
   const isFailedPool = ({ pool }: PoolWish): boolean => pool.name === name;
   const chain = chains.find((each) => each.some(isFailedPool)) ?? [];
   if (chain.some(({ requested }) => requested !== undefined)) return '';
-  const earlierPoolNames = chain.slice(0, chain.findIndex(isFailedPool)).map(({ pool }) => pool.name);
+  const earlierPoolNames = chain
+    .slice(0, chain.findIndex(isFailedPool))
+    .map(({ pool }) => pool.name);
   const triedPoolsText =
-    earlierPoolNames.length === 0 ? '' : `, and no address was available in pool ${earlierPoolNames.join(' or ')}`;
+    earlierPoolNames.length === 0
+      ? ''
+      : `, and no address was available in pool ${earlierPoolNames.join(' or ')}`;
   const mayAwaitStickyRelease = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
   return mayAwaitStickyRelease
     ? `${triedPoolsText} (a sticky address that another host has just released takes about 2 s to become available)`

@@ -124,7 +124,8 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (router === undefined) return refuseField('gateway');
   const excluded = readExclude(exclude, object.value);
   if (excluded === undefined) return refuseField('exclude');
-  const restrictions = object.value.withheld === undefined ? {} : readPoolRestrictions(object.value);
+  const restrictions =
+    object.value.withheld === undefined ? {} : readPoolRestrictions(object.value);
   return restrictions === undefined
     ? refuseField('range')
     : ok({ ...pool, ...router, ...excluded, ...restrictions });

@@ -68,7 +68,9 @@ export function onCooldowns(
 /** Drops the cooldowns that have ended. */
 export function expireCooldowns({ state, env }: Turn): void {
   if (cooldownsWakeMs(state) > env.nowMs) return;
-  const unexpiredCooldowns = [...(state.cooldowns ?? [])].filter(([, { untilMs }]) => untilMs > env.nowMs);
+  const unexpiredCooldowns = [...(state.cooldowns ?? [])].filter(
+    ([, { untilMs }]) => untilMs > env.nowMs,
+  );
   sliceOf(state, 'blocks').cooldowns = new Map(unexpiredCooldowns);
 }
 

@@ -95,7 +95,11 @@ export function openOfflineBlockEarly(turn: Turn, { pool: name, prefix }: Piece)
   if (pool === undefined) return;
   const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(name, prefix);
-  const usableAddressCount = usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, name));
+  const usableAddressCount = usableCount(
+    bookPool(pool),
+    prefixOf(prefix),
+    unusablePrefixes(state, name),
+  );
   const existing = blocks.get(key);
   if (existing !== undefined) {
     existing.usable = usableAddressCount;
@@ -103,7 +107,14 @@ export function openOfflineBlockEarly(turn: Turn, { pool: name, prefix }: Piece)
   }
   const emptyUsage = { used: 0, isCounted: true, emptySinceMs: env.nowMs };
   const openingFields = { openedAtMs: env.nowMs, isAwaited: true, isPublishing: true };
-  blocks.set(key, { pool: name, prefix, phase: 'found', usable: usableAddressCount, ...emptyUsage, ...openingFields });
+  blocks.set(key, {
+    pool: name,
+    prefix,
+    phase: 'found',
+    usable: usableAddressCount,
+    ...emptyUsage,
+    ...openingFields,
+  });
   sendBlockEffect(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
 }
 

@@ -59,7 +59,9 @@ export function censusProblem(turn: Turn, owners: readonly MemberId[]): string |
       return forgetRefusalText('quorum-reachable', { member: owner });
     }
   }
-  const unreachableMembers = censusParticipants(turn, owners).filter((each) => !mayBeReachable(turn, each));
+  const unreachableMembers = censusParticipants(turn, owners).filter(
+    (each) => !mayBeReachable(turn, each),
+  );
   if (unreachableMembers.length === 0) return undefined;
   return forgetRefusalText('census-incomplete', { members: unreachableMembers });
 }

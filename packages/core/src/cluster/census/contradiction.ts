@@ -46,7 +46,9 @@ function findUnreportedPiece(
     .map(({ pool, prefix }) => ({ pool, range: prefixOf(prefix) }));
   return [...view.ownedBy(member)].find(({ pool, prefix, disputed }) => {
     const range = prefixOf(prefix);
-    return !disputed && !reportedPieces.some((each) => each.pool === pool && overlaps(each.range, range));
+    return (
+      !disputed && !reportedPieces.some((each) => each.pool === pool && overlaps(each.range, range))
+    );
   });
 }
 

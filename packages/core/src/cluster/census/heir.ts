@@ -67,7 +67,8 @@ export function onForceForget(
   const { taken } = turn.state.censuses;
   if (taken?.named.join() === membersToForget.join() && taken.now === now) return;
   const problem =
-    forceForgetProblem(turn, membersToForget, orders) ?? durableLossProblem(turn, membersToForget, releaseDurable);
+    forceForgetProblem(turn, membersToForget, orders) ??
+    durableLossProblem(turn, membersToForget, releaseDurable);
   if (problem !== undefined) {
     for (const each of membersToForget)
       emitForgotten(turn, each, 'refused', `${problem}; nothing was changed`);
@@ -234,7 +235,9 @@ function restoreRegisters(turn: Turn, census: Census): void {
   const isRestored = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
   const unrestoredRegisters = census.stuck.filter((each) => !isRestored(each));
-  const overrides = unrestoredRegisters.flatMap((each) => buildSoleGuardianOverride(turn, census, each) ?? []);
+  const overrides = unrestoredRegisters.flatMap(
+    (each) => buildSoleGuardianOverride(turn, census, each) ?? [],
+  );
   // Restart the poll if a member that reported a lost quorum has not consented to becoming its own only guardian. It
   // may have moved to other guardians meanwhile, and would lose the writes that they decided.
   if (overrides.length < unrestoredRegisters.length) return startRound(census, []);

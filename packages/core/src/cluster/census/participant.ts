@@ -127,8 +127,12 @@ function lostQuorumFields(
 ): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
   const ownStatement = signLostQuorumStatement(turn);
-  const isListed = stuck.some(({ member, epoch }) => member === ownStatement.member && epoch === ownStatement.epoch);
-  return isListed ? { own: ownStatement, consent: signConsent(state.network, env.signer, ownStatement) } : { own: ownStatement };
+  const isListed = stuck.some(
+    ({ member, epoch }) => member === ownStatement.member && epoch === ownStatement.epoch,
+  );
+  return isListed
+    ? { own: ownStatement, consent: signConsent(state.network, env.signer, ownStatement) }
+    : { own: ownStatement };
 }
 
 /**

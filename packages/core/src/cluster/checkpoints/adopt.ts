@@ -10,8 +10,8 @@ import type { Checkpoint } from '../../checkpoint/index.ts';
 import {
   adoptSuccessor,
   carryOverFor,
-  prepareSuccessor,
   lostRetiredEntryIds,
+  prepareSuccessor,
 } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { gossipUpdate } from '../replication/index.ts';

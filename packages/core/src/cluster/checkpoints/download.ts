@@ -53,7 +53,8 @@ function isDownloadSource(
 ): boolean {
   const ownCheckpoint = turn.env.replica.checkpoint;
   const offered = checkpointState(turn).offered?.checkpoint;
-  if (id === ownCheckpoint?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
+  if (id === ownCheckpoint?.id || id === offered?.id || !isConnected(turn.state, peer))
+    return false;
   if (isForceForgotten(turn, peer) || checkpointState(turn).refusedIds.has(id)) return false;
   return generation >= (ownCheckpoint?.generation ?? 1);
 }

@@ -110,7 +110,10 @@ function isBetterOffer(turn: Turn, one: OfferedCheckpoint, other: OfferedCheckpo
   if (rank(one) !== rank(other)) return rank(one) > rank(other);
   // Do not replace a downloaded checkpoint while this node waits to see whether its guardians object to it. Frequent
   // checkpoints would otherwise restart that wait forever.
-  return other.unopposedSinceMs === undefined && (countReportingPeers(one) - countReportingPeers(other) || generationLead) > 0;
+  return (
+    other.unopposedSinceMs === undefined &&
+    (countReportingPeers(one) - countReportingPeers(other) || generationLead) > 0
+  );
 }
 
 function trustLevel(turn: Turn, offered: OfferedCheckpoint): TrustLevel {
@@ -123,7 +126,8 @@ function trustLevel(turn: Turn, offered: OfferedCheckpoint): TrustLevel {
   const witnesses = knownWitnesses(turn, offered);
   const guardians = members.filter((member) => member !== state.member);
   const neededWitnessCount = Math.max(minWitnesses, Math.min(quorum, guardians.length));
-  if (guardians.filter((member) => witnesses.includes(member)).length >= neededWitnessCount) return 'confirmed';
+  if (guardians.filter((member) => witnesses.includes(member)).length >= neededWitnessCount)
+    return 'confirmed';
   const dissentingGuardians = guardians.filter((member) =>
     hasDifferentCheckpoint(turn, member, offered),
   );

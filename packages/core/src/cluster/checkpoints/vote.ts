@@ -82,7 +82,9 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
   const supportedProposal = all.find((each) => hasQuorumSupport(turn, each));
   if (isComputing(turn)) return noDeadline;
   const newerProposal =
-    supportedProposal && supportedProposal.round > (lastVote?.round ?? 0) ? supportedProposal : undefined;
+    supportedProposal && supportedProposal.round > (lastVote?.round ?? 0)
+      ? supportedProposal
+      : undefined;
   if (newerProposal !== undefined && newerProposal.round >= round && isVoter(turn, newerProposal))
     return publish(turn, [signVote(env.signer, state.network, newerProposal)]);
   const lockedProposal =

@@ -145,7 +145,9 @@ function intentToChange(
   const prefix =
     intent.prefix === undefined
       ? pickGrant(grantableEstate(turn, estate, batch), pool, length, minLeft)
-      : (earmarkedPrefix ?? durableBlock?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
+      : (earmarkedPrefix ??
+        durableBlock?.prefix ??
+        reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
   const counter = (estate.out[intent.to] ?? 0) + 1;
@@ -205,7 +207,8 @@ export function assertInvariants(state: NodeState, next: Estate): void {
   if (violationBefore !== undefined)
     failInvariant({ ...violationBefore, message: `before a change: ${violationBefore.message}` });
   const violationAfter = findViolation(state, next);
-  if (violationAfter !== undefined) failInvariant({ ...violationAfter, message: `after a change: ${violationAfter.message}` });
+  if (violationAfter !== undefined)
+    failInvariant({ ...violationAfter, message: `after a change: ${violationAfter.message}` });
 }
 
 /**

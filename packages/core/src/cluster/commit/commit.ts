@@ -154,7 +154,13 @@ function storeWithoutGuardians(turn: Turn, self: SelfState): void {
   const update = buildUpdate(turn, entries, intents);
   const hasRegisterChanges = changes.length > 0;
   if (!hasRegisterChanges && update === undefined) return;
-  const write = beginDiskWrite(turn, { applied, entries, decided: [], isSelf: hasRegisterChanges, update });
+  const write = beginDiskWrite(turn, {
+    applied,
+    entries,
+    decided: [],
+    isSelf: hasRegisterChanges,
+    update,
+  });
   if (!hasRegisterChanges) {
     turn.effects.push(persistEffect(write, undefined, update));
     return;

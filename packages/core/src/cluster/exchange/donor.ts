@@ -372,7 +372,11 @@ function freeSpaceHint(turn: Turn, pool: string, requester: MemberId): FreeHint 
   const { state, env } = turn;
   const poolConfig = state.pools.get(pool);
   if (poolConfig === undefined) return { left: 0, better: [] };
-  const reserveBlockCount = reserveBlocks(usableEstate(turn, 'grant').holdings, pool, poolConfig.blockLength);
+  const reserveBlockCount = reserveBlocks(
+    usableEstate(turn, 'grant').holdings,
+    pool,
+    poolConfig.blockLength,
+  );
   const shares = usableShares(env.replica.view, poolConfig);
   const ownShare = shares.get(state.member) ?? 0n;
   const suggestedDonors: MemberId[] = [];

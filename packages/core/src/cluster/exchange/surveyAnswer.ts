@@ -74,8 +74,14 @@ export function buildSurveyAnswer(
       0n,
     );
   const offeredCount = mayGrant ? countAddresses(grantableEstate, 'reserve') : 0n;
-  const inCooldownCount = mayGrant ? countAddresses(usableEstate(turn, 'grantSoon'), 'reserve') - offeredCount : 0n;
-  const unavailableCount = countAddresses(estate, 'resting') + countAddresses(usable, 'reserve') - offeredCount - inCooldownCount;
+  const inCooldownCount = mayGrant
+    ? countAddresses(usableEstate(turn, 'grantSoon'), 'reserve') - offeredCount
+    : 0n;
+  const unavailableCount =
+    countAddresses(estate, 'resting') +
+    countAddresses(usable, 'reserve') -
+    offeredCount -
+    inCooldownCount;
   // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
   // their records.
   const unstoredHoldings = estate.holdings.filter(

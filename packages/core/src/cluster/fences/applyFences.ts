@@ -92,7 +92,10 @@ export function migrationState(
     hasAllocations: [...blocks.values()].some((block) => block.pool === name && block.used > 0),
     everyMember: () => [...replica.members.keys(), ...replica.admissions.members()],
     recipients: recipientsOf(state),
-    members: () => [...new Set([self, ...listMembersAndOwners()])].filter((each) => !standings.hasDeparted(each)),
+    members: () =>
+      [...new Set([self, ...listMembersAndOwners()])].filter(
+        (each) => !standings.hasDeparted(each),
+      ),
   };
 }
 

@@ -64,7 +64,8 @@ export function dropUnusedAcceptor(state: NodeState): boolean {
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   const key = acceptorKey(state.member, 1);
   const firstEpochAcceptor = acceptors.get(key);
-  if (firstEpochAcceptor?.record.promised.counter !== 0 || firstEpochAcceptor.flight !== undefined) return false;
+  if (firstEpochAcceptor?.record.promised.counter !== 0 || firstEpochAcceptor.flight !== undefined)
+    return false;
   acceptors.delete(key);
   keptEpochs.delete(state.member);
   return true;
@@ -266,7 +267,10 @@ function deferEnlist(turn: Turn, ask: EnlistRequest): void {
   // Sync only once, or an owner could trigger a sync with every repeated request.
   if (!isWaiting) requestDiff(turn, ask.owner, true);
   early.delete(ask.owner);
-  early.set(ask.owner, { ask, untilMs: isWaiting ? previousEnlist.untilMs : env.nowMs + enlistTimeoutMs });
+  early.set(ask.owner, {
+    ask,
+    untilMs: isWaiting ? previousEnlist.untilMs : env.nowMs + enlistTimeoutMs,
+  });
   if (early.size <= maxDeferredEnlists) return;
   const [oldest] = early.keys();
   if (oldest !== undefined) early.delete(oldest);
@@ -312,7 +316,8 @@ const epochRefundFraction = 7 / 8;
 export function refundEpochAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
   const { begun } = sliceOf(state, 'guarding');
   const epochAllowance = begun.get(owner);
-  if (epochAllowance !== undefined) begun.set(owner, { ...epochAllowance, left: epochAllowance.left + epochRefundFraction });
+  if (epochAllowance !== undefined)
+    begun.set(owner, { ...epochAllowance, left: epochAllowance.left + epochRefundFraction });
 }
 
 /** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */

@@ -76,7 +76,9 @@ export function reviewDrainGuardians(turn: Turn): void {
   const reachableDeletedMembers = [...drains.deleted].filter(
     (each) => each !== state.member && isReachable(state, each),
   );
-  drains.unresponsive = new Set(reachableDeletedMembers.filter((each) => probeContact(turn, each) === 'absent'));
+  drains.unresponsive = new Set(
+    reachableDeletedMembers.filter((each) => probeContact(turn, each) === 'absent'),
+  );
   confirmIfOthersDeleted(turn);
   markGuardiansStale(turn);
   markPeersStale(turn);

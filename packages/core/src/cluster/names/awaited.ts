@@ -66,7 +66,10 @@ export function onStickyAddressWanted(turn: Turn, input: Extract<Input, { type: 
   }
   if (input.isFreeOnly) return;
   const previousShortage = names.shortages.get(pool.name);
-  const ongoingShortage = previousShortage && env.nowMs - previousShortage.lastMs < requestLifetimeMs ? previousShortage : undefined;
+  const ongoingShortage =
+    previousShortage && env.nowMs - previousShortage.lastMs < requestLifetimeMs
+      ? previousShortage
+      : undefined;
   const { sinceMs = env.nowMs, firstMs = env.nowMs } = ongoingShortage ?? {};
   names.shortages.set(pool.name, { sinceMs, firstMs, lastMs: env.nowMs });
   const { excluded = [] } = input;

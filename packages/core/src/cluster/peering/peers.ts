@@ -56,8 +56,11 @@ export function updatePeers(turn: Turn): void {
   }
   const previousPeers = state.stayConnectedTo;
   const all = [...new Set([...needed, ...slice.neighbours])];
-  if (all.length === previousPeers?.size && all.every((member) => previousPeers.has(member))) return;
-  slice.stayConnectedTo = new Map(all.map((member) => [member, previousPeers?.get(member) ?? env.nowMs]));
+  if (all.length === previousPeers?.size && all.every((member) => previousPeers.has(member)))
+    return;
+  slice.stayConnectedTo = new Map(
+    all.map((member) => [member, previousPeers?.get(member) ?? env.nowMs]),
+  );
   turn.effects.push({ type: 'peers', stayConnectedTo: all });
 }
 

@@ -59,7 +59,12 @@ export function createProposingState(
     seen,
   );
   const unseededGuardians = { epoch: 0, guardians: new Set<string>() };
-  return { proposer, timeoutAtMs: undefined, pauseMs: state.tuning.registerMs, unseeded: unseededGuardians };
+  return {
+    proposer,
+    timeoutAtMs: undefined,
+    pauseMs: state.tuning.registerMs,
+    unseeded: unseededGuardians,
+  };
 }
 
 /** True while the proposer works on a read, a write or a change of guardians. */

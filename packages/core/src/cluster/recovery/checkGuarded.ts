@@ -79,7 +79,8 @@ export function settleGrantsWhileLeaving(turn: Turn): void {
     return;
   const isWaitingForEmptyBlocks = env.nowMs < state.gathersUntilMs;
   const grantsToDeparted = estateOf(state).outbox.filter(
-    ({ to }) => env.replica.registers.isGone(to) && (isWaitingForEmptyBlocks || state.endedRegisters.has(to)),
+    ({ to }) =>
+      env.replica.registers.isGone(to) && (isWaitingForEmptyBlocks || state.endedRegisters.has(to)),
   );
   settleOwnGrants(turn, grantsToDeparted);
 }
@@ -118,7 +119,8 @@ function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
     mustReadMissedSeal || estate.outbox.some((entry) => canSettleGrant(turn, estate, entry));
   // Wait until this node itself has tried to reach the owner for the reclaim delay. A guardian that was added after the
   // owner fell silent may never have had contact with it.
-  const hasWaitedForOwner = isReachable(state, owner) || mayBeDead(turn, unreachableMs(turn, owner));
+  const hasWaitedForOwner =
+    isReachable(state, owner) || mayBeDead(turn, unreachableMs(turn, owner));
   const mayReclaim =
     !hasDeparted && isLongSilent(turn, owner) && hasWaitedForOwner && !isOwnRegisterSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });

@@ -49,7 +49,10 @@ export function publishForgetConfirmations(turn: Turn): void {
     const holdDownWaivers = hadDeparted
       ? [...pinWaivers(turn, pins), ...waiversForReclaimedSpace(turn, member)]
       : [];
-    const entryCount = Math.max(Math.sign(pins.length), Math.ceil(holdDownWaivers.length / maxPins));
+    const entryCount = Math.max(
+      Math.sign(pins.length),
+      Math.ceil(holdDownWaivers.length / maxPins),
+    );
     const entries = Array.from({ length: entryCount }, (_, index) => {
       const batch = holdDownWaivers.slice(index * maxPins, (index + 1) * maxPins);
       return signPinsEnded(env.signer, state.network, { member, order, waivers: batch });

@@ -133,7 +133,8 @@ function sealOrReclaim(
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: missingOrderRefusal(turn, recovery.owner) };
   const durableCount = isForget ? durableAddressCount(estate) : 0;
-  const keepsDurable = durableCount > 0 && !recovery.releaseDurable && canInheritDurableAddresses(env);
+  const keepsDurable =
+    durableCount > 0 && !recovery.releaseDurable && canInheritDurableAddresses(env);
   if (!keepsDurable && !isReleaseConfirmed(durableCount, recovery.releaseDurable))
     return {
       kind: 'refused',

@@ -67,7 +67,8 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
   const { state } = node;
   const { heartbeatMs, reclaimMs } = state.tuning;
   const { absent, isBlocked } = assessLoss(node);
-  const membersAbsentFor = (ms: number) => absent.filter((member) => unreachableMs(node, member) >= ms);
+  const membersAbsentFor = (ms: number) =>
+    absent.filter((member) => unreachableMs(node, member) >= ms);
   const silentMembers = membersAbsentFor(silentHeartbeats * heartbeatMs);
   // Joining again would lead to the same offered checkpoint. The alarm `checkpoint` says how to take it.
   if (!hasSynchronized(node) && hasUnadoptedCheckpoint(internalState(state))) return [];

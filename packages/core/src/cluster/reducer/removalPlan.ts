@@ -149,21 +149,25 @@ function removalSteps(node: Node, loss: LossAssessment): readonly Removal[] {
   if (!state.booted && !isBlocked) return [];
   const { registers, members, admissions } = env.replica;
   const lostCurrentMembers = lost.filter((each) => !registers.isGone(each));
-  const startedMembers = lostCurrentMembers.filter((each) => members.has(each) || absent.includes(each));
+  const startedMembers = lostCurrentMembers.filter(
+    (each) => members.has(each) || absent.includes(each),
+  );
   const neverStartedMembers = lostCurrentMembers.filter(
     (each) => !startedMembers.includes(each) && admissions.isAdmitted(each),
   );
   const pinStatements = departedPins(env).filter(({ member }) => lost.includes(member));
   const hasQuorum = (each: MemberId): boolean =>
     !isBlocked && seemsToHaveQuorum(node, each, isAbsent);
-  const needingCensus = startedMembers.filter((each) => !hasQuorum(each) || !canBeForgotten(node, each));
+  const needingCensus = startedMembers.filter(
+    (each) => !hasQuorum(each) || !canBeForgotten(node, each),
+  );
   const toForceForget = hasUnadoptedCheckpoint(state)
     ? []
     : membersToForceForget(node, loss, needingCensus);
   // A force-forget is refused while a plain `forget` can remove one of its members.
-  const toForget = [...new Set([...startedMembers, ...(toForceForget.length > 0 ? absent : [])])].filter(
-    hasQuorum,
-  );
+  const toForget = [
+    ...new Set([...startedMembers, ...(toForceForget.length > 0 ? absent : [])]),
+  ].filter(hasQuorum);
   return [
     ...neverStartedMembers.map((each) => buildRemoval(node, 'revoke', [each])),
     ...toForget.sort().map((each) => buildRemoval(node, 'forget', [each])),

@@ -144,7 +144,10 @@ export function waitingOf(
     waitingCodes.push(waiting('start', 'suspended', {}));
   waitingCodes.push(...waitingForRegister(state, env));
   if (env !== undefined && !isSetOutdated(state))
-    waitingCodes.push(...waitingForGuardians({ state, env }), ...waitingForAnnouncements(state, env));
+    waitingCodes.push(
+      ...waitingForGuardians({ state, env }),
+      ...waitingForAnnouncements(state, env),
+    );
   for (const { to: member, counter, record } of estateOf(state).outbox) {
     const { pool, prefix } = record.body;
     const isConnected = state.peers.get(member)?.connected === true;
@@ -153,7 +156,8 @@ export function waitingOf(
     waitingCodes.push({ ...waiting('acknowledgement', 'grant', args), many: pluralMessage });
   }
   waitingCodes.push(...waitingForHandovers(state));
-  for (const pool of state.pools.values()) waitingCodes.push(...fragmentationWaitingCodes(state, pool));
+  for (const pool of state.pools.values())
+    waitingCodes.push(...fragmentationWaitingCodes(state, pool));
   for (const [pool, demand] of state.demands)
     waitingCodes.push(...waitingForSpace(state, env, pool, demand));
   return waitingCodes;
@@ -282,10 +286,14 @@ function waitingForSpace(
   const searches = [...(state.searches?.values() ?? [])].filter((each) => each.pool === name);
   const latestSearch = searches.sort((a, b) => a.wishedAtMs - b.wishedAtMs).at(-1);
   const isLowOnAddresses =
-    state.wanted.has(name) || latestSearch !== undefined || free < watermarksOf(state, pool).lowFree;
+    state.wanted.has(name) ||
+    latestSearch !== undefined ||
+    free < watermarksOf(state, pool).lowFree;
   const hasShortage =
     capacityOf(pool).blocks > 0 &&
-    (isOnDemandPool(state, name) || isDraining(state) ? isContainerBlocked(state, latestSearch) : isLowOnAddresses);
+    (isOnDemandPool(state, name) || isDraining(state)
+      ? isContainerBlocked(state, latestSearch)
+      : isLowOnAddresses);
   // Report nothing while enough addresses are free. An empty reserve alone is harmless, and normal in a small pool.
   if (!hasShortage) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
@@ -299,7 +307,10 @@ function waitingForSpace(
   const hasNoDonor = latestSearch?.shortage?.kind === 'stranded' || (ownsAll && free === 0);
   const pinsWaitingCode = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
   if (pinsWaitingCode) return [pinsWaitingCode];
-  if (latestSearch?.shortage !== undefined && (hasConnectedPeer || latestSearch.shortage.kind !== 'unreachable'))
+  if (
+    latestSearch?.shortage !== undefined &&
+    (hasConnectedPeer || latestSearch.shortage.kind !== 'unreachable')
+  )
     return [shortageWaitingCode(state, pool, latestSearch, latestSearch.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
   if (ownsAll && free > 0 && isOpeningBlock(internalState(state), name)) return [];
@@ -457,8 +468,14 @@ export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
     const all = [...holdDownExtensions].flatMap(([key, each]) =>
       key.startsWith(`${pool} `) ? [each] : [],
     );
-    const liveAddresses = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];
-    const liveAddressArgs = { pool, addresses: liveAddresses.slice(0, maxListedAddresses), count: liveAddresses.length };
+    const liveAddresses = [
+      ...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : []))),
+    ];
+    const liveAddressArgs = {
+      pool,
+      addresses: liveAddresses.slice(0, maxListedAddresses),
+      count: liveAddresses.length,
+    };
     const detail = all.find((each) => each.cause === 'probe-failed')?.detail;
     const isInContact = all.some(({ cause }) => cause === 'contact');
     return [

@@ -20,7 +20,9 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
         quorum,
         guardians: members.length,
       });
-    const votingGuardians = members.filter((each) => isReachable(state, each) && !nonVoting.includes(each));
+    const votingGuardians = members.filter(
+      (each) => isReachable(state, each) && !nonVoting.includes(each),
+    );
     const unconfirmedGuardians = votingGuardians.filter((each) => awaitsOperator(state, each));
     if (votingGuardians.length - unconfirmedGuardians.length < quorum)
       return waiting('start', isServingOffline(state) ? 'offline' : 'no-quorum', {});

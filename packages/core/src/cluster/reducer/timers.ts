@@ -113,7 +113,8 @@ export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const earliestMs = env.nowMs + 1;
   const registersWakeAtMs = registersWakeMs(state, env.nowMs);
-  if (!state.booted) return Math.max(earliestMs, Math.min(registersWakeAtMs, startingWakeMs(state, env)));
+  if (!state.booted)
+    return Math.max(earliestMs, Math.min(registersWakeAtMs, startingWakeMs(state, env)));
   let atMs = Math.min(state.syncAtMs, registersWakeAtMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));

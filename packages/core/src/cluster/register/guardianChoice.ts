@@ -68,7 +68,10 @@ export function wantedGuardians(
   const isOwnerUnguarded = isUnguarded(owner, current);
   const isOwn = owner === state.member;
   // This node is still dialing the members that it drew last, so it prefers them to a new draw.
-  const preferredGuardians = [...(isOwnerUnguarded ? [] : current), ...(isOwn ? state.register.drawn : [])];
+  const preferredGuardians = [
+    ...(isOwnerUnguarded ? [] : current),
+    ...(isOwn ? state.register.drawn : []),
+  ];
   const alwaysSampledMembers = [
     ...preferredGuardians.map(({ member }) => member),
     ...(isConnectedOnly ? connectedPeers(turn) : []),
@@ -91,7 +94,9 @@ export function wantedGuardians(
   }
   const stayingCandidates = candidates.filter(({ member }) => !isDraining(state, member));
   // A joining node accepts overloaded members too: it has no space until it has guardians.
-  const candidatesWithCapacity = isOwnerUnguarded ? stayingCandidates : withoutOverloaded(turn, stayingCandidates, current);
+  const candidatesWithCapacity = isOwnerUnguarded
+    ? stayingCandidates
+    : withoutOverloaded(turn, stayingCandidates, current);
   const eligibleCandidates = isOwn
     ? filterOwnCandidates(
         turn,
@@ -101,10 +106,20 @@ export function wantedGuardians(
     : candidatesWithCapacity;
   if (hasActiveDrainOrder(state) && eligibleCandidates.length < minMembersForGuardians) {
     const drainingCandidates = candidates.filter(({ member }) => isDraining(state, member));
-    return chooseDrainGuardians(turn, owner, { staying: eligibleCandidates, draining: drainingCandidates }, current);
+    return chooseDrainGuardians(
+      turn,
+      owner,
+      { staying: eligibleCandidates, draining: drainingCandidates },
+      current,
+    );
   }
   // Prefer the current guardians, because the random choice differs from node to node and after every join.
-  return chooseGuardians(eligibleCandidates, owner, seedForGuardianDraw(turn, owner), preferredGuardians);
+  return chooseGuardians(
+    eligibleCandidates,
+    owner,
+    seedForGuardianDraw(turn, owner),
+    preferredGuardians,
+  );
 }
 
 /**

@@ -66,7 +66,9 @@ export function withoutDecliningCandidates<G extends Guardian>(
   const candidatesEligibleAt = (ms: number): readonly G[] =>
     candidates.filter((each) => (declined.get(guardianKey(each)) ?? 0) <= ms);
   const eligibleCandidates = candidatesEligibleAt(env.nowMs);
-  return eligibleCandidates.length < minCount ? candidatesEligibleAt(Number.MAX_VALUE) : eligibleCandidates;
+  return eligibleCandidates.length < minCount
+    ? candidatesEligibleAt(Number.MAX_VALUE)
+    : eligibleCandidates;
 }
 
 /**

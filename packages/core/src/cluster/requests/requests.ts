@@ -192,7 +192,8 @@ function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): BlockObsta
 function remoteObstacle(turn: Turn, request: AddressRequest): BlockObstacle {
   const { env } = turn;
   const { owner = '', ofOwner, ofGuardian, isUnanswered } = request;
-  const isGuardianRefusalRecent = ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < refusalLifetimeMs;
+  const isGuardianRefusalRecent =
+    ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < refusalLifetimeMs;
   const isOwnerAbsent =
     !seemsAlive(turn, owner) ||
     (isUnanswered === true && env.nowMs - (ofOwner?.atMs ?? 0) >= refusalLifetimeMs);

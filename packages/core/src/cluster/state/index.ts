@@ -38,7 +38,6 @@ export {
   type GrantPartner,
   type InFlightWrite,
   type Intent,
-  zeroAllocationRate,
   type OfflineState,
   type Peer,
   type PeerCounters,
@@ -46,6 +45,7 @@ export {
   type RequestRound,
   type Shortage,
   type Survey,
+  zeroAllocationRate,
 } from './parts.ts';
 export type { ReadOnly, StateSlices } from './slices.ts';
 export {

@@ -19,7 +19,11 @@ it('the lead time for opening blocks covers an agent restart, or a grant from sl
 
 describe('the estimated demand for addresses', () => {
   it('equals the size of a single burst', () => {
-    expect(addAllocations(zeroAllocationRate, 40, 0, lead)).toEqual({ level: 40, headroom: 40, atMs: 0 });
+    expect(addAllocations(zeroAllocationRate, 40, 0, lead)).toEqual({
+      level: 40,
+      headroom: 40,
+      atMs: 0,
+    });
   });
 
   it('adds up allocations within the lead time, and lets older ones decay', () => {

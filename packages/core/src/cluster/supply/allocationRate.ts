@@ -37,7 +37,11 @@ export function addAllocations(
 ): AllocationRate {
   const elapsedMs = Math.max(0, nowMs - rate.atMs);
   const decayedAllocations = rate.level * Math.exp(-elapsedMs / decayMs) + allocations;
-  return { level: decayedAllocations, headroom: Math.max(headroomAt(rate, nowMs), decayedAllocations), atMs: nowMs };
+  return {
+    level: decayedAllocations,
+    headroom: Math.max(headroomAt(rate, nowMs), decayedAllocations),
+    atMs: nowMs,
+  };
 }
 
 /** Returns how many free addresses the recent allocation rate calls for. */

@@ -22,7 +22,8 @@ export function sortOffers(
   offers.sort((a, b) => cost(b) - cost(a));
   if (count < minBatchSize) return;
   const reserveOffers = offers.filter((each) => cost(each) < 1);
-  const preferredOffers = reserveOffers.length >= count ? reserveOffers : offers.filter((each) => cost(each) < 2);
+  const preferredOffers =
+    reserveOffers.length >= count ? reserveOffers : offers.filter((each) => cost(each) < 2);
   // Weigh the donors by their offers. The ranks of offers have a random fraction, so nodes that search at the same time
   // choose different donors.
   const weights = new Map<MemberId, number>();

@@ -63,7 +63,11 @@ export function initOfflineState(
   const clockFields = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
   const isFittedField = input.fitsOfflineBlocks ? { isFitted: true } : {};
   const chosenBlocksField = input.chosenBlocks && { chosen: input.chosenBlocks };
-  const options = { ...isFittedField, ...chosenBlocksField, ...(input.pinsBlocks && { pins: true }) };
+  const options = {
+    ...isFittedField,
+    ...chosenBlocksField,
+    ...(input.pinsBlocks && { pins: true }),
+  };
   sliceOf(state, 'supply').offline = {
     count,
     stored,

@@ -54,7 +54,8 @@ export function offlineValidity(
   // The record of offline blocks is stale if another start has written the register since. That start, for example of
   // an older release, may have released the blocks without updating the record.
   const isCurrent = bootNonce === start || bootNonce === state.bootNonce;
-  const isOwnershipInDoubt = state.isInDoubt || state.register.doubt !== undefined || isIsolated(state);
+  const isOwnershipInDoubt =
+    state.isInDoubt || state.register.doubt !== undefined || isIsolated(state);
   if (confirmedAtMs === undefined || wallMs === undefined || !isCurrent || isOwnershipInDoubt)
     return { state: 'unconfirmed' };
   // Judge the wall clock by the startup time that it implies. A clock that was unset at boot must be corrected, and

@@ -21,7 +21,7 @@ import type { Pool } from '../../pool/types.ts';
 import { countFreeAddresses, hasOpenOrOpeningBlock } from '../blocks/index.ts';
 import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { fencedPrefixes, zeroAllocationRate, type State, watermarksOf } from '../state/index.ts';
+import { fencedPrefixes, type State, watermarksOf, zeroAllocationRate } from '../state/index.ts';
 import { lowWatermark } from './allocationRate.ts';
 import {
   blockBatchSize,
@@ -76,23 +76,35 @@ export function planSupply(supply: SupplyContext): SupplyPlan {
   const { state, pool, spare, excluded } = supply;
   const need = assessBlockNeed(supply);
   const firstBlockToOpen = nextBlockToOpen(supply, need);
-  const blocksOpenedNow = firstBlockToOpen === undefined ? [] : blocksToOpen(supply, need, firstBlockToOpen);
+  const blocksOpenedNow =
+    firstBlockToOpen === undefined ? [] : blocksToOpen(supply, need, firstBlockToOpen);
   if (state.quarantined) return { open: blocksOpenedNow, request: 'wait' };
 
   const reserveBlockCount = reserveBlocks(spare.holdings, pool.name, pool.blockLength);
-  const refillRequest = needsRefill(supply, need, reserveBlockCount, blocksOpenedNow.length) ? 'refill' : 'none';
-  if (!need.isShort || blocksOpenedNow.length > 0) return { open: blocksOpenedNow, request: refillRequest };
+  const refillRequest = needsRefill(supply, need, reserveBlockCount, blocksOpenedNow.length)
+    ? 'refill'
+    : 'none';
+  if (!need.isShort || blocksOpenedNow.length > 0)
+    return { open: blocksOpenedNow, request: refillRequest };
 
   const fence = state.fences.get(pool.name);
   if (fence?.state === 'open' && hasOpenOrOpeningBlock(state, pool))
-    return { open: blocksOpenedNow, specificRequest: { kind: 'unfenced', fence }, request: refillRequest };
+    return {
+      open: blocksOpenedNow,
+      specificRequest: { kind: 'unfenced', fence },
+      request: refillRequest,
+    };
 
   const hasReserve = reserveBlockCount > 0;
   if (reliesOnSurvey(supply, hasReserve)) return { open: blocksOpenedNow, request: refillRequest };
   if (excluded.length === 0) return { open: blocksOpenedNow, request: 'urgent' };
 
   const specificRequest = { kind: 'confined', hasReserve } as const;
-  return { open: blocksOpenedNow, specificRequest, request: hasHalfPoolInReserve(spare, pool) ? refillRequest : 'urgent' };
+  return {
+    open: blocksOpenedNow,
+    specificRequest,
+    request: hasHalfPoolInReserve(spare, pool) ? refillRequest : 'urgent',
+  };
 }
 
 /**
@@ -106,7 +118,11 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
   const hasFewFree = free < watermarks.lowFree;
   const needsBlockNow = state.wanted.has(pool.name) || !hasOpenOrOpeningBlock(state, pool);
   const isShortOfAddresses = needsBlockNow || (mayOpenAhead && hasFewFree);
-  const threshold = lowWatermark(state.paces.get(pool.name) ?? zeroAllocationRate, watermarks, nowMs);
+  const threshold = lowWatermark(
+    state.paces.get(pool.name) ?? zeroAllocationRate,
+    watermarks,
+    nowMs,
+  );
   const shortfall = mayOpenAhead ? threshold - free : 0;
   const needsOfflineBlock = mayOpenAhead && lacksOfflineBlocks(state, pool);
   return {

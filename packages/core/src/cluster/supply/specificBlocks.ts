@@ -116,7 +116,10 @@ export function acquireUnfencedBlock(
   const ownRanges = clipToPool(poolPrefix, fence.own).filter(
     ({ length }) => isAddWaiting || length <= pool.blockLength,
   );
-  const rangesToDrawFrom = [ownRanges, isAddWaiting ? subtractPrefixes([poolPrefix], fence.range) : []];
+  const rangesToDrawFrom = [
+    ownRanges,
+    isAddWaiting ? subtractPrefixes([poolPrefix], fence.range) : [],
+  ];
   for (const area of rangesToDrawFrom) {
     const block = drawBlock(turn, pool, subtractPrefixes(area, unusable), [
       ...fence.fenced,

@@ -182,9 +182,13 @@ function advanceSearch(
   if (survey.offers.length > 0) search.shortage = undefined;
   const unansweredCount = trackPendingOwners(turn, search, survey);
   const isOfferWaitOver = unansweredCount === 0 || env.nowMs - survey.startedMs >= offerWaitMs;
-  const isRequesting = isOfferWaitOver && requestOfferedBlocks(turn, pool, search, survey, excluded);
+  const isRequesting =
+    isOfferWaitOver && requestOfferedBlocks(turn, pool, search, survey, excluded);
   if (isRequesting || survey.offers.length > 0) return;
-  if (queryMoreOwners(turn, pool, survey, maxUnansweredQueries - unansweredCount) || unansweredCount > 0)
+  if (
+    queryMoreOwners(turn, pool, survey, maxUnansweredQueries - unansweredCount) ||
+    unansweredCount > 0
+  )
     return;
   search.survey = undefined;
   search.shortage = explainShortage(turn, pool, survey, excluded);
@@ -401,7 +405,8 @@ function explainShortage(
   const owners = [...sharesWithin(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
   const unansweredOwners = owners.filter((member) => !answers.has(member)).sort();
   if (unansweredOwners.some((member) => mayBeReachable(turn, member))) return undefined;
-  if (unansweredOwners.length > 0) return { ...facts, kind: 'unreachable', members: unansweredOwners };
+  if (unansweredOwners.length > 0)
+    return { ...facts, kind: 'unreachable', members: unansweredOwners };
   const shares = view.shares(pool.name);
   if ([...answers].some(([member, { owned }]) => owned !== toSafeNumber(shares.get(member) ?? 0n)))
     return undefined;

@@ -9,7 +9,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import type { Input, Tuning } from '../contract/index.ts';
 import { defaultTuning } from '../contract/index.ts';
 import { freeOf, step } from '../reducer/index.ts';
-import { createNode, zeroAllocationRate, type NodeState } from '../state/index.ts';
+import { createNode, type NodeState, zeroAllocationRate } from '../state/index.ts';
 
 const member = 'a';
 const pool = {

@@ -41,7 +41,6 @@ import {
   type AllocationRate,
   backlogBlocks,
   blockKey,
-  zeroAllocationRate,
   isOfflineBlock,
   isOutsideZone,
   isSticky,
@@ -50,6 +49,7 @@ import {
   sliceOf,
   type Turn,
   watermarksOf,
+  zeroAllocationRate,
 } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
 import { addAllocations, lowWatermark, supplyLeadTimeMs } from './allocationRate.ts';

@@ -81,7 +81,9 @@ function buildRecord(
   pools: Readonly<Record<string, Cidr>>,
   earlierRecords: readonly RecordBody[],
 ): SignedRecord {
-  const firstParent = earlierRecords[(recipe.parents[0] as number) % earlierRecords.length] as RecordBody;
+  const firstParent = earlierRecords[
+    (recipe.parents[0] as number) % earlierRecords.length
+  ] as RecordBody;
   const sameOwnerRecords = earlierRecords.filter(
     ({ owner, pool }) => owner === firstParent.owner && pool === firstParent.pool,
   );

@@ -126,7 +126,11 @@ function checkCheckpointSize(
 function checkCompaction(node: Machine): string | undefined {
   const { state, replica, disk, cluster } = node;
   const checkpointThreshold = state?.tuning.checkpointEntries;
-  if (checkpointThreshold === undefined || replica === undefined || !canDecideCheckpoint(cluster, replica))
+  if (
+    checkpointThreshold === undefined ||
+    replica === undefined ||
+    !canDecideCheckpoint(cluster, replica)
+  )
     return undefined;
   // Exempt a retired node: members send it only their checkpoint, and accept none of its entries.
   if (isRetired(replica, node.member)) return undefined;
@@ -158,7 +162,9 @@ function canDecideCheckpoint(
   const votingMachines = machines.filter((nodes) => nodes.some(isVoting));
   const previousVoters = checkpoint?.base.voters ?? [];
   const nonVotingMachines = machines.filter((nodes) => !votingMachines.includes(nodes));
-  const missingVoters = nonVotingMachines.filter(([node]) => previousVoters.includes(node?.member ?? ''));
+  const missingVoters = nonVotingMachines.filter(([node]) =>
+    previousVoters.includes(node?.member ?? ''),
+  );
   const livingVoterCount = previousVoters.filter((member) => living.includes(member)).length;
   return (
     (2 * livingVoterCount <= previousVoters.length ||

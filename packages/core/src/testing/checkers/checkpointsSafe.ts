@@ -75,7 +75,10 @@ function guardiansOf({ registers }: DerivedState, member: string): string | unde
 /** Checks that a node which knows of a member's removal keeps that knowledge, unless its disk loses writes (S16). */
 export function removalsArePermanent(): Checker {
   const tracker = new DerivedStateTracker();
-  const removalsByNode = new Map<Machine, { readonly diskLosses: number; readonly ended: Set<string> }>();
+  const removalsByNode = new Map<
+    Machine,
+    { readonly diskLosses: number; readonly ended: Set<string> }
+  >();
   return {
     invariant: 'S16',
     says: 'no node counts a key as living that it once knew as ended or revoked',

@@ -161,7 +161,11 @@ export function sameViews(): Checker {
       if (steps % 4096 !== 0) return undefined;
       const { nodes } = node.cluster;
       const other = nodes[(steps / 4096) % nodes.length]?.replica;
-      if (other === undefined || node.replica === undefined || !derivedStatesDiffer(node.replica, other)) {
+      if (
+        other === undefined ||
+        node.replica === undefined ||
+        !derivedStatesDiffer(node.replica, other)
+      ) {
         return undefined;
       }
       return `${node.name} has another view of the same records than another node`;
@@ -169,7 +173,8 @@ export function sameViews(): Checker {
     settled(cluster) {
       const replicas = cluster.nodes.flatMap(({ replica }) => replica ?? []);
       const [first, ...others] = replicas;
-      if (first === undefined || !others.some((other) => derivedStatesDiffer(first, other))) return undefined;
+      if (first === undefined || !others.some((other) => derivedStatesDiffer(first, other)))
+        return undefined;
       return 'nodes with equal hashes have different views';
     },
   };

@@ -15,7 +15,9 @@ export class DetectedClones {
   stepped(node: Machine, input: Input): void {
     const starts = this.#starts.get(node) ?? [];
     if (input.type === 'start') {
-      const earlierStarts = input.isAdopted ? [] : starts.filter((each) => input.nonces?.includes(each));
+      const earlierStarts = input.isAdopted
+        ? []
+        : starts.filter((each) => input.nonces?.includes(each));
       this.#starts.set(node, [...earlierStarts, input.bootNonce]);
       if (input.isAdopted) this.#detected.delete(node);
     }

@@ -99,7 +99,8 @@ function describeConflict(allocation: DurableAllocation, user: Machine): string 
   );
   // Excuse the duplicate if the allocating node was rolled back and its disk lists the block as an offline block. That
   // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
-  const isRestoredOfflineBlock = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
+  const isRestoredOfflineBlock =
+    wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
   if (!isCloned && !isRestoredOfflineBlock && !isRemoved(user) && !cluster.isTainted(pool, block))
     return violation;
   cluster.excuse(invariantId, violation);
@@ -145,7 +146,8 @@ function trackBinding(
       allocation,
     );
   if (bindingLocation === undefined) return 'a durable address';
-  if (allocation.name && bindingLocation.name !== allocation.name) return 'the name of a durable address';
+  if (allocation.name && bindingLocation.name !== allocation.name)
+    return 'the name of a durable address';
   Object.assign(allocation, bindingLocation);
   return undefined;
 }

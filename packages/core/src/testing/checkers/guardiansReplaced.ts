@@ -75,7 +75,10 @@ function replaceableGuardians(
       .map((node) => node.member),
   );
   const eligibleGuardians = guardians.filter((each) => eligibleMembers.has(each));
-  if (eligibleGuardians.length + dead.length < guardians.length || eligibleMembers.size < guardians.length)
+  if (
+    eligibleGuardians.length + dead.length < guardians.length ||
+    eligibleMembers.size < guardians.length
+  )
     return [];
   return isFenced(cluster, member) ? [] : dead;
 }

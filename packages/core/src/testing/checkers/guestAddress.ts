@@ -43,7 +43,11 @@ export function vmKeepsAddress(): Checker {
     stepped(node, { type }) {
       const { nowMs } = node.cluster;
       for (const lookup of node.state?.names?.lookups?.values() ?? []) {
-        const lookupConditions = conditionsByLookup.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
+        const lookupConditions = conditionsByLookup.get(lookup) ?? {
+          node,
+          sinceMs: nowMs,
+          isCutOff: true,
+        };
         lookupConditions.isCutOff &&= type !== 'message' && lacksRequiredContact(node, lookup);
         if (lookup.report)
           lookupConditions.expectedResponders ??=

@@ -48,7 +48,9 @@ export function safeHandover(): Checker {
       const podsWithAddress = pods.filter(
         (pod) => pod.address === address && !isForceForgottenOrCloned(pod.node),
       );
-      return podsWithAddress.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : checkPods();
+      return podsWithAddress.length > 2
+        ? `${cluster.space.textOf(address)} is in three pods`
+        : checkPods();
     },
     freed(node, address) {
       pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
@@ -84,7 +86,8 @@ function checkPodProtected({ node, address }: Pod): string | undefined {
         promisedTo?.member === member &&
         !isGrantAccepted(cluster, owner, to, counter),
     );
-  if (isForceForgottenOrCloned(node) || cluster.registers.all().some(protectsAddress)) return undefined;
+  if (isForceForgottenOrCloned(node) || cluster.registers.all().some(protectsAddress))
+    return undefined;
   return `a VM on ${name} has ${block}, which is neither committed there nor promised to it`;
 }
 

@@ -39,7 +39,11 @@ export function liveOnce(): Checker {
     const closed = closedBlocks(cluster, before, after);
     for (const copy of copies) {
       if (after.bootNonce.startsWith(`${copy.name}-`)) blocksClosedByClone.delete(copy);
-      else blocksClosedByClone.set(copy, new Set([...(blocksClosedByClone.get(copy) ?? []), ...closed]));
+      else
+        blocksClosedByClone.set(
+          copy,
+          new Set([...(blocksClosedByClone.get(copy) ?? []), ...closed]),
+        );
     }
     for (const use of closed.length > 0 ? [...usesByAddress.values()].flat() : [])
       use.isClosedByCopy ||= blocksClosedByClone.get(use.node)?.has(use.block) === true;
@@ -134,15 +138,21 @@ function forgottenNodeExcuse(
 ): string | undefined {
   const { cluster, member } = node;
   if (!isAfterRemoval && !wasGivenUp(cluster, member)) return undefined;
-  const reclaimsFromMember = reclaimedBlocks.forBlock(block).filter((each) => each.member === member);
+  const reclaimsFromMember = reclaimedBlocks
+    .forBlock(block)
+    .filter((each) => each.member === member);
   // The census may have taken the block from another member, because force-forgotten machines that return can complete
   // a grant among themselves.
-  const possibleCensusReclaims = isNamedInCensus(cluster, member) ? reclaimedBlocks.forBlock(block) : [];
-  const blockReclaim = reclaimsFromMember[0] ?? possibleCensusReclaims.findLast(({ cause }) => cause === 'census');
+  const possibleCensusReclaims = isNamedInCensus(cluster, member)
+    ? reclaimedBlocks.forBlock(block)
+    : [];
+  const blockReclaim =
+    reclaimsFromMember[0] ?? possibleCensusReclaims.findLast(({ cause }) => cause === 'census');
   const holdDownEndText = blockReclaim && reclaimedBlocks.holdDownEndReason(cluster, blockReclaim);
   if (holdDownEndText === undefined) return undefined;
   if (blockReclaim?.cause === 'census') return `a force-forgotten machine runs, ${holdDownEndText}`;
-  if (cluster.wronglyForgotten.has(member)) return `a running node was forgotten, ${holdDownEndText}`;
+  if (cluster.wronglyForgotten.has(member))
+    return `a running node was forgotten, ${holdDownEndText}`;
   return `a forgotten node starts with offline blocks, ${holdDownEndText}`;
 }
 
@@ -153,7 +163,8 @@ function isGrantedTwice(node: Machine, block: number): boolean {
   // The fault `equivocate` marks a whole holding as `tainted`, and lists the blocks that it granted in `keptBack`. A
   // custom fault may list none, and then every tainted block counts.
   const doubleGrantKeys = [...cluster.keptBack];
-  if (doubleGrantKeys.length > 0 && !doubleGrantKeys.some((key) => key.endsWith(` ${block}`))) return false;
+  if (doubleGrantKeys.length > 0 && !doubleGrantKeys.some((key) => key.endsWith(` ${block}`)))
+    return false;
   const { pool = '' } = holdingOf(node, block) ?? {};
   const record = replica?.view.lookup(pool, cluster.space.prefixOf(block))?.record ?? '';
   return replica?.rulings.standing.includes(record) !== true;

@@ -60,7 +60,8 @@ export function noStarvedNode(): Checker {
       waits.set(node, waitsByPool);
       const availableNow = grantableBlocks(node, input.pool, input.excluded ?? []);
       const previousWait = waitsByPool.get(input.pool);
-      const stillAvailable = previousWait?.available.filter((each) => availableNow.includes(each)) ?? [];
+      const stillAvailable =
+        previousWait?.available.filter((each) => availableNow.includes(each)) ?? [];
       const isSameWait =
         previousWait !== undefined &&
         nowMs - previousWait.lastMs <= maxRequestGapMs &&

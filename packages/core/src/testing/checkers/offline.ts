@@ -33,7 +33,8 @@ export function offlineBlocksRetained(): Checker {
         return gone.some(isSameOpenBlock) && !come.some(isSameOpenBlock);
       });
       return (
-        closedOfflineBlock && `${node?.name} gave up ${closedOfflineBlock.prefix}, which its disk marks as an offline block`
+        closedOfflineBlock &&
+        `${node?.name} gave up ${closedOfflineBlock.prefix}, which its disk marks as an offline block`
       );
     },
   };
@@ -152,7 +153,8 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     const configuredCount = state.offline.isFitted
       ? wantedOfflineBlockCount(state, pool)
       : offlineBlocks;
-    const wantedCount = isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configuredCount;
+    const wantedCount =
+      isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configuredCount;
     const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wantedCount}`;
     if (count > wantedCount) return violation;
     const isOutOfReserve = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));

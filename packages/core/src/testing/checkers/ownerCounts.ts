@@ -104,7 +104,8 @@ class BlockOwnerCounts {
       if (counter === lastCounter) continue;
       for (const donorEstate of node.cluster.registers.of(from)) {
         for (const entry of donorEstate.outbox) {
-          const [lowCounter, highCounter] = counter > lastCounter ? [lastCounter, counter] : [counter, lastCounter];
+          const [lowCounter, highCounter] =
+            counter > lastCounter ? [lastCounter, counter] : [counter, lastCounter];
           if (
             entry.to !== node.member ||
             entry.counter <= lowCounter ||
@@ -152,7 +153,10 @@ class BlockOwnerCounts {
         const stuckGrants = undeliverableGrants(cluster, member).flatMap(([donor, entry]) =>
           this.isUnaccepted(donor, entry) ? [entry] : [],
         );
-        const pieces = [...holdings, ...[...unacceptedGrants, ...incomingGrants, ...stuckGrants].map(bodyOf)];
+        const pieces = [
+          ...holdings,
+          ...[...unacceptedGrants, ...incomingGrants, ...stuckGrants].map(bodyOf),
+        ];
         for (const block of givenUp.blocksOf(pieces)) {
           if (!doublyOwned.has(block) || givenUp.has(member, block)) continue;
           givenUp.take(member, block);

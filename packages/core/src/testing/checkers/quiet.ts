@@ -146,7 +146,8 @@ function retryMessageBudget({ state, member, cluster }: Machine, durationMs: num
     const isOwnerOrGuardian = owner === member || guardianIds.includes(member);
     if (isOwnerOrGuardian && hasNoQuorum(cluster, owner))
       maxMessages += messagesPerRetry * (durationMs / (registerMaxMs * 0.5));
-    const hasStuckIncomingGrant = outbox.some(({ to }) => to === member) && acceptsNoGrants(cluster, owner);
+    const hasStuckIncomingGrant =
+      outbox.some(({ to }) => to === member) && acceptsNoGrants(cluster, owner);
     if (hasStuckIncomingGrant)
       maxMessages += guardians * (1 + messagesPerRetry) * (durationMs / (heartbeatMs * 0.9));
   }

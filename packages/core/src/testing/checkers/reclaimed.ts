@@ -33,7 +33,9 @@ export function deadSpaceReclaimed(): Checker {
 
 function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string | undefined {
   // Leave out quarantined nodes, which accept no space and reclaim none for others.
-  const activeNodes = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
+  const activeNodes = cluster.nodes.filter(
+    ({ state }) => state !== undefined && !state.quarantined,
+  );
   const guardians = new Set(
     cluster.registers.setsOf(member).flatMap((set) => set.members.map((each) => each.member)),
   );

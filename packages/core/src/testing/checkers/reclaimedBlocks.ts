@@ -46,11 +46,14 @@ export class ReclaimedBlocks {
     if (before.sealed && !after.sealed) this.onUnsealed(node);
     if (this.inHoldDown.size === 0 && node.cluster.givenUp.members.size === 0) return undefined;
     const { gone, come } = changedHoldings(before, after);
-    const inheritedHoldings = come.filter(({ record }) => !gone.some((old) => old.record === record));
+    const inheritedHoldings = come.filter(
+      ({ record }) => !gone.some((old) => old.record === record),
+    );
     const formerOwners = [...node.cluster.givenUp.members].filter(
       (member) => isShut(before, member) && (after.in[member] ?? 0) > (before.in[member] ?? 0),
     );
-    if (formerOwners.length > 0) for (const holding of inheritedHoldings) this.onInherited(node, formerOwners, holding);
+    if (formerOwners.length > 0)
+      for (const holding of inheritedHoldings) this.onInherited(node, formerOwners, holding);
     return come.map((holding) => this.checkNewHolding(node, holding)).find(Boolean);
   }
 
@@ -129,7 +132,14 @@ export class ReclaimedBlocks {
         each.isWaived ||= membersWithoutHoldDown.includes(each.member);
       const earlierForget = this.findEarlierForget(block, from);
       for (const member of from)
-        this.add(cluster, member, block, 'census', membersWithoutHoldDown.length > 0, earlierForget);
+        this.add(
+          cluster,
+          member,
+          block,
+          'census',
+          membersWithoutHoldDown.length > 0,
+          earlierForget,
+        );
     }
   }
 

@@ -37,7 +37,10 @@ export function requestServed(): Checker {
         ? locateFreeBlock(node, pool, block)
         : undefined;
       if (location === undefined) return undefined;
-      const sinceMs = previousWait && nowMs - previousWait.lastMs <= maxRequestGapMs ? previousWait.sinceMs : nowMs;
+      const sinceMs =
+        previousWait && nowMs - previousWait.lastMs <= maxRequestGapMs
+          ? previousWait.sinceMs
+          : nowMs;
       waits.set(key, { sinceMs, lastMs: nowMs });
       if (nowMs - sinceMs < blockTimeoutMs) return undefined;
       return `a container on ${node.name} waits without success for ${input.requested}, and ${location}`;

@@ -30,7 +30,9 @@ export function risingVersions(): Checker {
           // Ignore an earlier grant that the members in a census could not know, such as one between force-forgotten
           // members.
           const isVoid =
-            isCensus && previousGrant !== undefined && isUnknownToSurvivors(node, previousGrant.recipient, block);
+            isCensus &&
+            previousGrant !== undefined &&
+            isUnknownToSurvivors(node, previousGrant.recipient, block);
           if (previousGrant !== undefined && previousGrant.version >= version && !isVoid) {
             return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${previousGrant.version}`;
           }

@@ -1,8 +1,22 @@
 /** Lists all events that a run can apply to a cluster. */
 import type { FaultEvent } from '../contract/index.ts';
-import { equivocate, forgeRecordEvent, oversizedRecordEvent, replayRecord, requestFloodEvent } from './byzantine.ts';
+import {
+  equivocate,
+  forgeRecordEvent,
+  oversizedRecordEvent,
+  replayRecord,
+  requestFloodEvent,
+} from './byzantine.ts';
 import { churn, flappingLinksEvent } from './churn.ts';
-import { addContainersEvent, repeatAddEvent, delContainersEvent, repeatDelEvent, requestAddressEvent, recreateContainerEvent, containerSurgeEvent } from './containers.ts';
+import {
+  addContainersEvent,
+  containerSurgeEvent,
+  delContainersEvent,
+  recreateContainerEvent,
+  repeatAddEvent,
+  repeatDelEvent,
+  requestAddressEvent,
+} from './containers.ts';
 import {
   agentDownEvent,
   crash,
@@ -14,17 +28,25 @@ import {
   tornWrite,
 } from './crashes.ts';
 import {
-  nodeDeathEvent,
   dieEvenIfQuorumIsLost,
   forget,
   forgetUnsafe,
   leave,
   leaveWithContainers,
+  nodeDeathEvent,
   reviveNodeEvent,
   runAfterRemoval,
   wrongForgetEvent,
 } from './departures.ts';
-import { cloneMachineEvent, diskFull, lostLastWritesEvent, lostWrite, restoreDatabaseEvent, rollback, wipeDatabaseEvent } from './disks.ts';
+import {
+  cloneMachineEvent,
+  diskFull,
+  lostLastWritesEvent,
+  lostWrite,
+  restoreDatabaseEvent,
+  rollback,
+  wipeDatabaseEvent,
+} from './disks.ts';
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
 import { falseMessageEvent, otherClusterEvent } from './falseMessages.ts';
 import { forgedControlEvent } from './forgedControl.ts';
@@ -48,7 +70,12 @@ import {
   wipeRunDirEvent,
 } from './operators.ts';
 import { addPoolEvent, growPoolEvent, restrictPoolEvent, setExclusionsEvent } from './pools.ts';
-import { machineIdChangeEvent, startAloneEvent, cleanRestartEvent, upgradeEvent } from './starts.ts';
+import {
+  cleanRestartEvent,
+  machineIdChangeEvent,
+  startAloneEvent,
+  upgradeEvent,
+} from './starts.ts';
 import {
   clockFreezeEvent,
   clockJumpEvent,

@@ -83,7 +83,10 @@ function buildForgery(
       ? signed
       : forgeCertifiedReclaim(attacker, stolenBody.network, stolenBody);
   const wrongWriterRecord = { ...stolenRecord, writer: victim.member };
-  const zeroSignatureRecord = { ...signRecord(attacker.signer, ownBody), signature: new Uint8Array(64) };
+  const zeroSignatureRecord = {
+    ...signRecord(attacker.signer, ownBody),
+    signature: new Uint8Array(64),
+  };
   const unknownPredecessor = signRecord(attacker.signer, {
     ...stolenBody,
     predecessors: ['e'.repeat(64)],
@@ -108,20 +111,23 @@ function buildForgery(
 }
 
 /** A member sends records with forged signatures, or records that grant space that their writer does not own. */
-export const forgeRecordEvent: FaultEvent = defineFault('forge', (cluster, [pick, targetPick, kind = 0]) => {
-  const attacker = nodeAt(cluster, pick);
-  const target = nodeAt(cluster, targetPick);
-  const victim = nodeAt(cluster, kind >> 4);
-  if (kind % forgeryKindCount === relayedGrantForgeryKind)
-    return interceptNextGrant(cluster, attacker);
-  if (new Set([attacker, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
-    return undefined;
-  }
-  const forged = buildForgery(cluster, attacker, target, victim, kind);
-  if (forged === undefined) return undefined;
-  attack(target, forged, kind % forgeryKindCount === validlySignedForgeryKind);
-  return `${attacker.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
-});
+export const forgeRecordEvent: FaultEvent = defineFault(
+  'forge',
+  (cluster, [pick, targetPick, kind = 0]) => {
+    const attacker = nodeAt(cluster, pick);
+    const target = nodeAt(cluster, targetPick);
+    const victim = nodeAt(cluster, kind >> 4);
+    if (kind % forgeryKindCount === relayedGrantForgeryKind)
+      return interceptNextGrant(cluster, attacker);
+    if (new Set([attacker, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
+      return undefined;
+    }
+    const forged = buildForgery(cluster, attacker, target, victim, kind);
+    if (forged === undefined) return undefined;
+    attack(target, forged, kind % forgeryKindCount === validlySignedForgeryKind);
+    return `${attacker.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
+  },
+);
 
 /** The attacker intercepts the next real grant, and delivers it first under its own name and counter. */
 function interceptNextGrant(cluster: World, attacker: Machine): string {
@@ -236,7 +242,13 @@ export const equivocate: FaultEvent = defineFault(
     for (const target of [one, other]) {
       const network = networkIdOf(cluster.genesis);
       const { version, record } = holding;
-      const grantFields = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
+      const grantFields = {
+        network,
+        pool: pool.name,
+        prefix,
+        version: version + 1,
+        owner: target.member,
+      };
       const body: RecordBody = { ...grantFields, predecessors: [record], kind: 'grant' };
       cluster.equivocations.push(recordId(body));
       target.take(nextGrantMessage(attacker, target, signRecord(attacker.signer, body)));

@@ -21,26 +21,29 @@ export const churn: FaultEvent = defineFault('churn', (cluster, args) => {
 /**
  * A node loses all its connections several times. Between outages it is connected for a third of an outage's length.
  */
-export const flappingLinksEvent: FaultEvent = defineFault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
-  const { links } = cluster;
-  const node = nodeAt(cluster, pick);
-  const others = cluster.nodes.filter((other) => other !== node);
-  const startOutage = (remainingOutages: number): void => {
-    if (remainingOutages === 0 || cluster.healedAtMs !== undefined) return;
-    for (const other of others) {
-      links.cut(node, other);
-      links.cut(other, node);
-      links.disconnect(node, other);
-    }
-    cluster.after(downMs, () => {
+export const flappingLinksEvent: FaultEvent = defineFault(
+  'flap',
+  (cluster, [pick, downMs = 0, times = 0]) => {
+    const { links } = cluster;
+    const node = nodeAt(cluster, pick);
+    const others = cluster.nodes.filter((other) => other !== node);
+    const startOutage = (remainingOutages: number): void => {
+      if (remainingOutages === 0 || cluster.healedAtMs !== undefined) return;
       for (const other of others) {
-        links.mend(node, other);
-        links.mend(other, node);
+        links.cut(node, other);
+        links.cut(other, node);
+        links.disconnect(node, other);
       }
-      cluster.after(downMs / 3, () => startOutage(remainingOutages - 1));
-    });
-  };
-  cluster.tried.add('partition');
-  startOutage(times);
-  return `${node.name} loses its links ${times} times for ${downMs} ms`;
-});
+      cluster.after(downMs, () => {
+        for (const other of others) {
+          links.mend(node, other);
+          links.mend(other, node);
+        }
+        cluster.after(downMs / 3, () => startOutage(remainingOutages - 1));
+      });
+    };
+    cluster.tried.add('partition');
+    startOutage(times);
+    return `${node.name} loses its links ${times} times for ${downMs} ms`;
+  },
+);

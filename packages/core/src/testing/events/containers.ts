@@ -96,15 +96,18 @@ export const recreateContainerEvent: FaultEvent = {
  * Starts several hundred containers on one node, and stops them minutes later. The node gets space from several donors,
  * and can then grant adjacent pieces that have different records.
  */
-export const containerSurgeEvent: FaultEvent = defineFault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
-  const node = nodeAt(cluster, pick);
-  const { containers } = node;
-  for (let each = 0; each < count; each += 1) containers.add();
-  cluster.after(lastsMs, () => {
-    for (let each = 0; each < count; each += 1) containers.del(each);
-  });
-  return `${node.name} starts ${count} containers for ${lastsMs} ms`;
-});
+export const containerSurgeEvent: FaultEvent = defineFault(
+  'surge',
+  (cluster, [pick, count = 1, lastsMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    const { containers } = node;
+    for (let each = 0; each < count; each += 1) containers.add();
+    cluster.after(lastsMs, () => {
+      for (let each = 0; each < count; each += 1) containers.del(each);
+    });
+    return `${node.name} starts ${count} containers for ${lastsMs} ms`;
+  },
+);
 
 /** A container requests a specific address, in a block of any node. */
 export const requestAddressEvent: FaultEvent = defineFault(

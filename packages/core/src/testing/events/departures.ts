@@ -88,7 +88,12 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   for (const member of lost) givenUp.members.add(member);
   const { state, replica } = heir;
   const durableAtRiskCount = state && replica ? countDurableAtRisk(state, { replica }, lost) : 0;
-  heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable: durableAtRiskCount });
+  heir.take({
+    type: 'giveUp',
+    orders: [first, ...others],
+    now,
+    releaseDurable: durableAtRiskCount,
+  });
 }
 
 /** An operator forgets a dead machine. */

@@ -62,7 +62,11 @@ export function propose(
     ...(signs === 'vote' ? [signVote(signer, network, checkpointChoice)] : []),
   ];
   cluster.checkpoints?.liars.add(member);
-  const update = publishInNewLog(attacker, `lies-${round}-${checkpointChoice.id.slice(0, 8)}`, entries);
+  const update = publishInNewLog(
+    attacker,
+    `lies-${round}-${checkpointChoice.id.slice(0, 8)}`,
+    entries,
+  );
   for (const target of targets) target.take({ type: 'gossip', from: member, update });
 }
 

@@ -20,7 +20,10 @@ function pickFalseMessage(
 ): FalseMessage {
   const pool = cluster.poolNames[0] ?? '';
   const { estate } = target.disk.register;
-  const falseSpaceHint = { left: 1_000_000, better: cluster.nodes.slice(0, 3).map(({ member }) => member) };
+  const falseSpaceHint = {
+    left: 1_000_000,
+    better: cluster.nodes.slice(0, 3).map(({ member }) => member),
+  };
   const grantCounter = estate.out[attacker.member] ?? 0;
   const falseMessages: readonly FalseMessage[] = [
     { message: { type: 'ack', counter: grantCounter + 1 + (kind % 7) } },
@@ -31,7 +34,13 @@ function pickFalseMessage(
       mayChangeState: true,
     },
     {
-      message: { type: 'refusal', pool, reason: 'rolled-back', message: 'you lie', hint: falseSpaceHint },
+      message: {
+        type: 'refusal',
+        pool,
+        reason: 'rolled-back',
+        message: 'you lie',
+        hint: falseSpaceHint,
+      },
       mayChangeState: true,
     },
     { message: { type: 'resend', after: 0 } },

@@ -187,7 +187,10 @@ function forgedGuardianAnswers({ attacker, target }: Parties): readonly ForgedMe
       ...(trustsAnyMember && { mayChangeState: true }),
     },
     {
-      message: { type: 'registerAnswer', answer: { type: 'refused', ...answerFields, ...refusalFields } },
+      message: {
+        type: 'registerAnswer',
+        answer: { type: 'refused', ...answerFields, ...refusalFields },
+      },
     },
     {
       message: {
@@ -249,7 +252,10 @@ function invalidOrders(attacker: Machine, victim: Machine): readonly GiveUpOrder
   const network = victim.state?.network ?? '';
   const { member } = victim;
   const selfSignedOrder = signGiveUp(network, attacker.signer, { member, heir: attacker.member });
-  return [selfSignedOrder, { ...attacker.cluster.replicas.giveUp('nobody', attacker.member), member }];
+  return [
+    selfSignedOrder,
+    { ...attacker.cluster.replicas.giveUp('nobody', attacker.member), member },
+  ];
 }
 
 /**

@@ -39,7 +39,9 @@ export const migrateVmEvent: FaultEvent = defineFault(
       );
     const earlierPods = new Set(listVmPods().map(({ pod }) => pod));
     const stopPods = (stopsEarlierPods: boolean): void => {
-      const podsToStop = listVmPods().filter(({ pod }) => earlierPods.has(pod) === stopsEarlierPods);
+      const podsToStop = listVmPods().filter(
+        ({ pod }) => earlierPods.has(pod) === stopsEarlierPods,
+      );
       for (const { containers, pod } of podsToStop) containers.del(containers.running.indexOf(pod));
     };
     if (earlierPods.size > 0) cluster.after(lastsMs, () => stopPods(fails !== 1));

@@ -27,7 +27,8 @@ export const cleanRestartEvent: FaultEvent = defineFault('stop', (cluster, [pick
  */
 export const upgradeEvent: FaultEvent = defineFault('upgrade', (cluster, args) => {
   const node = nodeAt(cluster, args[0]);
-  if (node.featureLevel === featureLevel || !cleanRestartEvent.play(cluster, args)) return undefined;
+  if (node.featureLevel === featureLevel || !cleanRestartEvent.play(cluster, args))
+    return undefined;
   node.featureLevel = featureLevel;
   return `the agent of ${node.name} is stopped for an upgrade`;
 });

@@ -183,7 +183,10 @@ export class SimContainers implements Containers {
     this.stop(id);
     const releasedAddresses = node.run.del(id, node.cluster.nowMs);
     if (!this.isWiped && !equalNumbers(releasedAddresses, addresses)) {
-      node.cluster.violated('S5', `DEL of ${id} released ${releasedAddresses.length} addresses, not its own`);
+      node.cluster.violated(
+        'S5',
+        `DEL of ${id} released ${releasedAddresses.length} addresses, not its own`,
+      );
     }
     for (const address of addresses) node.cluster.freed(node, address);
     node.pollSoon(1_000);

@@ -146,7 +146,9 @@ export class SimDisk implements Disk {
   }
 
   get guardedWrites(): number {
-    const firstGuardedIndex = this.history.findIndex(({ register }) => register.estate.guardians.epoch > 1);
+    const firstGuardedIndex = this.history.findIndex(
+      ({ register }) => register.estate.guardians.epoch > 1,
+    );
     return firstGuardedIndex < 0 ? 0 : this.history.length - 1 - firstGuardedIndex;
   }
 

@@ -66,7 +66,8 @@ export function advanceBlock(
   if (journalPhase === 'draining') return withdraw(block, notes, nowMs);
   const opensAsNewBlock = block.isNew || (block.isWithdrawnThisStart && block.goal === 'publish');
   if (journalPhase === 'removed' && !opensAsNewBlock) return withdraw(block, notes, nowMs);
-  if (journalPhase === 'closed' || block.location === 'draining') return withdraw(block, notes, nowMs);
+  if (journalPhase === 'closed' || block.location === 'draining')
+    return withdraw(block, notes, nowMs);
   const lossEvent = block.location === 'absent' ? detectLoss(block, notes) : undefined;
   if (lossEvent !== undefined) return lossEvent;
   block.isStaged = block.location === 'absent';

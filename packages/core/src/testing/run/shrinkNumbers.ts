@@ -30,8 +30,9 @@ export function shrinkNumbers(
       );
     }
     const previousActionMs = best.events.actions[at - 1]?.atMs ?? 0;
-    findSmallest({ value: (best.events.actions[at] as Action).atMs, min: previousActionMs }, (atMs) =>
-      keepIfFailing(withAction(best, at, (each) => ({ ...each, atMs }))),
+    findSmallest(
+      { value: (best.events.actions[at] as Action).atMs, min: previousActionMs },
+      (atMs) => keepIfFailing(withAction(best, at, (each) => ({ ...each, atMs }))),
     );
   }
   for (const [at, fault] of script.events.net.entries()) {

@@ -210,7 +210,8 @@ function* randomActions(
     total === 0 ? Number.POSITIVE_INFINITY : random.wait(3_600_000 / total);
   for (let exactMs = gapMs(); exactMs <= script.lastsMs; exactMs += gapMs()) {
     const atMs = Math.round(exactMs * 1000) / 1000;
-    while (scriptedActions[0] !== undefined && scriptedActions[0].atMs <= atMs) yield scriptedActions.shift() as Action;
+    while (scriptedActions[0] !== undefined && scriptedActions[0].atMs <= atMs)
+      yield scriptedActions.shift() as Action;
     let remainingWeight = random.next() * total;
     const at = rates.findIndex((rate) => {
       remainingWeight -= rate;

@@ -36,7 +36,10 @@ export function violationError(
 ): ViolationError {
   const shrunk = limits === false ? undefined : shrink(outcome.listed, options, limits);
   const script = shrunk?.script ?? failingScript;
-  const { cluster, violation = notReproducedViolation } = simulate(script, { ...options, isTraced: true });
+  const { cluster, violation = notReproducedViolation } = simulate(script, {
+    ...options,
+    isTraced: true,
+  });
   const { invariant, message, atMs } = violation;
   const checker = (options.checkers ?? allCheckers)().find((each) => each.invariant === invariant);
   const parts = [

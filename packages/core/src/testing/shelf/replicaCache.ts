@@ -61,7 +61,8 @@ export class Shelf {
     if (cached !== undefined) return this.addReader(cached);
     const copyToExtend = this.closestUnusedCopy(from, places);
     this.evict(copyToExtend);
-    const positionsToAdd = copyToExtend === from ? places : missingEntries(copyToExtend, from, places);
+    const positionsToAdd =
+      copyToExtend === from ? places : missingEntries(copyToExtend, from, places);
     const result = copyToExtend.content.take(positionsToAdd, identity, ignore);
     if (result.places.length < positionsToAdd.length) throw new Error('a shared log has two ends');
     copyToExtend.sums = sums;

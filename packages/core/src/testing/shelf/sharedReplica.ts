@@ -59,7 +59,12 @@ class SharedContent implements ReplicaContent {
       if (!set.has(id)) addedEntries.set(id, entry);
     }
     if (newPositions.length > 0) this.copy = this.cache.goOn(this.copy, newPositions);
-    return { places: newPositions, added: [...addedEntries.values()], change: emptyChange, left: skipCounts };
+    return {
+      places: newPositions,
+      added: [...addedEntries.values()],
+      change: emptyChange,
+      left: skipCounts,
+    };
   }
 }
 

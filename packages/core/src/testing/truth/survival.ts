@@ -106,7 +106,8 @@ function canDetectWipe({ containers, disk }: Machine, writes: number): boolean {
 
 /** True if, after the rollback, the disk would list an offline block that the node has since dropped. */
 function restoresOfflineBlock({ history, offline }: Disk, writes: number): boolean {
-  const earlierOfflineBlocks = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
+  const earlierOfflineBlocks =
+    history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
   return earlierOfflineBlocks.some(
     ({ pool, prefix }) =>
       offline?.blocks.some((each) => each.pool === pool && each.prefix === prefix) !== true,

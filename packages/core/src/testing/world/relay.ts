@@ -94,7 +94,9 @@ export class GossipRelay {
     const others = this.network.peersOf(author).filter((each) => !ownMesh.includes(each));
     const missingPeerCount = Math.max(0, meshSize.wanted - ownMesh.length);
     const peers =
-      missingPeerCount === 0 ? ownMesh : [...ownMesh, ...this.pickRandomPeers(author, others, missingPeerCount)];
+      missingPeerCount === 0
+        ? ownMesh
+        : [...ownMesh, ...this.pickRandomPeers(author, others, missingPeerCount)];
     for (const to of peers) this.batchesOf(author).publish(to, update, updateSizeBytes(update));
   }
 
@@ -125,7 +127,8 @@ export class GossipRelay {
     const scheduleWhileUp = (ms: number, callback: () => void): void =>
       cluster.after(ms, () => {
         if (node.life !== startCount || !node.isUp) return;
-        if (node.pausedUntilMs > cluster.nowMs) scheduleWhileUp(node.pausedUntilMs - cluster.nowMs, callback);
+        if (node.pausedUntilMs > cluster.nowMs)
+          scheduleWhileUp(node.pausedUntilMs - cluster.nowMs, callback);
         else callback();
       });
     const batches = new GossipBatches<Machine, Update>({
@@ -245,7 +248,9 @@ export class GossipRelay {
     );
     for (const to of this.pickRandomPeers(node, others, count)) {
       network.countIds(updates.length);
-      const updatesToFetch = updates.filter((update) => this.acceptTimesOf(update)[to.index] === undefined);
+      const updatesToFetch = updates.filter(
+        (update) => this.acceptTimesOf(update)[to.index] === undefined,
+      );
       if (updatesToFetch.length > 0) this.fetch(node, to, updatesToFetch);
     }
   }

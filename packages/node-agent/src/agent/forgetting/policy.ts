@@ -88,13 +88,16 @@ export function decideForgets(
       observation.isConcurrent ? (a.key < b.key ? -1 : 1) : b.absentSeconds - a.absentSeconds,
     );
   for (const { peer, key } of duePeers) {
-    if (recentForgetAges[key] === undefined && Object.keys(recentForgetAges).length >= limit) continue;
+    if (recentForgetAges[key] === undefined && Object.keys(recentForgetAges).length >= limit)
+      continue;
     recentForgetAges[key] ??= 0;
     peersToForget.push(peer);
   }
   return {
     memory: {
-      gone: Object.fromEntries(trackedMembers.map(({ key, absentSeconds }) => [key, absentSeconds])),
+      gone: Object.fromEntries(
+        trackedMembers.map(({ key, absentSeconds }) => [key, absentSeconds]),
+      ),
       forgotten: recentForgetAges,
     },
     forget: peersToForget,

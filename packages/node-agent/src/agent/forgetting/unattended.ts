@@ -86,7 +86,13 @@ export function planUnattendedForgets(
   const status = { name: '', peers: members.map((peer) => ({ ...peer, name: peer.member })) };
   const verdict = decideForgets(
     history,
-    { status, elapsedMs, forgetAfterMs, recentJoinCount: joinAgesSeconds.length, isConcurrent: true },
+    {
+      status,
+      elapsedMs,
+      forgetAfterMs,
+      recentJoinCount: joinAgesSeconds.length,
+      isConcurrent: true,
+    },
     ({ member }) => (absentMembers.has(member) ? 'absent' : 'untracked'),
   );
   // While this node is cut off, the timers of recently lost members are reset, and those of the others are paused.
@@ -171,7 +177,8 @@ function withForgetOutcomes(
     delete forgetAgesByKey[key];
   }
   const memberKeys = new Set(members.map(({ member }) => historyKey(member)));
-  for (const key of Object.keys(absentSecondsByKey)) if (!memberKeys.has(key)) forgetAgesByKey[key] ??= 0;
+  for (const key of Object.keys(absentSecondsByKey))
+    if (!memberKeys.has(key)) forgetAgesByKey[key] ??= 0;
   return { gone: absentSecondsByKey, forgotten: forgetAgesByKey };
 }
 

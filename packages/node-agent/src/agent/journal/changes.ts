@@ -65,7 +65,9 @@ function memberEvents(before: Status, after: Status): readonly JournalEvent[] {
   const joined = [...newMembers].filter(([member]) => !oldMembers.has(member));
   const departed = [...oldMembers].filter(([member]) => !newMembers.has(member));
   const revokedBefore = new Set(before.peers.filter(({ revoked }) => revoked).map(memberIdOf));
-  const revoked = after.peers.filter(({ member, revoked }) => revoked && !revokedBefore.has(member));
+  const revoked = after.peers.filter(
+    ({ member, revoked }) => revoked && !revokedBefore.has(member),
+  );
   return [
     ...revoked.map(({ member, name }) =>
       memberEntry(

@@ -102,7 +102,8 @@ export class Journal {
         isLogged: false,
       };
       this.#activeConditions.set(name, activeCondition);
-      if (activeCondition.isLogged || nowMs - activeCondition.sinceMs < condition.logDelayMs) continue;
+      if (activeCondition.isLogged || nowMs - activeCondition.sinceMs < condition.logDelayMs)
+        continue;
       activeCondition.isLogged = true;
       this.write(condition.startEvent);
     }

@@ -57,7 +57,13 @@ export function showAddress(
   const state = blockState(nodeFiles, runLocation(parts), pool.name, place.block);
   const holder = parts.runDirectory.holder(place);
   const cooldownPolicy = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
-  const cooldownLeftMs = restLeft(nodeFiles, runLocation(parts), cooldownPolicy, address, Date.now());
+  const cooldownLeftMs = restLeft(
+    nodeFiles,
+    runLocation(parts),
+    cooldownPolicy,
+    address,
+    Date.now(),
+  );
   const stickyLeftMs = stickyRemainingMs(parts, pool, address);
   const stickyName = stickyBindingAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const holdDownMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
@@ -177,8 +183,13 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
   const block = formatPrefix(prefix);
   const place = runLocation(parts);
   const isPublished = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
-  const ownHolding = containing(parts.shell.state.register.value.estate.holdings, pool.name, prefix);
-  if (!isPublished && ownHolding === undefined) return ok({ pool: pool.name, block, addresses: [] });
+  const ownHolding = containing(
+    parts.shell.state.register.value.estate.holdings,
+    pool.name,
+    prefix,
+  );
+  if (!isPublished && ownHolding === undefined)
+    return ok({ pool: pool.name, block, addresses: [] });
   const holders = holdersOf(parts, prefix);
   const unavailable = unavailableOnNode(parts, pool).filter((each) =>
     overlaps(each.prefix, prefix),

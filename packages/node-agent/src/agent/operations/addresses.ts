@@ -109,7 +109,8 @@ function releaseAddress(
     const held = findHeldAddress(parts, address);
     const heldReleaseResult = held && releaseHeldAddress(watchers, held, isForced);
     const foreignReport = findForeignReport(parts, address);
-    if (foreignReport !== undefined) return releaseForeignAddress(watchers, foreignReport, isForced);
+    if (foreignReport !== undefined)
+      return releaseForeignAddress(watchers, foreignReport, isForced);
     if (heldReleaseResult !== undefined) return heldReleaseResult;
     const { block } = addressLocation(pool, address);
     if (holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [block]) !== undefined)

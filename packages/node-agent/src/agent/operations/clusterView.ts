@@ -148,5 +148,10 @@ async function listPage(
     last: newMembers.at(-1) ?? pageStart.last,
     open: unfinishedMembers,
   });
-  return ok({ addresses, missing, reachability, next: Buffer.from(nextCursor).toString('base64url') });
+  return ok({
+    addresses,
+    missing,
+    reachability,
+    next: Buffer.from(nextCursor).toString('base64url'),
+  });
 }

@@ -5,7 +5,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { type DurableOnlyQuery, submitValueCommand } from './sharedNames.ts';
 import { checkRevision } from './sharedUpdate.ts';
 
-/** See `DurableRelease.ifRevision`. `NameRelease.conditionalRelease` explains the two answers that this function translates. */
+/** See `DurableRelease.ifRevision`. `NameRelease.conditional` explains the two answers that this function translates. */
 export async function releaseAtRevision(
   parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
   { pools, name, address, signal }: DurableOnlyQuery,

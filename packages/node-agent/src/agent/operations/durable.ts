@@ -238,7 +238,8 @@ function parseNamesInPools(
   const slots = [];
   for (const each of pools) {
     const pool = parts.pools.find((one) => one.name === each);
-    if (!pool) return refuse('unknown-pool', `There is no pool ${nameToLabel(each)}. ${availablePoolsText}`);
+    if (!pool)
+      return refuse('unknown-pool', `There is no pool ${nameToLabel(each)}. ${availablePoolsText}`);
     const id = durableId({ key, pool: each });
     const storedName = parts.durable.names.get(id) ?? name;
     if (storedName !== name)

@@ -20,9 +20,9 @@ import { durableRequestKinds, durableSelectorKinds } from './durable.ts';
 import { checkStrictOptions, type MethodContext } from './guard.ts';
 import {
   allocateDurableOnly,
+  type DurableOnlyQuery,
   findDurableOnly,
   releaseDurableOnly,
-  type DurableOnlyQuery,
 } from './sharedNames.ts';
 import { updateDurableOnly } from './sharedUpdate.ts';
 

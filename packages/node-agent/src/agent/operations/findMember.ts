@@ -40,9 +40,12 @@ export function findMember({ env, state }: LookupContext, text: string): Result<
   const nameMatches = ids.filter((member) => members.get(member)?.name === text && text !== '');
   const livingNameMatches = nameMatches.filter((member) => !registers.isGone(member));
   const prefixMatches = ids.filter((member) => text !== '' && member.startsWith(text));
-  const bestMatches = [ids.filter((member) => member === text), livingNameMatches, nameMatches, prefixMatches].find(
-    (each) => each.length > 0,
-  );
+  const bestMatches = [
+    ids.filter((member) => member === text),
+    livingNameMatches,
+    nameMatches,
+    prefixMatches,
+  ].find((each) => each.length > 0);
   const [first, ...otherMatches] = bestMatches ?? [];
   const describeMembers = (memberIds: readonly MemberId[]): string =>
     memberIds

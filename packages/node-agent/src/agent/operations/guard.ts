@@ -39,7 +39,10 @@ export function checkStrictOptions<T extends object>(options: T, kinds: OptionKi
   const unknownKey = checked.ok && Object.keys(options).find((key) => !Object.hasOwn(kinds, key));
   if (!unknownKey) return checked;
   const knownKeys = Object.keys(kinds).join(', ') || 'none';
-  return refuse('bad-option', `There is no option "${unknownKey}". Available options: ${knownKeys}.`);
+  return refuse(
+    'bad-option',
+    `There is no option "${unknownKey}". Available options: ${knownKeys}.`,
+  );
 }
 
 /** A method's flags, given as one object or in the order of `kinds`. */

@@ -126,7 +126,10 @@ async function remoteObstacles(
     const { address, pool, parsed } = addition;
     const block = formatPrefix(addressLocation(pool, parsed).block);
     if (!reasons.has(block))
-      reasons.set(block, await blockGrantObstacle(context, address, blockAllocations.value.get(block)));
+      reasons.set(
+        block,
+        await blockGrantObstacle(context, address, blockAllocations.value.get(block)),
+      );
     const reason = reasons.get(block);
     if (reason) conflicts.push(conflictOf(addition, `${address} is in block ${block}, ${reason}`));
   }

@@ -81,7 +81,9 @@ export async function planImport(
     indexAssignment(binding.pool, binding);
     values.set(binding.name, binding);
   });
-  await eachInTurns(own, ({ pool, name = '', address }) => indexAssignment(pool, { name, address }));
+  await eachInTurns(own, ({ pool, name = '', address }) =>
+    indexAssignment(pool, { name, address }),
+  );
   await eachInTurns(rows, (row) => {
     const located = locateRow(row, pools);
     const added = located.ok ? add(located.value) : located;

@@ -41,7 +41,9 @@ export function checkPoolDefinitions(
   for (const text of rows.flatMap(({ poolDefinitions = [] }) => poolDefinitions)) {
     const parsed = parseDefinition(text);
     if (!parsed.ok)
-      return refuseBadFile(`"poolDefinitions" is damaged: ${escapeInvisible(parsed.error.message)}`);
+      return refuseBadFile(
+        `"poolDefinitions" is damaged: ${escapeInvisible(parsed.error.message)}`,
+      );
     const savedPool = parsed.value;
     const current = findMatchingPool(savedPool, allPools(parts));
     if (current && !selected.some(({ name }) => name === current.name)) continue;
@@ -51,7 +53,9 @@ export function checkPoolDefinitions(
         `Pool ${current.name} is ${current.prefix}, but ${savedPool.prefix} in the backup. Nothing was changed. Restore into a new cluster with the pool ${formatDefinition(savedPool)}. ${overrideAdvice}`,
       );
     repairs.push(
-      ...(current ? repairsOf(current, savedPool, adviceWording) : [missingPoolRepair(savedPool, adviceWording)]),
+      ...(current
+        ? repairsOf(current, savedPool, adviceWording)
+        : [missingPoolRepair(savedPool, adviceWording)]),
     );
   }
   if (repairs.length === 0) return ok(undefined);

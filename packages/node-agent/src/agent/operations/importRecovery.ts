@@ -31,13 +31,16 @@ export async function withNameLogRecovery(
   const { sharedNames } = parts;
   const durableOnlyPools = durablePools(parts);
   // Allocation resumes in all of these pools at once, so an import into some of them is not enough.
-  const omittedPool = durableOnlyPools.find((pool) => !content.pools.some(({ name }) => name === pool.name));
+  const omittedPool = durableOnlyPools.find(
+    (pool) => !content.pools.some(({ name }) => name === pool.name),
+  );
   if (complete && omittedPool)
     return refuse(
       'bad-option',
       `\`complete\` applies to every durable=only pool, but this import omits pool ${omittedPool.name}. Select all pools.`,
     );
-  if (durableOnlyPools.length === 0 || !(complete || affectsDurableOnlyPool(content))) return work();
+  if (durableOnlyPools.length === 0 || !(complete || affectsDurableOnlyPool(content)))
+    return work();
   const nameLogResult = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
   if (!nameLogResult.ok) return nameLogResult;
   // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported

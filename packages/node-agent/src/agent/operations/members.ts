@@ -55,7 +55,9 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
     if (admissionStatus === undefined) return [];
     const { role, by } = admissionStatus;
     const set = registers.latest(member);
-    const pinnedBlocks = registers.isGone(member) ? [] : (env.replica.pins?.of(member)?.blocks ?? []);
+    const pinnedBlocks = registers.isGone(member)
+      ? []
+      : (env.replica.pins?.of(member)?.blocks ?? []);
     return [
       {
         ...namedMember(env, member),

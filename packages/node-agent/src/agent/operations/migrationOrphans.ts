@@ -113,7 +113,8 @@ async function findOrphans(
   const accountedPrefixes = [...held, ...(pool.exclude ?? []).map(prefixOf)];
   return addresses.flatMap(({ address, text }) => {
     const hasAddress = (prefix: Prefix): boolean => contains(prefix, address);
-    if (text === pool.gateway || !range.some(hasAddress) || accountedPrefixes.some(hasAddress)) return [];
+    if (text === pool.gateway || !range.some(hasAddress) || accountedPrefixes.some(hasAddress))
+      return [];
     if (parts.runDirectory.isAllocated(addressLocation(pool, address))) return [];
     return [hostPrefix(address)];
   });

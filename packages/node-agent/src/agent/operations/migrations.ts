@@ -156,11 +156,15 @@ async function recordStep(
 ): Promise<Result<void>> {
   const nodeState = parts.shell.state;
   const isIdle = (): boolean =>
-    nodeState.booted && !nodeState.isInDoubt && !isFencePending(nodeState) && parts.poolFiles.isFencePublished();
+    nodeState.booted &&
+    !nodeState.isInDoubt &&
+    !isFencePending(nodeState) &&
+    parts.poolFiles.isFencePublished();
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
   const nextStatement = statementAfterStep(migrationFactsOf(parts, pool), step);
-  if (!nextStatement.ok) return refuse(nextStatement.error.code, `${nextStatement.error.message} Nothing was changed.`);
+  if (!nextStatement.ok)
+    return refuse(nextStatement.error.code, `${nextStatement.error.message} Nothing was changed.`);
   parts.shell.dispatch({ type: 'migration', pool, step });
   return (await waitUntil(isIdle)) ? ok(undefined) : refuseNotReady();
 }
@@ -194,7 +198,9 @@ async function raiseFence(
     () => membersTooOld(parts).length === 0 || performance.now() >= announceDeadlineMs,
   );
   const membersCheck = await checkMembersCanConfirm(parts, currentFacts(), step.range);
-  const recordResult = membersCheck.ok ? await recordStep(parts, pool, step, waitUntil) : membersCheck;
+  const recordResult = membersCheck.ok
+    ? await recordStep(parts, pool, step, waitUntil)
+    : membersCheck;
   if (!recordResult.ok) return recordResult;
   const isFenceLifted = (): boolean => !coversAll(currentFacts().fence?.range ?? [], step.range);
   await waitUntil(() => isFenceLifted() || unconfirmedMembers(currentFacts(), isUndo).length === 0);
@@ -280,7 +286,9 @@ function parseStepInPool(step: MigrationStep, pool: Prefix | undefined): Result<
   if (!heldAddresses.ok) return heldAddresses;
   if (step.step !== 'imported') return ok({ step: step.step, held: heldAddresses.value });
   const ownRange = readRange(step.own ?? [], pool);
-  return ownRange.ok ? ok({ step: 'imported', own: ownRange.value, held: heldAddresses.value }) : ownRange;
+  return ownRange.ok
+    ? ok({ step: 'imported', own: ownRange.value, held: heldAddresses.value })
+    : ownRange;
 }
 
 function readRange(texts: readonly string[], pool: Prefix | undefined): Result<readonly Prefix[]> {

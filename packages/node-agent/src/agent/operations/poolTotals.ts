@@ -66,7 +66,10 @@ function* sumPoolTotals({ env }: Parts, pool: Pool, replyCache: ReplyCache): Ste
   const shares = new Map(env.replica.view.shares(pool.name));
   const allocatableByOwner = new Map<MemberId, bigint>();
   for (const { owner, prefix } of [...env.replica.view.pieces(pool.name)]) {
-    allocatableByOwner.set(owner, (allocatableByOwner.get(owner) ?? 0n) + countAllocatable(selectionPool, prefixOf(prefix)));
+    allocatableByOwner.set(
+      owner,
+      (allocatableByOwner.get(owner) ?? 0n) + countAllocatable(selectionPool, prefixOf(prefix)),
+    );
     yield;
   }
   const sum = zeroCounts();

@@ -235,7 +235,10 @@ function poolReport(parts: Dependencies, pool: Pool): PoolReport {
   // Use this copy only for a disabled pool. A pool's capacity is cached by object identity, so a copy misses the cache.
   const { disabled, ...enabled } = pool;
   const properties = poolProperties
-    .map(({ field, defaultValue }) => [field, effectiveValues[field] ?? pool[field] ?? defaultValue])
+    .map(({ field, defaultValue }) => [
+      field,
+      effectiveValues[field] ?? pool[field] ?? defaultValue,
+    ])
     .filter(([, value]) => value !== undefined);
   return {
     ...{ name, prefix, blockLength, subnet },
@@ -381,7 +384,8 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
  */
 function withRemovableExclusions(parts: Dependencies, pool: Pool): Pool {
   const poolOwningExclusions = withOwnedExclusions(pool);
-  if (poolOwningExclusions === pool || checkSettingsSupported(parts, poolOwningExclusions).ok) return poolOwningExclusions;
+  if (poolOwningExclusions === pool || checkSettingsSupported(parts, poolOwningExclusions).ok)
+    return poolOwningExclusions;
   return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
@@ -430,7 +434,8 @@ function planPoolGrowth(
   const pool = allPools(parts).find((each) => each.name === name);
   if (pool === undefined) return refuseUnknownPool(parts, name);
   const widerPrefix = parsePrefix(text);
-  if (!widerPrefix.ok) return refuseUnchanged({ code: 'bad-pool', message: widerPrefix.error.message });
+  if (!widerPrefix.ok)
+    return refuseUnchanged({ code: 'bad-pool', message: widerPrefix.error.message });
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;

@@ -92,11 +92,14 @@ export async function allocateDurableOnly(
     .flat()
     .map((pool) => parsePoolCached(adopt ? withoutRanges(pool) : pool));
   const requestedLocations = checkRequested(requestablePools, requested, excluded.value);
-  if (!requestedLocations.ok) return existingAllocationsOrRefusal(parts, request, requestedLocations);
+  if (!requestedLocations.ok)
+    return existingAllocationsOrRefusal(parts, request, requestedLocations);
   const requests = [];
   for (const chain of chains) {
     const pools = chain.map((pool) => pool.name);
-    const [place, second] = requestedLocations.value.filter(({ pool }) => pools.includes(pool.name));
+    const [place, second] = requestedLocations.value.filter(({ pool }) =>
+      pools.includes(pool.name),
+    );
     if (second)
       return refuse(
         'two-in-one-pool',
@@ -182,7 +185,8 @@ export async function findDurableOnly(
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   const waitMs = allowStale ? staleAfterMs : undefined;
   const readResult = await parts.sharedNames.call({ type: 'read' }, { signal, waitMs });
-  if (!readResult.ok && !(allowStale && ['not-ready', 'storage'].includes(readResult.error.code))) return readResult;
+  if (!readResult.ok && !(allowStale && ['not-ready', 'storage'].includes(readResult.error.code)))
+    return readResult;
   const stale = !readResult.ok;
   // Select from all pools before yielding, so that the answer shows one moment.
   const bindingsPerPool = pools.map((pool) => matchingBindings(parts, pool, query));

@@ -55,7 +55,9 @@ export async function updateDurableOnly(
   );
   if (!updated.ok) return updated;
   const poolOrder = pools.map((pool) => pool.name);
-  return ok(updated.value.toSorted((a, b) => poolOrder.indexOf(a.pool) - poolOrder.indexOf(b.pool)));
+  return ok(
+    updated.value.toSorted((a, b) => poolOrder.indexOf(a.pool) - poolOrder.indexOf(b.pool)),
+  );
 }
 
 function checkUpdate(update: DurableUpdate): Result<unknown> {

@@ -274,9 +274,11 @@ export function pruneTokens(
     if (invitation === undefined) continue;
     const retiredMembers = members.filter(isRetired);
     const isObsolete =
-      nowMs > invitation.expiresAtMs + expiredRetentionMs && retiredMembers.length === members.length;
+      nowMs > invitation.expiresAtMs + expiredRetentionMs &&
+      retiredMembers.length === members.length;
     if (isObsolete && !isRevoked) ids.push(id);
-    else if (invitation.uses === undefined) for (const member of retiredMembers) uses.push([id, member]);
+    else if (invitation.uses === undefined)
+      for (const member of retiredMembers) uses.push([id, member]);
   }
   return ids.length + uses.length === 0 ? ok(undefined) : store.dropTokens(ids, uses);
 }

@@ -79,7 +79,10 @@ export async function assembleParts(
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
-  const accessControl = { guests: new GuestTracker(env, shell.state), preSharedKeys: preSharedKeys.value };
+  const accessControl = {
+    guests: new GuestTracker(env, shell.state),
+    preSharedKeys: preSharedKeys.value,
+  };
   const transport = await openTransport({ ...node, ...accessControl }, () => parts);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
@@ -214,7 +217,8 @@ function openRunDirectory(
   durable: DurableAddresses,
 ): Result<RunDirectory> {
   if (ranges !== undefined) return ok(ranges.asRunDirectory(orderedDispatcher(shell, scanHost)));
-  const listUnservedPools = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
+  const listUnservedPools = (): readonly string[] =>
+    containerPools({ env }).map((pool) => pool.name);
   if (bootId === noBootId)
     return ok(absentRunDirectory(listUnservedPools, orderedDispatcher(shell, scanHost)));
   return createRunDirectory({

@@ -24,7 +24,8 @@ export function chooseBootId(
   if (!noteResult.ok) return noteResult;
   const wasAbsent = noteResult.value !== undefined;
   const permissionCheck = checkPrivate(options.stateDir);
-  if (hasContainerPools && !wasAbsent) return permissionCheck.ok ? requiredBootId(options) : permissionCheck;
+  if (hasContainerPools && !wasAbsent)
+    return permissionCheck.ok ? requiredBootId(options) : permissionCheck;
   const bootId = permissionCheck.ok ? optionalBootId(options) : noBootId;
   const isAbsent = bootId === noBootId;
   if (isAbsent === wasAbsent) return ok(bootId);

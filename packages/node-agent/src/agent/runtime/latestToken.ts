@@ -69,7 +69,9 @@ function union(first: readonly string[], second: readonly string[]): readonly st
 /** Stores the contacts for later starts. Codes: `storage-...`. */
 export function storeContacts(store: Store, contacts: TokenContacts): Result<void> {
   const [text, stored] = [JSON.stringify(contacts), store.note(latestTokenNoteName)];
-  return stored.ok && stored.value === text ? ok(undefined) : store.putNotes({ [latestTokenNoteName]: text });
+  return stored.ok && stored.value === text
+    ? ok(undefined)
+    : store.putNotes({ [latestTokenNoteName]: text });
 }
 
 /** The stored contacts. Undefined if there are none, or if they are unreadable. */

@@ -63,7 +63,8 @@ export function readMembershipEnd({
 }: Pick<OpenedState, 'store'>): Result<MembershipEnd | undefined> {
   const storedEndNote = store.note(membershipEndNoteName);
   if (!storedEndNote.ok) return storedEndNote;
-  if (storedEndNote.value === 'revoked' || storedEndNote.value === 'forgotten') return ok(storedEndNote.value);
+  if (storedEndNote.value === 'revoked' || storedEndNote.value === 'forgotten')
+    return ok(storedEndNote.value);
   const left = store.note(hasLeftNoteName);
   return left.ok ? ok(left.value === undefined ? undefined : 'left') : left;
 }

@@ -12,9 +12,13 @@ const causeByDialFault = [
 /** At most one alarm per cause, because a node that missed a key rotation fails to dial every member. */
 export function otherClusterAlarms(dials: readonly DialState[]): readonly Alarm[] {
   return causeByDialFault.flatMap(([fault, cause]) => {
-    const failedDial = dials.find(({ connected, refusal }) => !connected && refusal?.code === fault);
+    const failedDial = dials.find(
+      ({ connected, refusal }) => !connected && refusal?.code === fault,
+    );
     if (failedDial === undefined) return [];
-    const address = failedDial.addresses.map((each) => each.replace(/\/p2p\/\w+$/, '')).join(' or ');
+    const address = failedDial.addresses
+      .map((each) => each.replace(/\/p2p\/\w+$/, ''))
+      .join(' or ');
     return [alarm('other-cluster', cause, { address })];
   });
 }

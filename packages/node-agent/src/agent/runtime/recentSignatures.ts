@@ -26,7 +26,8 @@ export function withRecentSignatures(
   const validSignatures = new Set<string>();
   function remember(key: string): void {
     validSignatures.add(key);
-    if (validSignatures.size > capacity) validSignatures.delete(validSignatures.values().next().value as string);
+    if (validSignatures.size > capacity)
+      validSignatures.delete(validSignatures.values().next().value as string);
   }
   return {
     signer: {

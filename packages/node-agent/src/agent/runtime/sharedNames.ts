@@ -288,7 +288,9 @@ export class SharedNames {
    */
   #noteConnections(): void {
     const { peers } = this.#node.shell.state;
-    const newConnectedKey = this.#neededMembers.filter((member) => peers.get(member)?.connected).join();
+    const newConnectedKey = this.#neededMembers
+      .filter((member) => peers.get(member)?.connected)
+      .join();
     if (newConnectedKey !== this.#connectedKey || !this.#isRunning) this.#log.wake();
     this.#connectedKey = newConnectedKey;
   }

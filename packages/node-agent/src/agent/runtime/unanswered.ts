@@ -53,7 +53,8 @@ function unconfirmedCopyText(
   node: Dependencies,
   log: NameLogStatus | undefined,
 ): string | undefined {
-  const awaitedMembers = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
+  const awaitedMembers =
+    log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
   if (awaitedMembers.length === 0) return undefined;
   return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaitedMembers)} or repair the network. ${startAloneAdvice}`;
 }

@@ -69,7 +69,8 @@ export function findStoredMember(options: MemberLookupOptions): Result<StoredMem
   store.close();
   if (!membershipEnd.ok) return membershipEnd;
   if (membershipEnd.value === undefined) return ok({ member, network });
-  if (!replaceableEnds.includes(membershipEnd.value)) return ok({ member, network, end: membershipEnd.value });
+  if (!replaceableEnds.includes(membershipEnd.value))
+    return ok({ member, network, end: membershipEnd.value });
   return checkNotInUse(options, membershipEnd.value);
 }
 

@@ -42,7 +42,12 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
   const registeredNonce = register.estate.bootNonce;
-  const noteResult = recordStart(state.store, { registeredNonce, next: bootNonce, machine, adopt: shouldAdopt });
+  const noteResult = recordStart(state.store, {
+    registeredNonce,
+    next: bootNonce,
+    machine,
+    adopt: shouldAdopt,
+  });
   if (!noteResult.ok) return noteResult;
   const offlineSettings = offlineInput(parts);
   if (options.pinBlocks === 'on' && !offlineSettings.pinsBlocks)
@@ -65,7 +70,9 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
     ...(offlineBlocks.value === undefined ? {} : { offlineMarks: offlineBlocks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadStickyNames(state.store),
-    ...(alone && !(isUnconfirmed && repeatedDiskFlags.value.includes('alone')) ? { isAlone: true } : {}),
+    ...(alone && !(isUnconfirmed && repeatedDiskFlags.value.includes('alone'))
+      ? { isAlone: true }
+      : {}),
   });
 }
 

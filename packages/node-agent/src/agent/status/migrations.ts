@@ -82,7 +82,8 @@ function heldByHostField(
   const ownHostAddresses = new Set(member === shell.state.member ? addressesOfHost() : []);
   const heldHostAddresses = held.filter(
     (each) =>
-      ownHostAddresses.has(formatAddress(each)) || announced.some((hostPrefix) => covers(hostPrefix, each)),
+      ownHostAddresses.has(formatAddress(each)) ||
+      announced.some((hostPrefix) => covers(hostPrefix, each)),
   );
   return heldHostAddresses.length === 0 ? {} : { heldByHost: heldHostAddresses.map(formatAddress) };
 }

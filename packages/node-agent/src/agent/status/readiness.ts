@@ -70,7 +70,11 @@ function waitingReasonsOf(
   const stateReasons = isAllocatingState(state) ? [] : [state];
   if (outage === undefined) return [...stateReasons, ...entries.map(({ message }) => message)];
   const others = entries.filter((each) => !isUnansweredDial(each) && !isCausedByOutage(each));
-  return [...(state === 'joining' ? [] : stateReasons), outage, ...others.map(({ message }) => message)];
+  return [
+    ...(state === 'joining' ? [] : stateReasons),
+    outage,
+    ...others.map(({ message }) => message),
+  ];
 }
 
 /** What agent.json tells plugins. */

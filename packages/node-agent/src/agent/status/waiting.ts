@@ -31,7 +31,10 @@ export function waitingForDials(dials: Dials, isLastMember: boolean = false): St
       ({ connected, refusal }) => !connected && absentHostDialFaults.has(refusal?.code ?? ''),
     );
   const distinct = new Map(failed.map((each) => [diagnosticKey(each), each]));
-  return [...(areAllHostsAbsent ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
+  return [
+    ...(areAllHostsAbsent ? [waiting('connection', 'all-moved', {})] : []),
+    ...distinct.values(),
+  ];
 }
 
 /**

@@ -45,7 +45,9 @@ export function unconfirmedPeerWarnings(
   { env, shell: { state } }: Pick<Parts, 'env' | 'shell'>,
   waiting: readonly Waiting[],
 ): readonly Condition[] {
-  const awaitedForQuorum = waiting.flatMap(({ code, args }) => (code === 'quorum' ? args?.['members'] : []));
+  const awaitedForQuorum = waiting.flatMap(({ code, args }) =>
+    code === 'quorum' ? args?.['members'] : [],
+  );
   const members = [...env.replica.present]
     .filter(([member]) => awaitsOperator(state, member) && !awaitedForQuorum.includes(member))
     .map(([member, { name }]) => name || shortId(member))

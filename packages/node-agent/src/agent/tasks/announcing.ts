@@ -118,10 +118,14 @@ export function announceAddresses(
  * bridge may be left from an earlier range.
  */
 function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
-  const blockSubnetPools = ranges ? containerPools({ env }).filter(({ subnet }) => subnet === 'block') : [];
+  const blockSubnetPools = ranges
+    ? containerPools({ env }).filter(({ subnet }) => subnet === 'block')
+    : [];
   return hostAddresses(pools).filter(
     (address) =>
-      !blockSubnetPools.some(({ prefix }) => contains(prefixOf(prefix), must(parseAddress(address)))),
+      !blockSubnetPools.some(({ prefix }) =>
+        contains(prefixOf(prefix), must(parseAddress(address))),
+      ),
   );
 }
 
@@ -166,7 +170,9 @@ function buildAnnouncement(
   const lastAnnouncement = env.replica.members.get(state.key.member);
   const listen = listenAddresses(options);
   const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
-  const detectedEndpoints = parts.tunnel ? announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses) : hosts;
+  const detectedEndpoints = parts.tunnel
+    ? announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses)
+    : hosts;
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
   const addressesInPools = isCutOff ? (lastAnnouncement?.inPools ?? []) : poolAddresses;

@@ -50,7 +50,10 @@ export function maintainContacts({
     const membersWithNewAddress = currentRoster().flatMap((each) =>
       hasUnannouncedAddress(env, each) ? each.member : [],
     );
-    transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)], membersWithNewAddress);
+    transport.setContacts(
+      [...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)],
+      membersWithNewAddress,
+    );
   }
   return {
     start() {

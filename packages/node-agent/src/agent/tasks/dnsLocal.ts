@@ -85,18 +85,28 @@ export function localNames(
   const runningAddresses = named
     .filter(({ address }) => listedAddresses.has(address))
     .map((each) => ({ ...each, ...traits.get(each.address) }));
-  const projects = docker.details && projectsOf(runningAddresses, stoppedNames(docker, rows, isInPool));
+  const projects =
+    docker.details && projectsOf(runningAddresses, stoppedNames(docker, rows, isInPool));
   const truncatedNames = truncateToLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
   if (truncatedNames.size < all.size)
-    warnings.push(warning('dns-incomplete', 'names', { count: all.size, limit: truncatedNames.size }));
+    warnings.push(
+      warning('dns-incomplete', 'names', { count: all.size, limit: truncatedNames.size }),
+    );
   const attachedContainers = named.flatMap(({ identity, project, address }) =>
     identity ? { ...identity, project, address } : [],
   );
   const isPending = named.some((each) => each.isPending);
-  return { list: truncatedNames, projects, containers, attached: attachedContainers, isPending, warnings };
+  return {
+    list: truncatedNames,
+    projects,
+    containers,
+    attached: attachedContainers,
+    isPending,
+    warnings,
+  };
 }
 
 function namedAddresses(
@@ -124,7 +134,14 @@ function namedAddresses(
       const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
       const traits = aliases.length > 0 ? readPodmanTraits(place.root, container) : undefined;
       const identity = pod === undefined ? undefined : { id: container, name: pod };
-      return [{ address, identity, ...traits, ...projectAndNamesOf(labels, [...podDnsNames, ...aliases]) }];
+      return [
+        {
+          address,
+          identity,
+          ...traits,
+          ...projectAndNamesOf(labels, [...podDnsNames, ...aliases]),
+        },
+      ];
     },
   );
 }

@@ -93,7 +93,10 @@ export function nameTable(inputs: NameTableInputs): NameTable {
   );
   const served = servedRecords(chosenRecords, inputs.isReachable);
   const lookUpServedName = createNameLookup(served, byMember);
-  const ambiguities = findAmbiguities(inputs.containers, { isInPool: inputs.isInPool, published: lookUpServedName });
+  const ambiguities = findAmbiguities(inputs.containers, {
+    isInPool: inputs.isInPool,
+    published: lookUpServedName,
+  });
   const records = [...unconflictedRecords.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [

@@ -188,7 +188,8 @@ export function watchIsolation(
   const check = (): void => {
     const hasQuorum = hasConfirmedQuorum(shell.state);
     if (hasQuorum) lastQuorumMs = performance.now();
-    if (!hasQuorum || lastQuorumMs - writtenMs >= Math.min(forgetAfterMs / 10, 300_000)) storeQuorumTime();
+    if (!hasQuorum || lastQuorumMs - writtenMs >= Math.min(forgetAfterMs / 10, 300_000))
+      storeQuorumTime();
     if (performance.now() - lastQuorumMs >= forgetAfterMs && !isIsolated(shell.state))
       shell.dispatch({ type: 'isolated', afterMs: forgetAfterMs });
   };

@@ -183,7 +183,9 @@ function chooseBatches(
     const holdingPrefix = prefixOf(holding.prefix);
     // The hold-down of a block with durable addresses ends only as a whole.
     const all =
-      holding.durableKeys === undefined ? batchesOf(pool, versions, hosts, holdingPrefix) : [holdingPrefix];
+      holding.durableKeys === undefined
+        ? batchesOf(pool, versions, hosts, holdingPrefix)
+        : [holdingPrefix];
     return all.flatMap((prefix) => {
       const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? neverProbedMs;
       if (env.nowMs - probedAtMs < shell.state.tuning.heartbeatMs) return [];
@@ -423,12 +425,16 @@ type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 /** Returns a function that updates and returns the stored host addresses of the former owners of space in hold-down. */
 function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () => FormerHosts {
   const stored = state.store.note(formerHostsNote);
-  let knownFormerHosts: FormerHosts = formerHostsSchema.parse(JSON.parse((stored.ok && stored.value) || '{}'));
+  let knownFormerHosts: FormerHosts = formerHostsSchema.parse(
+    JSON.parse((stored.ok && stored.value) || '{}'),
+  );
   let lastInputs = '';
   return () => {
     const next: Record<RecordId, FormerHosts[RecordId]> = {};
     const { holdings } = shell.state.register.value.estate;
-    const holdingsToTrack = holdings.filter(({ use, promisedTo }) => use === 'resting' || promisedTo);
+    const holdingsToTrack = holdings.filter(
+      ({ use, promisedTo }) => use === 'resting' || promisedTo,
+    );
     // Search for former owners only if something has changed, because the search reads the whole replicated set.
     const inputs = `${env.replica.size} ${JSON.stringify(holdingsToTrack)}`;
     if (inputs === lastInputs) return knownFormerHosts;
@@ -442,7 +448,8 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () 
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (knownFormerHosts[record] === undefined) transfers ??= transfersIn(env.replica);
-      const hosts = knownFormerHosts[record] ?? formerOwnerHosts(env.replica, transfers, record, tunnel);
+      const hosts =
+        knownFormerHosts[record] ?? formerOwnerHosts(env.replica, transfers, record, tunnel);
       if (hosts.length > 0) next[record] = hosts;
     }
     if (JSON.stringify(next) === JSON.stringify(knownFormerHosts)) return knownFormerHosts;

@@ -30,7 +30,11 @@ export function addressesToProbe(
   const spans = spansToProbe(versions, hosts, prefix);
   const poolWithoutExclusions = bookPool({ ...pool, exclude: [] });
   const isUnreserved = (address: Address): boolean => {
-    const reason = reservedReason(poolWithoutExclusions, blockOf(poolWithoutExclusions, address), address);
+    const reason = reservedReason(
+      poolWithoutExclusions,
+      blockOf(poolWithoutExclusions, address),
+      address,
+    );
     return reason === undefined || reason === 'outside-range';
   };
   const isSample = countSpans(spans) > maxFullProbeSize;
@@ -66,7 +70,10 @@ function spansToProbe(
   const unexcludedSpans = versions.flatMap(({ exclude = [] }) =>
     withoutSpans(whole, exclude.map(prefixOf).map(spanOf)),
   );
-  const neverAllocated = [...withoutSpans(whole, listedSpans), ...withoutSpans(whole, unexcludedSpans)];
+  const neverAllocated = [
+    ...withoutSpans(whole, listedSpans),
+    ...withoutSpans(whole, unexcludedSpans),
+  ];
   return withoutSpans(whole, [...neverAllocated, ...hosts.map(spanOf)]);
 }
 

@@ -49,7 +49,9 @@ export function watchDuplicates(
     if (others.length === 0) return;
     const before = ownDuplicates;
     const listing = await listAllocations(parts, [...new Set([self, ...others])]);
-    const activeMembers = new Set([...listing.addresses.values()].flatMap(({ members }) => [...members]));
+    const activeMembers = new Set(
+      [...listing.addresses.values()].flatMap(({ members }) => [...members]),
+    );
     for (const { member } of listing.missing) activeMembers.add(member);
     emptyMembers = departedMembers.filter((member) => !activeMembers.has(member));
     const found = await confirmDuplicates(parts, listing);

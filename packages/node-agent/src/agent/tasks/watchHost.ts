@@ -24,7 +24,7 @@ import {
   readLocalNetwork,
   withDriverBridges,
 } from '../../host/network/index.ts';
-import { noBootId, createOpenBlockCheck } from '../../rundir/index.ts';
+import { createOpenBlockCheck, noBootId } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { recordCheckFailure } from '../runtime/findings.ts';
@@ -180,7 +180,13 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     const migratingPools = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
     const migratedPools = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
-      ...overlapWarnings(pools, { ...localNetwork, networks }, routes, migratingPools, migratedPools),
+      ...overlapWarnings(
+        pools,
+        { ...localNetwork, networks },
+        routes,
+        migratingPools,
+        migratedPools,
+      ),
       ...(await orphanedRouteWarnings(pools)),
     ];
   } catch (error) {

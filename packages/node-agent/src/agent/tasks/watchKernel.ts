@@ -126,11 +126,15 @@ async function updateHeldAddresses(
     await sleep(pluginSettleMs);
     observed = await read(true);
     const secondScanResult = await findUnclaimedAddresses(parts, observed);
-    const stillHeld = parts.findings.held.filter(({ text }) => firstScanResult.has(text) || secondScanResult.has(text));
+    const stillHeld = parts.findings.held.filter(
+      ({ text }) => firstScanResult.has(text) || secondScanResult.has(text),
+    );
     const known = new Set(stillHeld.map(({ text }) => text));
     held = [
       ...stillHeld,
-      ...[...secondScanResult.values()].filter(({ text }) => firstScanResult.has(text) && !known.has(text)),
+      ...[...secondScanResult.values()].filter(
+        ({ text }) => firstScanResult.has(text) && !known.has(text),
+      ),
     ];
   }
   if (!watch.isRunning) return;
@@ -196,8 +200,8 @@ async function findUnclaimedAddresses(
     // the pool's ranges, because an operator may widen the ranges at any time.
     const parsedPool = bookPool(poolsWithoutHosts[at] ?? pool);
     if (
-      (reservedReason(parsedPool, blockOf(parsedPool, address), address) ??
-        'outside-range') === 'outside-range'
+      (reservedReason(parsedPool, blockOf(parsedPool, address), address) ?? 'outside-range') ===
+      'outside-range'
     )
       found.set(text, { pool: pool.name, address, text, where });
   });

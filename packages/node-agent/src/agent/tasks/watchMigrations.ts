@@ -93,7 +93,8 @@ export function watchOrphans(parts: Dependencies): Tasks['orphans'] {
       await holdRemainingOrphans(parts, pool, last);
     }
     const fences = [...(parts.shell.state.fences?.values() ?? [])];
-    if (watchedPrefixesByPool.size === 0 && fences.every(({ state }) => state !== 'open')) timer.stop();
+    if (watchedPrefixesByPool.size === 0 && fences.every(({ state }) => state !== 'open'))
+      timer.stop();
   }
   const timer = intervalTask(tickMs, skipIfRunning(check));
   let isRunning = false;

@@ -139,7 +139,9 @@ export class HistoryRecorder {
   #recoverySteps(status: Status, members: readonly MemberReport[]): readonly RecoveryStatus[] {
     const outageMembers = outageMembersOf(status, members);
     if (outageMembers === undefined) return status.recovery ?? [];
-    const plan = this.#agent.planRemoval({ lost: outageMembers.unreachable.map(({ member }) => member) });
+    const plan = this.#agent.planRemoval({
+      lost: outageMembers.unreachable.map(({ member }) => member),
+    });
     const removals = plan.ok ? advisedSteps(plan.value) : [];
     return outageSteps(outageMembers, removals, { isKeyStored: this.#isKeyStored() });
   }

@@ -67,9 +67,10 @@ const addrLs: CommandSpec = {
     const durableOnlyNames = await listSharedNames(run);
     if (!durableOnlyNames.ok) return durableOnlyNames;
     if (durableOnlyNames.value.stale) context.io.err(`warning: ${staleDurableNamesText}`);
-    const rows = [...namedRows, ...durableOnlyNames.value.allocations.map(durableOnlyAddressRow)].filter((row) =>
-      matchesName(row, name ?? ''),
-    );
+    const rows = [
+      ...namedRows,
+      ...durableOnlyNames.value.allocations.map(durableOnlyAddressRow),
+    ].filter((row) => matchesName(row, name ?? ''));
     const noMatchText = (): string =>
       'no address on this host matches; add --all to search all hosts';
     return printResult(context, rows, name && rows.length === 0 ? noMatchText : addressesText);

@@ -144,7 +144,13 @@ async function runUntilEnd(
     return servers;
   }
   log.info({ member: runningAgent.member, listening: runningAgent.listening }, 'running');
-  const reason = await Promise.race([untilStopped(), failed, leftCluster, readyToRejoin, diskConfirmed]);
+  const reason = await Promise.race([
+    untilStopped(),
+    failed,
+    leftCluster,
+    readyToRejoin,
+    diskConfirmed,
+  ]);
   log.info({ reason: String(reason) }, 'stopping');
   stopWatching?.();
   await Promise.all(servers.value.map((server) => server.close()));

@@ -123,7 +123,9 @@ const uninstall: CommandSpec = {
       .filter(({ targetPath }) => existsSync(targetPath))
       .reverse()) {
       const dependentNetworks =
-        program === undefined ? [] : networkFilesUsing(program, confDir, networkFileTarget?.targetPath);
+        program === undefined
+          ? []
+          : networkFilesUsing(program, confDir, networkFileTarget?.targetPath);
       if (dependentNetworks.length > 0) {
         context.io.err(
           `kept ${targetPath}: ${dependentNetworks.join(', ')} ${dependentNetworks.length > 1 ? 'need' : 'needs'} it`,

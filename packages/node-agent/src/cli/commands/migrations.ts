@@ -92,7 +92,9 @@ const migrationRelease: CommandSpec = {
       const parsed = parseAddress(text);
       if (!parsed.ok) return refuse('address', parsed.error.message);
       const address = formatAddress(parsed.value);
-      const holdingMigration = migrations.value.find(({ members }) => members[0]?.held.includes(address));
+      const holdingMigration = migrations.value.find(({ members }) =>
+        members[0]?.held.includes(address),
+      );
       if (holdingMigration === undefined) return refuseNotHeld(address);
       byPool.set(holdingMigration.pool, [...(byPool.get(holdingMigration.pool) ?? []), address]);
     }

@@ -320,7 +320,8 @@ export const daemonOptions: readonly OptionSpec[] = [
     key: 'ui',
     ...types.listenEndpointType,
     // Add a host to a bare port, because the agent prints the URL of the live map.
-    normalize: (text) => types.listenEndpointType.normalize?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
+    normalize: (text) =>
+      types.listenEndpointType.normalize?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
     help: 'serve the live map on this address (such as 127.0.0.1:4711), or off; the agent logs its secret URL',
     field: 'ui',
   },

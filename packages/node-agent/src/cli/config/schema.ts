@@ -75,7 +75,8 @@ function findConflicts(options: InterdependentOptions): readonly OptionConflict[
     });
   }
   const forgetAfterError = forgetAfterProblem(options['forget-after'], heartbeat);
-  if (forgetAfterError !== undefined) conflicts.push({ key: 'forget-after', message: forgetAfterError });
+  if (forgetAfterError !== undefined)
+    conflicts.push({ key: 'forget-after', message: forgetAfterError });
   if (low > high) {
     conflicts.push({
       key: options['low-free'] === undefined ? 'high-free' : 'low-free',

@@ -163,7 +163,9 @@ export function checkClocks({ agent }: Facts): readonly Finding[] {
   if (reportingNodes.length === 0) return [skippedFinding('no other host has reported its time')];
   const skewed = reportingNodes.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
   if (skewed.length === 0)
-    return [okFinding(`the clock agrees with that of ${plural(reportingNodes.length, 'other host')}`)];
+    return [
+      okFinding(`the clock agrees with that of ${plural(reportingNodes.length, 'other host')}`),
+    ];
   const offsets = skewed.map(({ name, told }) => {
     const clockAheadMs = told?.clockAheadMs ?? 0;
     return `${name} is ${roundedDurationText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;

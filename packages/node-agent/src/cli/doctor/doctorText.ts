@@ -89,11 +89,17 @@ function withOutageEffectsMerged(
   findings: readonly FindingWithCheckName[],
   hasCommands: boolean,
 ): readonly FindingWithCheckName[] {
-  const unreachableFinding = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
-  const outageFindings = findings.filter((each) => each.level === 'warning' && isOutageEffect(each));
+  const unreachableFinding = findings.findLast(
+    ({ code, cause }) => code === 'peer' && cause === 'unreachable',
+  );
+  const outageFindings = findings.filter(
+    (each) => each.level === 'warning' && isOutageEffect(each),
+  );
   if (unreachableFinding === undefined || outageFindings.length === 0) return findings;
   // Refer to `up` only if the recovery steps have no command. After a removal, `forget` says how to go on.
-  const isIsolated = outageFindings.some(({ code, cause }) => code === 'peer' && cause === 'isolated');
+  const isIsolated = outageFindings.some(
+    ({ code, cause }) => code === 'peer' && cause === 'isolated',
+  );
   const summary: FindingWithCheckName = {
     level: 'warning',
     check: unreachableFinding.check,

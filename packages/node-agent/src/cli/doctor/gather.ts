@@ -106,7 +106,10 @@ async function gatherNodeFacts(
     gatherKernelDifferences(config.run, agent.status !== undefined),
   ]);
   const sysctlsOfBridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSysctls);
-  const sysctlNames = [...Object.values(forwardingSysctls), ...sysctlsOfBridges.flatMap((b) => [b.arp, b.delay])];
+  const sysctlNames = [
+    ...Object.values(forwardingSysctls),
+    ...sysctlsOfBridges.flatMap((b) => [b.arp, b.delay]),
+  ];
   return {
     config,
     version,

@@ -27,8 +27,8 @@ import {
   withDriverBridges,
 } from '../../host/network/index.ts';
 import {
-  nodeFiles,
   createOpenBlockCheck,
+  nodeFiles,
   readBootId,
   readUptimeSeconds,
   rootProblem,

@@ -82,7 +82,10 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
     // On an internal network the result depends on each container's `--dns`, which Docker's own server hides.
     const key = isInternal ? allocation.address : `${gateway} ${servers}`;
     if (ownName !== undefined && !lookupsByResolver.has(key) && lookupsByResolver.size < maxLookups)
-      lookupsByResolver.set(key, lookUpInContainer(container, [ownName.name, ownName.address], host));
+      lookupsByResolver.set(
+        key,
+        lookUpInContainer(container, [ownName.name, ownName.address], host),
+      );
   }
   return Promise.all(lookupsByResolver.values());
 }

@@ -119,7 +119,8 @@ function checkProbe(
   const chains = firewall.filter(({ families }) => families.includes(underlayFamily));
   return [...Map.groupBy(addresses, isIP).values()].map((probedAddresses) => {
     const reachedAddress = probedAddresses.find((address) => answeredAddresses.includes(address));
-    if (reachedAddress !== undefined) return okFinding(`${reachedAddress} on ${name} answers through ${ownMode}`);
+    if (reachedAddress !== undefined)
+      return okFinding(`${reachedAddress} on ${name} answers through ${ownMode}`);
     if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
       return faultFinding('routing', 'ufw-blocks', { name, port: tunnel.port });
     return faultFinding('routing', 'no-answer', {
@@ -135,7 +136,9 @@ function checkProbe(
 export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[] {
   const bridgedNetworks = cni.networks.flatMap(({ bridge, pools: names }) => {
     const wholeSubnetPools = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
-    return bridge === undefined ? [] : [{ bridge, shared: wholeSubnetPools.filter((p) => !p.routes) }];
+    return bridge === undefined
+      ? []
+      : [{ bridge, shared: wholeSubnetPools.filter((p) => !p.routes) }];
   });
   return bridgedNetworks.flatMap(({ bridge, shared }) => {
     const { arp, delay } = bridgeSysctls(bridge);
@@ -185,7 +188,8 @@ function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
     : 'accepted';
   if (verdict === 'accepted') return [];
   const blockingRule = verdict === 'dropped' ? findBlockingDropRule(chain, prefix) : undefined;
-  if (blockingRule) return [faultFinding('firewall', 'rule-drops', { ...blockingRule, pool: name })];
+  if (blockingRule)
+    return [faultFinding('firewall', 'rule-drops', { ...blockingRule, pool: name })];
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const nftFamily = prefix.family === 4 ? 'ip' : 'ip6';

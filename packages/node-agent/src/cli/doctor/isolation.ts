@@ -13,8 +13,16 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
   ];
   const faults = networks.flatMap(({ label: network, pools: names }) => {
     const isolatedPool = names.find((name) => isolated.includes(name));
-    const unisolatedPool = pools.find(({ name }) => names.includes(name) && !isolated.includes(name))?.name;
-    return isolatedPool && unisolatedPool ? faultFinding('isolation', 'open-pool', { network, closed: isolatedPool, open: unisolatedPool }) : [];
+    const unisolatedPool = pools.find(
+      ({ name }) => names.includes(name) && !isolated.includes(name),
+    )?.name;
+    return isolatedPool && unisolatedPool
+      ? faultFinding('isolation', 'open-pool', {
+          network,
+          closed: isolatedPool,
+          open: unisolatedPool,
+        })
+      : [];
   });
   if (agent.status?.routes === 'none' && kernel === undefined)
     faults.push(faultFinding('isolation', 'unmanaged', { pools: isolated }));

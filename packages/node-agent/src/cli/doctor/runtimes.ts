@@ -118,7 +118,11 @@ function checkRuntimeNetwork(runtime: RuntimeFacts): Finding {
   const { id, name, obstacle, isUnreachable = false, hasNetwork, wasConfigured } = runtime;
   const isSetUpButUnreachable = isUnreachable && wasConfigured;
   if (obstacle !== undefined)
-    return faultFinding('runtime', 'unusable', { name, detail: obstacle, isSetUp: isSetUpButUnreachable });
+    return faultFinding('runtime', 'unusable', {
+      name,
+      detail: obstacle,
+      isSetUp: isSetUpButUnreachable,
+    });
   if (hasNetwork) return okFinding(`${name} has a Hedgerow network`);
   if (wasConfigured) return faultFinding('runtime', 'network-removed', { name });
   return faultFinding('runtime', 'no-network', { name, id });

@@ -64,7 +64,9 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
     ownNetworks,
     ownNetworks.length > 0 ? await chosenPools(host) : undefined,
   );
-  const nameConflict = otherNetworks.some(({ Name }) => Name === networkName) ? nameTakenText : undefined;
+  const nameConflict = otherNetworks.some(({ Name }) => Name === networkName)
+    ? nameTakenText
+    : undefined;
   const createdByUp = networks.filter(isCreatedByUp).map(({ Name }) => Name);
   return [
     {
@@ -106,8 +108,12 @@ function findNetworkOfUp(
   pools: readonly PoolReport[] | undefined,
 ): DockerNetwork | undefined {
   const bridges = ownNetworks.filter(({ Driver }) => Driver === 'bridge');
-  const namedNetwork = bridges.find((each) => each.Name === networkName || bridgeOf(each) === bridgeName);
-  return namedNetwork ?? bridges.find((each) => pools?.some((pool) => usesPool(each, pool)) ?? true);
+  const namedNetwork = bridges.find(
+    (each) => each.Name === networkName || bridgeOf(each) === bridgeName,
+  );
+  return (
+    namedNetwork ?? bridges.find((each) => pools?.some((pool) => usesPool(each, pool)) ?? true)
+  );
 }
 
 /** Returns the pools for the networks of `up`, or undefined if the agent does not answer. */

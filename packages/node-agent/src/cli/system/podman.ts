@@ -55,7 +55,9 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   );
   if (isNameTaken) return [netavarkRuntime(networks, nameTakenText)];
   const cniVersionCheck = await commonCniVersion(host, ['1.0.0']);
-  return [netavarkRuntime(networks, cniVersionCheck.ok ? undefined : cniVersionCheck.error.message)];
+  return [
+    netavarkRuntime(networks, cniVersionCheck.ok ? undefined : cniVersionCheck.error.message),
+  ];
 }
 
 function unreachableRuntime(why: string): Runtime {

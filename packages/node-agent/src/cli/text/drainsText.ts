@@ -25,5 +25,7 @@ function remainingHandoverText({ owned, guards }: DrainedMember): string {
     ...(owned > 0 ? [`owns ${addressCountText(owned)}`] : []),
     ...(guards > 0 ? [`guards ${plural(guards, 'host')}`] : []),
   ];
-  return remainingDuties.length > 0 ? `still ${remainingDuties.join(' and ')}` : 'has handed over everything';
+  return remainingDuties.length > 0
+    ? `still ${remainingDuties.join(' and ')}`
+    : 'has handed over everything';
 }

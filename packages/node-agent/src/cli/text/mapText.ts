@@ -209,7 +209,10 @@ function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []
   return Array.from({ length: count }, (_, index) => {
     const start = prefix.value + size * BigInt(index);
     const end = start + size;
-    return { ...ownerOf(piecesInRange(start, end), start, end), ...cellUsage(blocksInRange(start, end)) };
+    return {
+      ...ownerOf(piecesInRange(start, end), start, end),
+      ...cellUsage(blocksInRange(start, end)),
+    };
   });
 }
 

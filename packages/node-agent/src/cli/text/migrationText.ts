@@ -56,10 +56,16 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     formatList(members.filter(matches).map(nameOrId));
   const unconfirmedNames = formatNamesWhere(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
   const notImportedNames = formatNamesWhere(({ stage, isGone }) => stage !== 'imported' && !isGone);
-  const reimportingNames = formatNamesWhere(({ stage, held }) => stage === 'importing' && held.length > 0);
+  const reimportingNames = formatNamesWhere(
+    ({ stage, held }) => stage === 'importing' && held.length > 0,
+  );
   const departedNames = formatNamesWhere(({ isGone }) => isGone);
-  const containersHoldAddresses = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
-  const hostsHoldAddresses = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
+  const containersHoldAddresses = members.some(
+    (each) => heldByContainers(each).length > 0 && !each.isGone,
+  );
+  const hostsHoldAddresses = members.some(
+    ({ heldByHost, isGone }) => heldByHost !== undefined && !isGone,
+  );
   const nextStepText =
     notImportedNames === ''
       ? 'When no other machine uses'

@@ -197,7 +197,9 @@ function holdingRows(holdings: readonly HoldingStatus[]): readonly (readonly str
   const summarizedGroups = (['committed', 'resting', 'reserve'] as const)
     .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
     .filter(({ use, all }) => all.length > maxRows[use]);
-  const listedSingly = holdings.filter((each) => !summarizedGroups.some(({ use }) => use === each.use));
+  const listedSingly = holdings.filter(
+    (each) => !summarizedGroups.some(({ use }) => use === each.use),
+  );
   return [
     ...listedSingly.map(holdingRow),
     ...summarizedGroups.map(({ use, all }) => holdingsSummaryRow(use, all)),
@@ -289,7 +291,9 @@ function offlineBlocksText(status: StatusWithNodes, isVerbose: boolean): readonl
         : [];
     const list = [...prefixes.slice(0, maxListedOfflineBlocks), ...more].join(', ');
     const wantedCountText = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
-    return isVerbose ? [name, `${prefixes.length} ${wantedCountText}`, list] : [name, list || 'none'];
+    return isVerbose
+      ? [name, `${prefixes.length} ${wantedCountText}`, list]
+      : [name, list || 'none'];
   });
   const title = isVerbose ? 'offline blocks' : 'offline addresses';
   if (awaitsConfirmDisk(status))
@@ -313,7 +317,8 @@ function pinAdvice(
   const runsOlderVersion = ({ told }: NodeReport): boolean =>
     told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
   const absentHosts = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
-  if (absentHosts.length > 0) return `: start Hedgerow on ${formatList(absentHosts, maxListedOfflineBlocks)}`;
+  if (absentHosts.length > 0)
+    return `: start Hedgerow on ${formatList(absentHosts, maxListedOfflineBlocks)}`;
   const outdatedHosts = awaitedAmong(nodes.filter(runsOlderVersion));
   return outdatedHosts.length > 0
     ? `: upgrade Hedgerow on ${formatList(outdatedHosts, maxListedOfflineBlocks)}`
@@ -328,7 +333,8 @@ function pinnedBlocksText(
 ): string {
   const usabilityText = state === 'in-use' ? startedAloneText : 'usable after a reboot';
   const isPartial = pinned.length < blocks.length;
-  if (!isVerbose) return `${isPartial ? 'some of these: ' : ''}${usabilityText}, with no time limit`;
+  if (!isVerbose)
+    return `${isPartial ? 'some of these: ' : ''}${usabilityText}, with no time limit`;
   const countPrefix = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
   return `${countPrefix}pinned: ${usabilityText}, with no time limit`;
 }

@@ -91,8 +91,11 @@ export function resolveClaims(
   const claimsByKey = new Map(previous.map((claim) => [keyOf(claim), renewClaim(claim, snapshot)]));
   for (const claim of received)
     claimsByKey.set(keyOf(claim), mergeClaims(claimsByKey.get(keyOf(claim)), claim, snapshot));
-  for (const [key, claim] of snapshot.running) if (!claimsByKey.has(key)) claimsByKey.set(key, claim);
-  const recentClaims = [...claimsByKey.values()].filter((each) => ageMs(each, snapshot) < claimTtlMs.remembered);
+  for (const [key, claim] of snapshot.running)
+    if (!claimsByKey.has(key)) claimsByKey.set(key, claim);
+  const recentClaims = [...claimsByKey.values()].filter(
+    (each) => ageMs(each, snapshot) < claimTtlMs.remembered,
+  );
   const isRunning = (claim: NameClaim): boolean => snapshot.running.has(keyOf(claim));
   const claims: NameClaim[] = [];
   const withheldByName = new Map<string, readonly NameClaim[]>();
@@ -101,14 +104,21 @@ export function resolveClaims(
     const activeClaims = nameClaims.filter((claim) => isClaimActive(claim, snapshot));
     if (activeClaims.length > 1) withheldByName.set(name, activeClaims);
     const servedClaim = activeClaims.length === 1 ? activeClaims.find(isRunning) : undefined;
-    const formerlyServedClaim = nameClaims.findLast((claim) => claim !== servedClaim && claim.wasServed);
-    if (servedClaim && formerlyServedClaim) reassignedByName.set(name, [formerlyServedClaim, servedClaim]);
+    const formerlyServedClaim = nameClaims.findLast(
+      (claim) => claim !== servedClaim && claim.wasServed,
+    );
+    if (servedClaim && formerlyServedClaim)
+      reassignedByName.set(name, [formerlyServedClaim, servedClaim]);
     for (const claim of nameClaims)
       if (nameClaims.length > 1 || mayCollideAcrossProjects(claim))
         claims.push(claim === servedClaim ? { ...claim, wasServed: true } : claim);
   }
   claims.sort((a, b) => ageMs(a, snapshot) - ageMs(b, snapshot));
-  return { claims: claims.slice(0, maxClaims), withheld: withheldByName, reassigned: reassignedByName };
+  return {
+    claims: claims.slice(0, maxClaims),
+    withheld: withheldByName,
+    reassigned: reassignedByName,
+  };
 }
 
 function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
@@ -178,7 +188,8 @@ function mergeClaims(
   if (own === undefined) return renewedReceived;
   const receivedEndsLater =
     (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + claimEndToleranceMs;
-  const longerLivedClaim = renewedReceived.goneAt === undefined || receivedEndsLater ? renewedReceived : own;
+  const longerLivedClaim =
+    renewedReceived.goneAt === undefined || receivedEndsLater ? renewedReceived : own;
   return {
     ...longerLivedClaim,
     wasServed: own.wasServed || renewedReceived.wasServed,

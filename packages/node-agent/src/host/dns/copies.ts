@@ -40,7 +40,9 @@ export function chooseServiceCopies(facts: CopyFacts): readonly ServiceCopies[] 
     .filter((all) => all.some(({ member }) => member !== all[0]?.member))
     .flatMap((all) => all.filter(({ isStateful }) => isStateful))
     .map(({ name, project = noProject }) => ({ name, project }));
-  const services = new Map([...facts.copiesBefore, ...copiesFromMembers, ...multiHostServices].map(toMapEntry));
+  const services = new Map(
+    [...facts.copiesBefore, ...copiesFromMembers, ...multiHostServices].map(toMapEntry),
+  );
   const copiesBeforeByKey = new Map(facts.copiesBefore.map(toMapEntry));
   const sentCopiesByKey = Map.groupBy(copiesFromMembers, keyOf);
   const servedBy = servedMembersByName(facts.servedBefore, [...services.values()]);

@@ -65,7 +65,8 @@ export function displayNameToDnsName(pod: string): string {
 /** Groups records by name, and omits invalid names and the addresses beyond the limit. */
 export function groupByName(records: readonly NameRecord[]): AddressesByName {
   const addressesByName = new Map<string, readonly string[]>();
-  for (const [name, address] of records) if (isDnsName(name)) addRecord(addressesByName, name, address);
+  for (const [name, address] of records)
+    if (isDnsName(name)) addRecord(addressesByName, name, address);
   return addressesByName;
 }
 

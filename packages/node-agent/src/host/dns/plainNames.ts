@@ -52,21 +52,26 @@ export function findAmbiguities(
     ([, holders]) => new Set(holders.map(({ container }) => container.project)).size > 1,
   );
   return containers.filter(isRunning).flatMap((client) =>
-    (client.searchesDomain ? byName : contestedNames).flatMap(([name, holders]): NameAmbiguity[] => {
-      const visibleHolders = holders
-        .filter(({ network }) => client.networks.some((each) => each.name === network))
-        .map(({ container }) => container);
-      if (visibleHolders.includes(client)) return [];
-      const intendedHolder = visibleHolders.find(({ project }) => project === client.project) ?? visibleHolders[0];
-      if (intendedHolder === undefined) return [];
-      if (client.searchesDomain && resolvesElsewhere(published(name), intendedHolder))
-        return [{ client, name, intended: intendedHolder, other: 'domain' }];
-      const rivalHolder = visibleHolders.find((each) => each.project !== intendedHolder.project && isRunning(each));
-      if (rivalHolder === undefined || client.links.includes(name)) return [];
-      return mayCallByPlainName(client, intendedHolder, containers, isInPool)
-        ? [{ client, name, intended: intendedHolder, other: rivalHolder }]
-        : [];
-    }),
+    (client.searchesDomain ? byName : contestedNames).flatMap(
+      ([name, holders]): NameAmbiguity[] => {
+        const visibleHolders = holders
+          .filter(({ network }) => client.networks.some((each) => each.name === network))
+          .map(({ container }) => container);
+        if (visibleHolders.includes(client)) return [];
+        const intendedHolder =
+          visibleHolders.find(({ project }) => project === client.project) ?? visibleHolders[0];
+        if (intendedHolder === undefined) return [];
+        if (client.searchesDomain && resolvesElsewhere(published(name), intendedHolder))
+          return [{ client, name, intended: intendedHolder, other: 'domain' }];
+        const rivalHolder = visibleHolders.find(
+          (each) => each.project !== intendedHolder.project && isRunning(each),
+        );
+        if (rivalHolder === undefined || client.links.includes(name)) return [];
+        return mayCallByPlainName(client, intendedHolder, containers, isInPool)
+          ? [{ client, name, intended: intendedHolder, other: rivalHolder }]
+          : [];
+      },
+    ),
   );
 }
 
@@ -85,7 +90,9 @@ function resolvesElsewhere(
 ): boolean {
   if (!isRunning(intended)) return published.some(({ project }) => project !== intended.project);
   const intendedAddresses = addressesOf(intended);
-  return published.length > 0 && published.every(({ address }) => !intendedAddresses.includes(address));
+  return (
+    published.length > 0 && published.every(({ address }) => !intendedAddresses.includes(address))
+  );
 }
 
 /**
@@ -112,7 +119,9 @@ export function dependenciesOf(
 ): ReadonlySet<string> {
   const found = new Set(dependsOn);
   for (const service of found) {
-    const serviceContainer = containers.find((each) => each.project === project && each.service === service);
+    const serviceContainer = containers.find(
+      (each) => each.project === project && each.service === service,
+    );
     for (const dependency of serviceContainer?.dependsOn ?? []) found.add(dependency);
   }
   return found;

@@ -46,9 +46,14 @@ export function readPodmanClients(
   const byName = Map.groupBy(attached, ({ name }) => name);
   return [...byName.values()].flatMap(([client]) => {
     if (client === undefined) return [];
-    const visibleNames = networks.filter((all) => all.some(([name]) => name === client.name)).flat();
+    const visibleNames = networks
+      .filter((all) => all.some(([name]) => name === client.name))
+      .flat();
     const previousClient = previous.find(({ id }) => id === client.id);
-    if (previousClient === undefined && (visibleNames.length === 0 || !hasOurSearchDomain(root, client.id)))
+    if (
+      previousClient === undefined &&
+      (visibleNames.length === 0 || !hasOurSearchDomain(root, client.id))
+    )
       return [];
     const neighbours = new Map([...(previousClient?.neighbours ?? [])].slice(-maxRememberedNames));
     for (const names of visibleNames) {

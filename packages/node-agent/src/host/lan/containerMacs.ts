@@ -31,7 +31,8 @@ export function createContainerMacLookup(): ContainerMacs {
     const addressInUse = (await scan).addresses.find(
       ({ text, process }) => text === address && process !== '',
     );
-    if (addressInUse !== undefined) return macsOfLinkLocals(readNetFile(addressInUse.process, 'if_inet6') ?? '');
+    if (addressInUse !== undefined)
+      return macsOfLinkLocals(readNetFile(addressInUse.process, 'if_inet6') ?? '');
     return netnsState === 'gone' ? [] : undefined;
   };
 }

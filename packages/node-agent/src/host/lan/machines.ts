@@ -79,7 +79,9 @@ export function parseMachines(json: string): readonly Machine[] | undefined {
       .flatMap(({ text, device, confirmFromMs, ...rest }) => {
         const address = parseAddress(text);
         const confirmFromField = confirmFromMs === undefined ? {} : { confirmFromMs };
-        return address.ok ? [{ ...targetOf(address.value, device), ...rest, ...confirmFromField }] : [];
+        return address.ok
+          ? [{ ...targetOf(address.value, device), ...rest, ...confirmFromField }]
+          : [];
       });
   } catch {
     return undefined;

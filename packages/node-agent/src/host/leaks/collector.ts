@@ -242,7 +242,8 @@ class Collector {
     if (!isEnded && 'problem' in usedInodes) return reportAs('kept', usedInodes.problem);
     if (!isEnded) return reportAs('kept', `${why}, but its namespace is still in use`);
     const report = reportAs(isDryRun ? 'due' : 'freed', why);
-    const needsLivenessCheck = isReplaced || this.#observations?.get(entry.claim)?.isDoubtful === true;
+    const needsLivenessCheck =
+      isReplaced || this.#observations?.get(entry.claim)?.isDoubtful === true;
     const problem = needsLivenessCheck ? await whyStillLive(report.address) : undefined;
     if (problem !== undefined) return reportAs('kept', `${why}, but ${problem}`);
     if (isDryRun) return report;
@@ -260,7 +261,8 @@ class Collector {
     const record = typeof recordLink === 'string' ? undefined : parseRecord(recordLink.target);
     if (record === undefined) return 'it was deleted meanwhile';
     const setAsideRecord = setAside(files, place, claim, record);
-    if (typeof setAsideRecord === 'string') return `cannot access the run directory (${setAsideRecord})`;
+    if (typeof setAsideRecord === 'string')
+      return `cannot access the run directory (${setAsideRecord})`;
     if (!isReplaced && !namespaces.isAbsent(netns)) {
       if (setAsideRecord !== undefined) putBack(files, place, setAsideRecord);
       return `${netns} exists again`;

@@ -152,7 +152,12 @@ async function readNamespacesViaProcesses(
   const seenStatInodes = new Set([netStatInodeOf('self')]);
   const readOne = (pid: string, inode: string | undefined): void => {
     const statInode = unreadablePids.length === 0 ? undefined : netStatInodeOf(pid);
-    if (inode === undefined ? statInode !== undefined && seenStatInodes.has(statInode) : readInodes.has(inode)) return;
+    if (
+      inode === undefined
+        ? statInode !== undefined && seenStatInodes.has(statInode)
+        : readInodes.has(inode)
+    )
+      return;
     const texts = addressesOfProcess(pid);
     // Discard the result if the process has ended or changed its namespace meanwhile.
     if (namespaceOf(pid) !== inode) return;

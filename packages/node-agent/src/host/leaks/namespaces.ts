@@ -104,12 +104,15 @@ async function hiddenNamespaceProblem({
 }: ProcessNamespaces): Promise<string | undefined> {
   if (unreadablePids.length === 0) return undefined;
   const knownStatInodes = new Set<number | undefined>();
-  await eachInTurns(pidsByInode.values(), (pids) => knownStatInodes.add(netStatInodeOf(pids.at(-1) ?? '')));
+  await eachInTurns(pidsByInode.values(), (pids) =>
+    knownStatInodes.add(netStatInodeOf(pids.at(-1) ?? '')),
+  );
   let unknown: string | undefined;
   await eachInTurns(unreadablePids, (pid) => {
     if (unknown !== undefined) return;
     const statInode = netStatInodeOf(pid);
-    if (statInode === undefined ? existsSync(`/proc/${pid}`) : !knownStatInodes.has(statInode)) unknown = pid;
+    if (statInode === undefined ? existsSync(`/proc/${pid}`) : !knownStatInodes.has(statInode))
+      unknown = pid;
   });
   if (unknown === undefined) return undefined;
   return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;

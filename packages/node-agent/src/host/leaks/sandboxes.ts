@@ -34,7 +34,9 @@ export async function mountedSandboxes(): Promise<readonly Sandbox[]> {
     ...(await mountedNamespaces()),
   ];
   const ownInode = inodeAt('/proc/self/ns/net');
-  const accessibleMounts = all.filter(({ inode, path }) => inode !== ownInode && inodeAt(path) === inode);
+  const accessibleMounts = all.filter(
+    ({ inode, path }) => inode !== ownInode && inodeAt(path) === inode,
+  );
   return [...new Map(accessibleMounts.map((each) => [each.inode, each])).values()];
 }
 

@@ -48,7 +48,9 @@ export function readInterfaces(root = '/'): Interfaces {
     isForContainers: (name) => containerDevicePattern.test(name) || isGuestBridge(folderOf(name)),
     hasHardware: (name) => hasHardware(folderOf(name)),
     isTransient: (address) =>
-      validAddresses([address]).some(({ family, value }) => family === 6 && transientAddresses.has(value)),
+      validAddresses([address]).some(
+        ({ family, value }) => family === 6 && transientAddresses.has(value),
+      ),
   };
 }
 

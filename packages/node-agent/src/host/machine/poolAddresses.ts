@@ -40,7 +40,9 @@ export function announcedAddressesInPool(
   const poolPrefix = prefixOf(pool.prefix);
   const announced = [...validAddresses(nodeAddresses).map(hostPrefix), ...inPools.map(prefixOf)];
   const prefixesInPool = announced.filter((each) => covers(poolPrefix, each));
-  return prefixesInPool.length === 0 ? [] : noMoreThan(mergePrefixes(prefixesInPool), sizeNumber(poolPrefix) / 2);
+  return prefixesInPool.length === 0
+    ? []
+    : noMoreThan(mergePrefixes(prefixesInPool), sizeNumber(poolPrefix) / 2);
 }
 
 /** True if the pool's settings allow allocating this address to a container. */

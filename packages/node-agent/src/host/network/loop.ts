@@ -147,7 +147,10 @@ export class KernelLoop {
     const inputs = JSON.stringify([state.pools, part.inputs(state)]);
     const lastVerification = this.#verified.get(part.name);
     const atMs = performance.now();
-    if (lastVerification?.inputs === inputs && atMs - lastVerification.atMs < part.idleRounds * this.#options.periodMs)
+    if (
+      lastVerification?.inputs === inputs &&
+      atMs - lastVerification.atMs < part.idleRounds * this.#options.periodMs
+    )
       return false;
     this.#verified.set(part.name, { inputs, atMs });
     return true;

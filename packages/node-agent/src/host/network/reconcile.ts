@@ -66,7 +66,8 @@ const kernelParts: readonly KernelPart[] = [
     inputs: ({ tunnel }) => tunnel?.device,
     async plan(kernel, { network, pools, tunnel, blackholes }) {
       const deviceDownRepairs = await planExposedDevicesDown(kernel, network, tunnel?.device);
-      if (deviceDownRepairs.length === 0 || tunnel?.device.key === undefined || !blackholes) return deviceDownRepairs;
+      if (deviceDownRepairs.length === 0 || tunnel?.device.key === undefined || !blackholes)
+        return deviceDownRepairs;
       // A closed tunnel has no routes, so a switch to encryption writes its blackholes first.
       return [...(await planBlackholes(kernel, pools, blackholes)), ...deviceDownRepairs];
     },

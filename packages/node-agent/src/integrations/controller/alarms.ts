@@ -35,7 +35,10 @@ export function createAlarmPoll(
     // Poll the unconnected members in rotation, continuing after the last one polled. The status lists peers in the
     // order of their ids.
     const peersAfterLastPolled = unconnected.filter(({ member }) => member > lastPolledMember);
-    const onDemandPeers = [...new Set([...peersAfterLastPolled, ...unconnected])].slice(0, batchSize);
+    const onDemandPeers = [...new Set([...peersAfterLastPolled, ...unconnected])].slice(
+      0,
+      batchSize,
+    );
     lastPolledMember = onDemandPeers.at(-1)?.member ?? '';
     const targets = [...onDemandPeers, ...queryablePeers.filter(({ connected }) => connected)];
     for (let at = 0; at < targets.length; at += batchSize) {

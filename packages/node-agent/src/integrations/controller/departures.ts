@@ -121,7 +121,8 @@ async function forget(
   const lastMs = orderedAtMs.get(member) ?? Number.NEGATIVE_INFINITY;
   if (nowMs - lastMs < Math.min(forgetRetryIntervalMs, afterMs)) return;
   const forgetReport = await callAgent(runDir, 'GET /v1/forget', { member });
-  if (forgetReport.ok && (forgetReport.value.isGone || forgetReport.value.state === 'running')) return;
+  if (forgetReport.ok && (forgetReport.value.isGone || forgetReport.value.state === 'running'))
+    return;
   if (forgetReport.ok && forgetReport.value.state === 'refused')
     log.warn({ member, name }, `not forgotten: ${forgetReport.value.message}`);
   orderedAtMs.set(member, nowMs);

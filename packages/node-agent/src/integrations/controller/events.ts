@@ -63,7 +63,8 @@ export function createEventReporter(
 ): EventReporter {
   let seriesByKey: Map<string, EventSeries> | undefined;
   return async (alarms, nodes, nowMs) => {
-    const loadedSeries = seriesByKey === undefined ? await readRaisedWarnings(client) : ok(seriesByKey);
+    const loadedSeries =
+      seriesByKey === undefined ? await readRaisedWarnings(client) : ok(seriesByKey);
     if (!loadedSeries.ok) return loadedSeries;
     seriesByKey = loadedSeries.value;
     for (const [key, { node }] of seriesByKey) if (!nodes.has(node)) seriesByKey.delete(key);

@@ -74,7 +74,12 @@ export function findCaller(
       return !isFinished;
     }
     // A signal of its own keeps the open requests of many searches from exceeding the limit of listeners on `abortSignal`.
-    const search = { engine, signal: AbortSignal.any([abortSignal]), proceed: keepSearching, finish };
+    const search = {
+      engine,
+      signal: AbortSignal.any([abortSignal]),
+      proceed: keepSearching,
+      finish,
+    };
     findByElimination(search, hints).catch(() => finish('unknown'));
   });
 }
@@ -166,7 +171,11 @@ async function abortOnBurst(
   unanswered: ReadonlySet<ListedContainer>,
 ): Promise<void> {
   await waitForUnitStates();
-  for (let before = unanswered.size; before >= minLockedContainersInBurst; before = unanswered.size) {
+  for (
+    let before = unanswered.size;
+    before >= minLockedContainersInBurst;
+    before = unanswered.size
+  ) {
     for (let roundTrip = 0; roundTrip < 2; roundTrip++) {
       await sleep(inspectionDelayMs);
       if (unanswered.size < minLockedContainersInBurst) return;
@@ -191,7 +200,8 @@ function withoutAttachedContainers(
     const addresses = [IPAddress, GlobalIPv6Address].flatMap((address) => address || []);
     if (!NetworkID || addresses.length === 0) return false;
     const verdict =
-      isAttachedByNetwork.get(NetworkID) ?? addresses.some((address) => isOnNetwork(address, MacAddress));
+      isAttachedByNetwork.get(NetworkID) ??
+      addresses.some((address) => isOnNetwork(address, MacAddress));
     isAttachedByNetwork.set(NetworkID, verdict);
     return verdict;
   }

@@ -141,7 +141,8 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
       const subnet = maskedPrefix(Subnet);
       const allocationRange = IPRange ? maskedPrefix(IPRange) : subnet;
       // Docker may omit a gateway that the user did not name. Assume the first usable address, which Docker takes then.
-      const firstUsable = allocationRange.value === subnet.value ? allocationRange.value + 1n : allocationRange.value;
+      const firstUsable =
+        allocationRange.value === subnet.value ? allocationRange.value + 1n : allocationRange.value;
       const impliedGateway = formatAddress({ family: allocationRange.family, value: firstUsable });
       addAddresses(reserved, [
         Gateway || impliedGateway,

@@ -29,7 +29,9 @@ export function findLeaks(
   dockerAddresses: DockerAddresses,
   missingBefore: ReadonlySet<string>,
 ): LeakFindings {
-  const absentAllocations = allocations.filter(({ address }) => !dockerAddresses.inUse.has(address));
+  const absentAllocations = allocations.filter(
+    ({ address }) => !dockerAddresses.inUse.has(address),
+  );
   const unlistedReservations = [...reservations].filter(
     (entry) => !dockerAddresses.reserved.has(addressOf(entry)),
   );

@@ -176,7 +176,9 @@ function planNetwork(
     subnets,
     space,
   };
-  const subnetsWithoutPool = subnets.filter((subnet) => rangesByPool(cluster, [subnet]).length === 0);
+  const subnetsWithoutPool = subnets.filter(
+    (subnet) => rangesByPool(cluster, [subnet]).length === 0,
+  );
   const exclusions = missingExclusions(cluster, old.reserved);
   const allocatedExclusions = exclusions.filter(({ address }) => {
     const holder = allocator.holder(address);

@@ -88,7 +88,9 @@ export async function withRemoteDuplicates(
     duplicates: [...(plan.duplicates ?? []), ...found],
     notes: [
       ...plan.notes,
-      ...(silentNodeNames.length > 0 ? [uncheckedNote(`no answer from ${silentNodeNames.join(', ')}`)] : []),
+      ...(silentNodeNames.length > 0
+        ? [uncheckedNote(`no answer from ${silentNodeNames.join(', ')}`)]
+        : []),
     ],
   };
 }

@@ -108,7 +108,15 @@ export function buildDelegateConfig(
   const type = delegate['type'] ?? 'bridge';
   const ipMasq = FLANNEL_IPMASQ === undefined ? undefined : FLANNEL_IPMASQ !== 'true';
   const isGateway = type === 'bridge' ? true : undefined;
-  const mainPlugin: Fields = { type, mtu, ipMasq, isGateway, ...delegate, capabilities, runtimeConfig };
+  const mainPlugin: Fields = {
+    type,
+    mtu,
+    ipMasq,
+    isGateway,
+    ...delegate,
+    capabilities,
+    runtimeConfig,
+  };
   const notes = [
     `the flannel plugin is replaced by the ${String(type)} plugin that it calls. Keep flanneld for the routes, and stop its installer (or k3s) from writing this file again`,
     ...(hasFile

@@ -127,7 +127,11 @@ export function hostLocalSettings(
   const { subnet, ranges, routes, resolvConf, dns: ignoredDns } = parsedIpam.value;
   const runtimeSets = runtimeRanges(file, nodeSubnets);
   if (!runtimeSets.ok) return runtimeSets;
-  const rawRangeSets = [...runtimeSets.value, ...(subnet === undefined ? [] : [[parsedIpam.value]]), ...ranges];
+  const rawRangeSets = [
+    ...runtimeSets.value,
+    ...(subnet === undefined ? [] : [[parsedIpam.value]]),
+    ...ranges,
+  ];
   if (rawRangeSets.length === 0)
     return refuseBadFile(
       path,

@@ -87,7 +87,9 @@ export function readNetworks(path: string): Result<readonly ListedNetwork[]> {
     const name = stringOrEmpty(isFields(value) && value['name']) || (names[0] ?? '');
     const networkConfig = { value, name: names[0], ...(isObject && { object: item }) };
     const label = names.at(-1) ?? name;
-    return [{ label, name, isObject, config, read: (type) => networkFileOf(path, networkConfig, type) }];
+    return [
+      { label, name, isObject, config, read: (type) => networkFileOf(path, networkConfig, type) },
+    ];
   });
   return ok(networks);
 }

@@ -410,7 +410,9 @@ function fallbackObjections(
     const hop = parseGoAddress(stringOrEmpty(gw));
     const isRouterInPools = hop && set.some(({ pool }) => contains(prefixOf(pool.prefix), hop));
     const isGatewayOfSet = set.some(({ gateway }) => gateway?.value === hop?.value);
-    return isRouterInPools && !isGatewayOfSet ? [objectionText(`only one of them reaches the router ${gw}`)] : [];
+    return isRouterInPools && !isGatewayOfSet
+      ? [objectionText(`only one of them reaches the router ${gw}`)]
+      : [];
   });
 }
 

@@ -64,7 +64,8 @@ export function readOldNetwork(
   const original = readOriginalFile(conf, source, options.name);
   if (!original.ok) return original;
   const { file, isConverted } = original.value;
-  const parsedNetwork = source === 'host-local' ? fromHostLocal(file, nodeSubnets) : fromWhereabouts(file);
+  const parsedNetwork =
+    source === 'host-local' ? fromHostLocal(file, nodeSubnets) : fromWhereabouts(file);
   if (!parsedNetwork.ok) return parsedNetwork;
   const subnets = subnetsOf(parsedNetwork.value);
   const names = subnets.map(formatPrefix);

@@ -100,7 +100,8 @@ export function otherNetworks(
     ({ name, space, isPast }) =>
       ![name, name.replace(/.*\//, '')].some((each) => site.ignoredNetworks?.includes(each)) &&
       !(isPast && importedNames.has(name)) &&
-      (space?.some((part) => fenceEvidence.some((span) => spansOverlap(span, spanOf(part)))) ?? true),
+      (space?.some((part) => fenceEvidence.some((span) => spansOverlap(span, spanOf(part)))) ??
+        true),
   );
   const distinctEvidence = relevantEvidence.filter(
     ({ name }, at) => relevantEvidence.findIndex((each) => each.name === name) === at,

@@ -88,9 +88,15 @@ function stepForLease(facts: ImportFacts, each: ForeignLease): Step {
   const seenNetns = facts.netnsByAddress.get(each.address);
   const pool = poolOf(facts.cluster, each.address);
   const sandboxSearch = seenNetns === undefined ? facts.locate?.(each) : undefined;
-  const netns = seenNetns ?? (sandboxSearch?.isUncertain ? '' : (sandboxSearch?.sandboxes[0]?.path ?? ''));
+  const netns =
+    seenNetns ?? (sandboxSearch?.isUncertain ? '' : (sandboxSearch?.sandboxes[0]?.path ?? ''));
   const isAbsent = sandboxSearch?.sandboxes.length === 0;
-  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : sandboxSearch) };
+  const step = {
+    ...each,
+    netns,
+    ...(pool && { pool: pool.name }),
+    ...(isAbsent ? {} : sandboxSearch),
+  };
   const goneStep = {
     ...step,
     state: 'gone',

@@ -99,7 +99,10 @@ export function checkPoolFit(pool: PoolReport, needs: PoolRequirements): Finding
     !pool.disabled && (automaticSpans.length > 0 || (needs.mayRequest && staticSpans.length > 0));
   if (!canServeContainers && !needs.hasFallback)
     return { objections: [`no container would get an address: ${causes.join('; ')}`], notes: [] };
-  return { objections: [], notes: [...causes, ...fewBlocksNote(pool, automaticSpans, needs.nodes)] };
+  return {
+    objections: [],
+    notes: [...causes, ...fewBlocksNote(pool, automaticSpans, needs.nodes)],
+  };
 }
 
 function fewBlocksNote(pool: PoolReport, spans: readonly Span[], nodes: number): readonly string[] {
@@ -155,6 +158,7 @@ export function poolAdvice(
   const parsedPool = parsePoolSpec(`name${spec}`);
   const bits = Math.floor(Math.log2(Math.max(1, Number(size) / (members * blocksPerMember))));
   const length = bitsOf(subnet.family) - bits;
-  const blockSetting = parsedPool.ok && parsedPool.value.blockLength < length ? `,block=${length}` : '';
+  const blockSetting =
+    parsedPool.ok && parsedPool.value.blockLength < length ? `,block=${length}` : '';
   return `\`hedgerow pool add NAME${spec}${blockSetting} --migrating\``;
 }

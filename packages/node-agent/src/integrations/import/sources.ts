@@ -194,7 +194,8 @@ function findDoubtfulLeases(
   for (const each of source === 'whereabouts' ? leases.entries : []) {
     const { address, name, container } = each;
     const { network = file.name, file: entry } = findCacheEntry(cache, each) ?? {};
-    if (network !== file.name) doubtByAddress.set(address, `its container is on network ${network}`);
+    if (network !== file.name)
+      doubtByAddress.set(address, `its container is on network ${network}`);
     if (entry !== undefined || !isCached || !netnsByAddress.has(address)) continue;
     doubtByAddress.set(address, 'its container is unknown');
     duplicateWarnings.push(

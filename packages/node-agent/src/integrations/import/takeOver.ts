@@ -63,7 +63,8 @@ export async function applyImport(
   const steps = adopted.value;
   const isOldAllocatorStopped = plan.objections.length === 0 && plan.manualStep === undefined;
   const holdResult = await holdAddresses(site, steps, fencedCluster.value);
-  const doneRecorded = holdResult.ok && isOldAllocatorStopped ? recordImport(site, plan, true) : holdResult;
+  const doneRecorded =
+    holdResult.ok && isOldAllocatorStopped ? recordImport(site, plan, true) : holdResult;
   if (!doneRecorded.ok) return doneRecorded;
   const isComplete = isOldAllocatorStopped && (plan.otherNetworks ?? []).length === 0;
   const migratingPools = plan.ranges
@@ -196,7 +197,10 @@ async function holdAddresses(
     const why = `Cannot write to ${site.runDir}: ${fileErrorText(error)}`;
     return refuse('io', `${why}. The range stays fenced. Run this command again.`);
   }
-  const stepsByPool = (step: 'hold' | 'release', chosen: readonly Step[]): readonly MigrationStep[] =>
+  const stepsByPool = (
+    step: 'hold' | 'release',
+    chosen: readonly Step[],
+  ): readonly MigrationStep[] =>
     Array.from(
       Map.groupBy(chosen, ({ pool = '' }) => pool),
       ([pool, group]) => ({ pool, step, held: group.map(({ address }) => address) }),

@@ -86,7 +86,8 @@ export async function undoNetwork(
   const undoResult = addsEnded.ok ? planUndo(site, old) : addsEnded;
   if (!undoResult.ok) return undoResult;
   const { held } = undoResult.value;
-  const skipsListingCheck = isShared && ranges.every(({ pool }) => isFirstMigrationOpen(cluster.value, pool));
+  const skipsListingCheck =
+    isShared && ranges.every(({ pool }) => isFirstMigrationOpen(cluster.value, pool));
   const listingCheck =
     isShared && !skipsListingCheck
       ? checkListedByWhereabouts(old, network, held, cluster.value)

@@ -108,7 +108,10 @@ export function whereaboutsSettings(
       ownSettings.ok ? fileDefiningRange(tooSmallRange, ownSettings.value, file.path) : file.path,
       `range ${formatPrefix(tooSmallRange.range.subnet)} is too small for whereabouts`,
     );
-  const naming = { network: ipamSettings.network_name ?? '', isSliced: Boolean(ipamSettings.node_slice_size) };
+  const naming = {
+    network: ipamSettings.network_name ?? '',
+    isSliced: Boolean(ipamSettings.node_slice_size),
+  };
   const sets = rawRanges.map((each) => {
     const { subnet } = each.range;
     const gateway = gatewayOf(subnet, ipamSettings.gateway, file.main);

@@ -121,8 +121,10 @@ export function watchNodes(
       const watchResult = await listAndWatch();
       if (!watchResult.ok) current = undefined;
       if (signal.aborted) return;
-      if (!watchResult.ok && !resumableCodes.includes(watchResult.error.code)) nodeCache = undefined;
-      const problem = watchResult.ok || watchResult.error.code === 'expired' ? '' : watchResult.error.message;
+      if (!watchResult.ok && !resumableCodes.includes(watchResult.error.code))
+        nodeCache = undefined;
+      const problem =
+        watchResult.ok || watchResult.error.code === 'expired' ? '' : watchResult.error.message;
       if (problem !== '' && problem !== lastProblem) onProblem(problem);
       lastProblem = problem;
       const wasWatchStable =

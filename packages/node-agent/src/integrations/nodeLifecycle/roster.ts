@@ -53,7 +53,9 @@ function namesakeMembers({ members, nodes }: ClusterObservation): ReadonlySet<Me
     (each) => !each.isGone && !lacksNodeAddress(each, nodes),
   );
   const takenNames = new Set(membersAtNodeAddress.map(({ name }) => name));
-  const others = members.filter((each) => takenNames.has(each.name) && lacksNodeAddress(each, nodes));
+  const others = members.filter(
+    (each) => takenNames.has(each.name) && lacksNodeAddress(each, nodes),
+  );
   return new Set(others.map(({ member }) => member));
 }
 
@@ -84,7 +86,8 @@ export function updateRoster(stored: Roster | undefined, observation: ClusterObs
       [...members, ...status.peers, ...(status.pins ?? [])].map((each) => each.member),
     );
     for (const { member } of before)
-      if (!listedMembers.has(member) && !observation.unknown?.includes(member)) bindings.delete(member);
+      if (!listedMembers.has(member) && !observation.unknown?.includes(member))
+        bindings.delete(member);
   }
   const storedRemainder =
     status.state !== 'ready' && before.length > 0 ? stored?.remainder : undefined;

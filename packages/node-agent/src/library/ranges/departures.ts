@@ -85,7 +85,8 @@ function freePinnedRanges(agent: Agent, members: readonly string[]): Result<stri
     const report = agent.aboutForget(member);
     if (!report.ok) return report;
     if (!report.value.pinnedBlocks) continue;
-    const forgetResult = report.value.state === 'running' ? report : agent.forget(member, { now: true });
+    const forgetResult =
+      report.value.state === 'running' ? report : agent.forget(member, { now: true });
     return forgetResult.ok ? ok('its ranges are returning to the pool.') : forgetResult;
   }
   return ok(undefined);

@@ -40,7 +40,10 @@ export function parseRangePools(specs: readonly string[]): Result<readonly Pool[
 
 /** Warns of each definition that describes neither a pool at the founding nor a present one. */
 export function warnOfOtherPools({ membership, ranges }: Peer, configured: readonly Pool[]): void {
-  const knownPools = [...must(decodeGenesis(membership.genesis)).pools, ...containerPools(ranges.node)];
+  const knownPools = [
+    ...must(decodeGenesis(membership.genesis)).pools,
+    ...containerPools(ranges.node),
+  ];
   for (const pool of configured) {
     if (knownPools.some((each) => isDeepStrictEqual(each, pool))) continue;
     process.emitWarning(

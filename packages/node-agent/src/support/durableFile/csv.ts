@@ -7,7 +7,7 @@ import { decodeNameCell, decodeValueCell, encodeNameCell, encodeValueCell } from
 import { isTruncated } from './csvEnd.ts';
 import { dialect, type Header, isHeader } from './csvHeader.ts';
 import { maxRowBytes, type RowList, refuseRowTooLarge } from './rowList.ts';
-import { refuseBadFile, fields, type Row } from './rows.ts';
+import { fields, type Row, refuseBadFile } from './rows.ts';
 
 const bytesPerTurn = 16 * 1024;
 /** The most rows without an address. A spreadsheet may save all of its empty rows, and has this many. */
@@ -53,7 +53,9 @@ export async function parseCsv(
     if (!record.ok) return record;
     row = record.value.row;
     if (row - list.rows.length > maxIgnoredRows)
-      return refuseBadFile(`it has more than ${maxIgnoredRows} rows without an address. Remove them`);
+      return refuseBadFile(
+        `it has more than ${maxIgnoredRows} rows without an address. Remove them`,
+      );
     if (isIgnored(header, record.value.cells)) continue;
     previous = last?.cells;
     last = record.value;

@@ -45,7 +45,8 @@ export function isTruncated(
 /** True if each line break after the header follows a quote, as in an export that no spreadsheet has saved again. */
 function allRowsEndInQuotes(file: Buffer): boolean {
   const nextNewline = (after: number): number => file.indexOf('\n', after + 1);
-  for (let at = nextNewline(nextNewline(0)); at >= 0; at = nextNewline(at)) if (file[at - 1] !== quote) return false;
+  for (let at = nextNewline(nextNewline(0)); at >= 0; at = nextNewline(at))
+    if (file[at - 1] !== quote) return false;
   return true;
 }
 

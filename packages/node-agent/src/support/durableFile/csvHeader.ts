@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Options } from 'csv-parse';
 import { parse } from 'csv-parse/sync';
 import { escapeInvisible, formatList } from '../text.ts';
-import { refuseBadFile, type Columns, type Field, fields } from './rows.ts';
+import { type Columns, type Field, fields, refuseBadFile } from './rows.ts';
 
 const delimiters = [',', ';', '\t', '|'];
 /** The header must be among this many first lines. */
@@ -35,7 +35,9 @@ export interface Header {
 
 /** Finds the first line of `start` that has the name, the address and every chosen column. Code: `bad-file`. */
 export function findHeader(start: string, columns: Columns): Result<Header> {
-  const requiredFields = fields.filter((each) => each === 'name' || each === 'address' || columns[each]);
+  const requiredFields = fields.filter(
+    (each) => each === 'name' || each === 'address' || columns[each],
+  );
   const missingFields = ({ indexes }: Header): Field[] =>
     requiredFields.filter((field) => indexes[field] < 0);
   const incompleteHeaders: Header[] = [];
@@ -70,7 +72,13 @@ function* candidateHeaders(start: string, columns: Columns): Generator<Header> {
         field,
         columnIndexesOf(field, titles, columns)[0] ?? -1,
       ]);
-      yield { delimiter, titles, indexes: Object.fromEntries(indexEntries), row: index + 1, offset };
+      yield {
+        delimiter,
+        titles,
+        indexes: Object.fromEntries(indexEntries),
+        row: index + 1,
+        offset,
+      };
     }
     offset += Buffer.byteLength(line);
   }

@@ -5,7 +5,7 @@ import { escapeInvisible } from '../text.ts';
 import type { Steps } from '../turns.ts';
 import { roundingProblem } from './numbers.ts';
 import { maxRowBytes, type RowList, refuseRowTooLarge } from './rowList.ts';
-import { refuseBadFile, type Columns, fields, type Row } from './rows.ts';
+import { type Columns, fields, type Row, refuseBadFile } from './rows.ts';
 
 const exampleEntry = '{"name": "laptop", "address": "10.8.0.2"}';
 

@@ -1,7 +1,7 @@
 /** Checks the limits of an import row by row, so that its memory depends on what the pools can hold, and not on the file. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { encodeValue } from '../nameValues.ts';
-import { refuseBadFile, type NumberedRow } from './rows.ts';
+import { type NumberedRow, refuseBadFile } from './rows.ts';
 
 /** The size limit of one row, with the fields that an import ignores. */
 export const maxRowBytes: number = 1024 * 1024;
@@ -28,7 +28,9 @@ export class RowList {
     value: unknown,
   ): Result<void> {
     if (name.length + address.length + pool.length > maxRowCharacters)
-      return refuseBadFile(`row ${row} has a name, address or pool that is too long. Correct that row`);
+      return refuseBadFile(
+        `row ${row} has a name, address or pool that is too long. Correct that row`,
+      );
     this.#addresses.add(address);
     // Allow each address twice, because two overlapping exports may have been joined.
     if (this.#addresses.size > this.#capacity || this.rows.length >= 2 * this.#capacity)
@@ -37,7 +39,8 @@ export class RowList {
         `The file has more than ${this.#capacity} rows, which is the limit on names in these pools. Nothing was changed. Remove rows, or add a pool with durable=only.`,
       );
     const encoded = value === undefined ? ok(undefined) : encodeValue(value);
-    if (!encoded.ok) return refuseBadFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
+    if (!encoded.ok)
+      return refuseBadFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
     const newDefinitions = this.#addDefinitions(poolDefinitions);
     if (this.#definitions.size > maxPoolDefinitions)
       return refuseBadFile(

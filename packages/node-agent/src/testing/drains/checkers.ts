@@ -19,7 +19,10 @@ export function openBlocksKeptChecker(): Checker {
       if (!after.sealed || startedManager(cluster) === undefined) return undefined;
       if (forgetEventNames.some((each) => cluster.tried.has(each))) return undefined;
       const openHolding = before?.holdings.find(({ use }) => use === 'committed');
-      return openHolding && `${name} is forgotten without an order, although ${openHolding.prefix} is open`;
+      return (
+        openHolding &&
+        `${name} is forgotten without an order, although ${openHolding.prefix} is open`
+      );
     },
   };
 }

@@ -57,7 +57,10 @@ export function nameLogLivenessChecker(): Checker {
     says: 'the name log serves on every member, and its voters follow the membership',
     settled(cluster) {
       const workload = workloadsByWorld.get(cluster);
-      return workload && checkLiveness(cluster, workload.replicas.running(), workload.devices.confirmedMs);
+      return (
+        workload &&
+        checkLiveness(cluster, workload.replicas.running(), workload.devices.confirmedMs)
+      );
     },
   };
 }

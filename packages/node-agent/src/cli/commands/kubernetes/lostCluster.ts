@@ -65,7 +65,13 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
       !isReinstalled(each, nodes.value),
   );
   if (survivingBindings.length > 0) {
-    const written = await redirectToken(manager, secret.value, token.value, survivingBindings, nodes.value);
+    const written = await redirectToken(
+      manager,
+      secret.value,
+      token.value,
+      survivingBindings,
+      nodes.value,
+    );
     return written.ok ? ok(false) : written;
   }
   const agents = await readAgentNodes(client);

@@ -65,7 +65,9 @@ export async function runManager(
   const problems = new Map<string, NodeAlarm>();
   const rounds = runRounds(manager, statusFile, stop.signal, problems);
   const stopped = Promise.race([manager.context.io.untilStopped(), rounds]);
-  const dutiesResult = await runNodeDuties(manager, stopped, () => problems).finally(() => stop.abort());
+  const dutiesResult = await runNodeDuties(manager, stopped, () => problems).finally(() =>
+    stop.abort(),
+  );
   return dutiesResult.ok ? rounds : dutiesResult;
 }
 

@@ -67,7 +67,11 @@ async function checkRosterIsForeign(
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   const status = await callAgent(context.config.run, 'GET /v1/status');
-  const adoptedRoster = adoptRoster(roster, nodes.value, status.ok ? status.value.member : undefined);
+  const adoptedRoster = adoptRoster(
+    roster,
+    nodes.value,
+    status.ok ? status.value.member : undefined,
+  );
   if (adoptedRoster === undefined && roster.network === (network ?? roster.network)) {
     if (status.ok) await evictJoinedNodes(manager, roster, nodes.value, status.value.member);
     return ok(true);

@@ -154,7 +154,12 @@ export async function syncSecrets(settings: KubernetesSettings): Promise<Result<
   }
   const authoritySecretResult = await openSecret(client, authoritySecret);
   if (!authoritySecretResult.ok) return authoritySecretResult;
-  const tokenUpdates = reconcileWithBackup(joinSecretResult.value, backupSecretResult.value, tokenDataKey, appliedPoolsAnnotation);
+  const tokenUpdates = reconcileWithBackup(
+    joinSecretResult.value,
+    backupSecretResult.value,
+    tokenDataKey,
+    appliedPoolsAnnotation,
+  );
   const key = reconcileWithBackup(
     authoritySecretResult.value,
     backupSecretResult.value,
@@ -162,7 +167,9 @@ export async function syncSecrets(settings: KubernetesSettings): Promise<Result<
     keyOfflineAnnotation,
   );
   const routes = {
-    [routesDataKey]: joinSecretResult.value.data?.[routesDataKey] ?? backupSecretResult.value.data?.[routesDataKey],
+    [routesDataKey]:
+      joinSecretResult.value.data?.[routesDataKey] ??
+      backupSecretResult.value.data?.[routesDataKey],
   };
   const saved = await updateSecret(client, backupSecretResult.value, {
     data: { ...tokenUpdates.copy.data, ...key.copy.data, ...routes },

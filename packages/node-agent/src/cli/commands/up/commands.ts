@@ -65,7 +65,8 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   const { member, peerCount } = facts.value;
   const lines = ['This host is down. IP forwarding stays on until the next boot.'];
   const archivedKeyPath = member && authorityKeyPath(archivePath(member));
-  if (archivedKeyPath && host.exists(archivedKeyPath)) lines.push(`The cluster's authority key is now ${archivedKeyPath}.`);
+  if (archivedKeyPath && host.exists(archivedKeyPath))
+    lines.push(`The cluster's authority key is now ${archivedKeyPath}.`);
   const isAbandoned = force && member && !member.end && peerCount !== 0;
   const forgetCommand = isAbandoned ? reclaimCommand(member, peerCount) : undefined;
   if (forgetCommand)

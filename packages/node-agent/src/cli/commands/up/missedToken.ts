@@ -17,7 +17,8 @@ export function explainMissingToken(
 ): string | undefined {
   if (env['HEDGEROW_TOKEN'] !== undefined) return 'HEDGEROW_TOKEN is set, but empty';
   const similarVariable = Object.keys(env).find((name) => /^HEDGEROW_.*TOKEN/i.test(name));
-  if (similarVariable !== undefined) return `${similarVariable} is set, but "up" reads only HEDGEROW_TOKEN`;
+  if (similarVariable !== undefined)
+    return `${similarVariable} is set, but "up" reads only HEDGEROW_TOKEN`;
   if (env['SUDO_USER'] === undefined || !isDroppedBySudo(read)) return undefined;
   return 'HEDGEROW_TOKEN is set, but sudo passes it on only as "sudo -E"';
 }

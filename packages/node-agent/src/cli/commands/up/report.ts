@@ -166,7 +166,9 @@ function doctorParagraph(
 async function hostIsUpText(runDir: string, { pools }: Status): Promise<string> {
   const known = await callAgent(runDir, 'GET /v1/pools');
   const chosenPools = networkPools(known.ok ? known.value : []);
-  const poolNamesText = chosenPools.ok ? chosenPools.value.map(({ name }) => name).join(' and ') : 'none';
+  const poolNamesText = chosenPools.ok
+    ? chosenPools.value.map(({ name }) => name).join(' and ')
+    : 'none';
   return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${poolNamesText}.`;
 }
 

@@ -14,7 +14,9 @@ export function probedNetworks(facts: Facts): readonly ProbedNetwork[] {
   const isRouted = (pool: string): boolean => routedPools.some(({ name }) => name === pool);
   const allNetworks = [
     ...(facts.runtimes ?? []).flatMap((runtime) =>
-      (runtime.networks ?? []).flatMap((network) => fromRuntimeNetwork(runtime, network, routedPools)),
+      (runtime.networks ?? []).flatMap((network) =>
+        fromRuntimeNetwork(runtime, network, routedPools),
+      ),
     ),
     ...fromCniFiles(facts),
   ].filter(({ pools }) => pools.length > 0 && pools.every(isRouted));
@@ -48,7 +50,9 @@ function fromRuntimeNetwork(
   const commonFields = { label, isInternal, pools: [pool.name], bridge: link.bridge };
   if (id === 'docker')
     return [{ ...commonFields, repair: `restart ${name}, which recreates its bridge` }];
-  return [{ ...commonFields, createsBridgeLate: true, repair: 'run "podman network reload --all"' }];
+  return [
+    { ...commonFields, createsBridgeLate: true, repair: 'run "podman network reload --all"' },
+  ];
 }
 
 function fromCniFiles({ cni, config, sysctls }: Facts): readonly ProbedNetwork[] {

@@ -36,7 +36,9 @@ export function forwardingRemedy(
           .filter((chain) => predictVerdict(chain, prefix) === 'accepted')
           .flatMap((chain) => suspectDropRules(chain, prefix));
   if (suspectRules.length > 0) {
-    const ruleTexts = suspectRules.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
+    const ruleTexts = suspectRules.map(
+      ({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`,
+    );
     if (blocking.length === 0)
       return `check whether ${ruleTexts.join(' or ')} drops these packets or their replies, and narrow it`;
     return `narrow or delete ${ruleTexts.join(' and ')}: ${suspectRules.map(({ command }) => command).join(' && ')}`;

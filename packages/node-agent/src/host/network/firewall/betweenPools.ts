@@ -46,7 +46,11 @@ function rulesBetweenPools(
   const routedPrefixes = routed.map(({ prefix }) => prefix);
   const restrictedRules = restrictedBridgeRules(inputs.closedBridges ?? [], routedPrefixes, tunnel);
   if (routed.some(({ isolated }) => isolated)) {
-    const sections = [isolatedPoolRules(routed, tunnel), forgedSourceRules(routedPrefixes), restrictedRules];
+    const sections = [
+      isolatedPoolRules(routed, tunnel),
+      forgedSourceRules(routedPrefixes),
+      restrictedRules,
+    ];
     const filters = joinSections(...sections, markHostPackets(tunnel, routedPrefixes));
     return { filters, nat: [preserveSourceChain(routedPrefixes, routedPrefixes)] };
   }
@@ -55,7 +59,9 @@ function rulesBetweenPools(
     bridges.some(({ prefix }) => overlaps(prefixOf(pool), prefix)),
   );
   // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
-  const probeMarkRules = probeRoutes.some((route) => route.tunnel) ? markHostPackets(tunnel, routedPrefixes) : noRules;
+  const probeMarkRules = probeRoutes.some((route) => route.tunnel)
+    ? markHostPackets(tunnel, routedPrefixes)
+    : noRules;
   return {
     filters: joinSections(restrictedRules, probeMarkRules),
     nat: bridgedPools.length > 0 ? [preserveSourceChain(bridgedPools, routedPrefixes)] : [],

@@ -37,7 +37,13 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   const outerPacketMatch = tunnel && tunnelPacketMatch(network, tunnel.device.port);
   const filteredState = {
     ...state,
-    poolFilter: poolFilter(network, { closed: closedPrefixes, pools, uplinks, hasTunnel, outerPackets: outerPacketMatch }),
+    poolFilter: poolFilter(network, {
+      closed: closedPrefixes,
+      pools,
+      uplinks,
+      hasTunnel,
+      outerPackets: outerPacketMatch,
+    }),
   };
   // Without a tunnel, container traffic must use the uplink, so omit the blackhole routes and drop rules below.
   if (!hasTunnel) return filteredState;

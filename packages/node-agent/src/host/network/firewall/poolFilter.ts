@@ -94,7 +94,9 @@ export function uplinkLeakDropRules(
 /** Keeps a container from sending to the tunnel with the address of a member's host. */
 function forgedMemberRules({ outerPackets, uplinks }: IsolationInputs): readonly string[] {
   if (outerPackets === undefined) return [];
-  const nonUplinkMatch = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
+  const nonUplinkMatch = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(
+    ' ',
+  );
   return [`${nonUplinkMatch} jump ${memberSourcesChain.name}`];
 }
 

@@ -56,7 +56,9 @@ export function removedHostRules(
   const dropUnsolicited = `iifname "${device}" udp sport ${probePort} ct state new drop`;
   // The probe's routes would also carry the packets of containers to the removed host.
   const probedPrefixes = probeRoutes.map(({ prefix }) => prefix);
-  const outboundRules = addressMatches('daddr', probedPrefixes).map((to) => `oifname "${device}" ${to} drop`);
+  const outboundRules = addressMatches('daddr', probedPrefixes).map(
+    (to) => `oifname "${device}" ${to} drop`,
+  );
   return {
     hooks: { input: [...inboundRules, dropUnsolicited], forward: outboundRules },
     chains: [fromRemovedChain],

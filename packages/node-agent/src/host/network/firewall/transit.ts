@@ -109,8 +109,12 @@ function untunnelledTrafficMatches(
   inputs: KernelInputs,
   pool: Pool,
 ): readonly string[] {
-  const closedPrefixes = tunnel ? containerOnlyPrefixes(inputs, uplinksOf(inputs)).map(prefixOf) : [];
-  const openPrefixes = poolPrefixesOutsideLans(inputs, pool).flatMap((prefix) => subtract(prefix, closedPrefixes));
+  const closedPrefixes = tunnel
+    ? containerOnlyPrefixes(inputs, uplinksOf(inputs)).map(prefixOf)
+    : [];
+  const openPrefixes = poolPrefixesOutsideLans(inputs, pool).flatMap((prefix) =>
+    subtract(prefix, closedPrefixes),
+  );
   const destinations = openPrefixes.map((prefix) => `-d ${formatPrefix(prefix)}`);
   if (!pool.isolated || inputs.options.routes !== 'host-gw') return destinations;
   const fromMembers = memberHosts(inputs)

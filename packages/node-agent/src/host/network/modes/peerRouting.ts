@@ -42,7 +42,8 @@ export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): Routin
 function modeConflict({ members, sessions }: KernelInputs, member: string): string | undefined {
   const announcement = members.get(member);
   const encrypts = sessions !== undefined;
-  if (announcement === undefined || encrypts === (announcement.tunnelKey !== undefined)) return undefined;
+  if (announcement === undefined || encrypts === (announcement.tunnelKey !== undefined))
+    return undefined;
   return encrypts
     ? `${member} has announced no WireGuard key`
     : `${member} accepts only encrypted traffic, and this host does not encrypt`;

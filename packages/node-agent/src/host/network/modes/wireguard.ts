@@ -34,7 +34,10 @@ export const wireguardMode: RouteMode = {
     const writtenPeersByKey = new Map(sessions.written?.map((peer) => [peer.key, peer]));
     const peers = mergeByKey(sessions.isSilenced ? [] : hosts)
       .filter(({ key }) => !omittedKeys.includes(key))
-      .map((peer) => ({ ...peer, outdated: outdatedEndpoints(writtenPeersByKey.get(peer.key), peer) }));
+      .map((peer) => ({
+        ...peer,
+        outdated: outdatedEndpoints(writtenPeersByKey.get(peer.key), peer),
+      }));
     return { ...routing, tunnel: { device, filter, peers } };
   },
 };
@@ -104,7 +107,9 @@ function outdatedEndpoints(
   before: WireguardPeer | undefined,
   current: WireguardPeer,
 ): readonly string[] {
-  const formerAddresses = before?.announced?.filter((each) => !current.announced?.includes(each)) ?? [];
-  if (before?.endpoint === undefined || before.endpoint === current.endpoint) return formerAddresses;
+  const formerAddresses =
+    before?.announced?.filter((each) => !current.announced?.includes(each)) ?? [];
+  if (before?.endpoint === undefined || before.endpoint === current.endpoint)
+    return formerAddresses;
   return [...formerAddresses, before.endpoint];
 }

@@ -50,7 +50,10 @@ export async function planBlackholes(
   ] as const) {
     const familyPools = pools.filter((pool) => prefixOf(pool).family === family);
     if (familyPools.length === 0) continue;
-    const listPresentLines = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
+    const listPresentLines = async (
+      command: string,
+      lineOf: typeof routeLine,
+    ): Promise<readonly string[]> =>
       (
         await readShowCommandRows<RouteOrRuleRow>(kernel, `ip -${family} -N -details ${command}`)
       ).flatMap((row) => {
@@ -95,6 +98,7 @@ function routeLine(prefix: string, table: number): string {
 
 /** Returns the `ip` command that adds a pool's policy rule, ahead of the kernel's rule for the main table (32766). */
 function ruleLine(pool: string, table: number): string {
-  const priorityArgs = table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
+  const priorityArgs =
+    table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
   return `rule add to ${pool} table ${table} ${priorityArgs} protocol ${routeProtocol}`;
 }

@@ -24,7 +24,10 @@ export async function planRoutes(
   pools: readonly string[],
   { routes, unroutable }: DesiredRoutes,
 ): Promise<readonly Repair[]> {
-  const fullRouteTable = createRouteTable((args, input) => kernel.run('ip', args, input), kernel.readIp);
+  const fullRouteTable = createRouteTable(
+    (args, input) => kernel.run('ip', args, input),
+    kernel.readIp,
+  );
   const table = poolRouteTable(() => pools.map((prefix) => ({ prefix })), fullRouteTable);
   const unannouncedPrefixes = unroutable.flatMap((each) =>
     each.isUnannounced ? prefixOf(each.prefix) : [],

@@ -29,7 +29,10 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
       if (fence === undefined) return view.pieces(pool);
       const oldNetworkPrefixes = prefixesOfOldNetwork(inputs, pool, fence);
       return [...view.pieces(pool)].flatMap((piece) => {
-        const omitted = subtractPrefixes(oldNetworkPrefixes, importedRange(fence, self, piece.owner));
+        const omitted = subtractPrefixes(
+          oldNetworkPrefixes,
+          importedRange(fence, self, piece.owner),
+        );
         const parts = subtract(prefixOf(piece.prefix), omitted);
         return parts.map((part) => ({ ...piece, prefix: formatPrefix(part) }));
       });

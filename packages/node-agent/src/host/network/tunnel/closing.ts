@@ -16,7 +16,8 @@ export async function planExposedDevicesDown(
   const tunnel = tunnelDeviceName(network);
   const wireguardDevice = wireguardDeviceName(tunnel);
   const devices: string[] = [];
-  if (settings?.key === undefined && deviceExists(kernel, wireguardDevice)) devices.push(wireguardDevice);
+  if (settings?.key === undefined && deviceExists(kernel, wireguardDevice))
+    devices.push(wireguardDevice);
   if (deviceExists(kernel, tunnel) && (await isVxlanPortExposed(kernel, tunnel, settings)))
     devices.push(tunnel);
   return batchRepair(

@@ -113,7 +113,10 @@ export async function planDevice(
   // Set the MAC address in the call that creates the device, because udev would otherwise replace it.
   const createCommands = reusableLink
     ? []
-    : [`link add ${device} address ${mac} type ${linkTypeArgs}`, `link set ${device} alias "${linkTypeArgs}"`];
+    : [
+        `link add ${device} address ${mac} type ${linkTypeArgs}`,
+        `link set ${device} alias "${linkTypeArgs}"`,
+      ];
   const mtu = mtuOf(settings, links);
   const present = reusableLink?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
   const fixCommands = [
@@ -213,7 +216,9 @@ export async function planPeerEntries(
   routes: readonly Route[],
   isEncrypted: boolean,
 ): Promise<readonly Repair[]> {
-  const viaWireguardArg = isEncrypted ? ` via ${wireguardDeviceName(tunnelDeviceName(network))}` : '';
+  const viaWireguardArg = isEncrypted
+    ? ` via ${wireguardDeviceName(tunnelDeviceName(network))}`
+    : '';
   const dev = `dev ${tunnelDeviceName(network)}`;
   const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
   const entries = await readShowCommandRows<{ mac: string; dst: string }>(
@@ -236,7 +241,10 @@ export async function planPeerEntries(
     new Map(peers.map(({ via, mac }) => [via, mac])),
     (mac) => `${dev} lladdr ${mac} nud permanent`,
   );
-  return [...batchRepair(kernel, 'bridge', fdbCommands), ...batchRepair(kernel, 'ip', neighbourCommands)];
+  return [
+    ...batchRepair(kernel, 'bridge', fdbCommands),
+    ...batchRepair(kernel, 'ip', neighbourCommands),
+  ];
 }
 
 function entryChanges(

@@ -138,13 +138,19 @@ export function vpnOnlyTunnelRules(
 ): RuleSection {
   if (vpn.length === 0) return noRules;
   const devices = [...new Set(vpn.map(({ device }) => JSON.stringify(device)))].join(', ');
-  const dropRulesFor = (link: 'iifname' | 'oifname', peer: 'saddr' | 'daddr'): readonly string[] => {
+  const dropRulesFor = (
+    link: 'iifname' | 'oifname',
+    peer: 'saddr' | 'daddr',
+  ): readonly string[] => {
     const drop = `${tunnelPacketMatch(network, port)} ${link} != { ${devices} } drop`;
     if (source !== undefined) return [drop];
     return vpn.map(
       ({ prefix }) => `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} ${peer} ${prefix} ${drop}`,
     );
   };
-  const hooks = { postrouting: dropRulesFor('oifname', 'daddr'), input: dropRulesFor('iifname', 'saddr') };
+  const hooks = {
+    postrouting: dropRulesFor('oifname', 'daddr'),
+    input: dropRulesFor('iifname', 'saddr'),
+  };
   return { hooks, chains: [] };
 }

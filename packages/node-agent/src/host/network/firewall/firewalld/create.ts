@@ -55,7 +55,9 @@ function zoneXml(sources: readonly string[], defaultZone: string): string {
   const items = [
     ...sources.map((prefix) => `<source address="${prefix}"/>`),
     ...defaultZoneItems('services').map((service) => `<service name="${service}"/>`),
-    ...defaultZoneItems('ports').map((port) => port.replace(/(.*)\/(.*)/, '<port port="$1" protocol="$2"/>')),
+    ...defaultZoneItems('ports').map((port) =>
+      port.replace(/(.*)\/(.*)/, '<port port="$1" protocol="$2"/>'),
+    ),
   ];
   const target = defaultZoneItems('target').includes('ACCEPT') ? ' target="ACCEPT"' : '';
   return `<zone${target}>${items.join('')}</zone>`;

@@ -65,9 +65,13 @@ export async function planInterimTrustedZone(
     ...planSourceChange(['firewall-cmd'], 'remove', removed),
     ...planSourceChange(permanentConfigCommand(running !== undefined), 'remove', stored),
   ];
-  const guardRepairs = await planTables(kernel, [hostGuardTable(kernel, device, trustedPools, zones)]);
+  const guardRepairs = await planTables(kernel, [
+    hostGuardTable(kernel, device, trustedPools, zones),
+  ]);
   return [
-    ...(trustedPools.length > 0 ? [...guardRepairs, ...sourceRepairs] : [...sourceRepairs, ...guardRepairs]),
+    ...(trustedPools.length > 0
+      ? [...guardRepairs, ...sourceRepairs]
+      : [...sourceRepairs, ...guardRepairs]),
     ...pendingPools.flatMap((pool) => reloadRequest(pool, userAssignedZone(zones, pool) ?? zone)),
   ];
 }

@@ -57,7 +57,9 @@ export async function planFirewalld(
   const knownPrefixes = [...pools, ...stored.filter((prefix) => parseCidr(prefix).ok)];
   const isRemoving = sources.length === 0;
   const steps = [
-    ...(isRemoving ? [] : policiesAndZones.flatMap((object) => planPermanentConfig(kernel, object))),
+    ...(isRemoving
+      ? []
+      : policiesAndZones.flatMap((object) => planPermanentConfig(kernel, object))),
     ...policiesAndZones.flatMap((object) => sourceChanges(kernel, object, 'active')),
     ...(await planInterimTrustedZone(kernel, running, {
       device,

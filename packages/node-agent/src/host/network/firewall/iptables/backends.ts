@@ -26,8 +26,12 @@ export async function backendsInUse(base: Backend): Promise<readonly Backend[]> 
   const { kernel, family, program } = base;
   const nftBackend = { ...base, program: `${program}-nft` };
   const legacyBackend = { ...base, program: `${program}-legacy` };
-  const legacyTableNames = kernel.readFile(`/proc/self/net/${family === 4 ? 'ip' : 'ip6'}_tables_names`);
+  const legacyTableNames = kernel.readFile(
+    `/proc/self/net/${family === 4 ? 'ip' : 'ip6'}_tables_names`,
+  );
   if (!/^filter$/m.test(legacyTableNames)) return [nftBackend];
-  const forwardChainListing = await kernel.run('nft', [`list chain ${nftTableName(family, 'filter')} FORWARD`]);
+  const forwardChainListing = await kernel.run('nft', [
+    `list chain ${nftTableName(family, 'filter')} FORWARD`,
+  ]);
   return forwardChainListing.status === 0 ? [nftBackend, legacyBackend] : [legacyBackend];
 }

@@ -84,7 +84,11 @@ function classifySharedChainRule(
   if (target?.isFinal) return { ...rule, kind: 'foreign', place: undefined };
   if (target) return { ...rule, kind: 'jump', place: target.place };
   const olderJumpPosition = olderPlace(rule);
-  return { ...rule, kind: olderJumpPosition === undefined ? 'foreign' : 'older', place: olderJumpPosition };
+  return {
+    ...rule,
+    kind: olderJumpPosition === undefined ? 'foreign' : 'older',
+    place: olderJumpPosition,
+  };
 }
 
 /** Gives a shared chain one jump to each chain with rules, and deletes the rules of older releases. */
@@ -107,7 +111,8 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     const hasComment = jump.hidesComment || jumpPositionInComment(network, jump.text) === place;
     return hasComment && countForeignRulesAhead(present, 'jump', place) === positions[place];
   };
-  if (jumps.length === wanted.length && wanted.every(isInPlace)) return olderVersionRules.map(deletion);
+  if (jumps.length === wanted.length && wanted.every(isInPlace))
+    return olderVersionRules.map(deletion);
   // The rules that nft deletes still count when iptables inserts the new ones.
   const foreignNumbers = present
     .filter(({ kind, handle }) => kind === 'foreign' || handle !== undefined)

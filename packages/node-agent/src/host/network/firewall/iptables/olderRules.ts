@@ -27,7 +27,8 @@ export function olderRuleClassifier(
   const hidden = olderRulesWithoutComments(listing, network, own);
   return (rule) => {
     if (rule.hidesComment) return redirectPattern.test(rule.text) ? 'first' : hidden.get(rule);
-    const scriptRulePosition = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
+    const scriptRulePosition =
+      scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
     return scriptRulePosition ?? jumpPositionInComment(network, rule.text);
   };
 }
@@ -55,7 +56,8 @@ function olderRulesWithoutComments(
     );
     if (start < 0 && isOptional) continue;
     if (start < 0) return new Map();
-    for (const rule of hidden.slice(start, start + expectedRules.length)) positionByRule.set(rule, place);
+    for (const rule of hidden.slice(start, start + expectedRules.length))
+      positionByRule.set(rule, place);
   }
   return positionByRule;
 }
