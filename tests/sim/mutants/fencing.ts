@@ -61,8 +61,8 @@ export const fenceMutants: readonly Mutant[] = [
       'heldUnfenced',
       'held addresses are not fenced',
       fenceFile,
-      ', ...[...heldAddressesByMember.values()].flat()]',
-      ']',
+      '...[...held.values()].flat(),',
+      '',
     ),
   ),
   withSituation(

@@ -152,7 +152,7 @@ export const nameLog: readonly Mutant[] = [
     'logPromisesLaggard',
     'a candidate that lags gets a promise',
     'nameLog/election.ts',
-    'mustReadMissedSeal || ',
+    'isBehind || ',
     '',
   ),
   killedByUnitTest(

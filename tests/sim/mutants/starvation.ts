@@ -86,8 +86,8 @@ export const starvation: readonly Mutant[] = [
     'fullWithoutAllOwners',
     'a pool is called full although an owner did not answer',
     'supply/survey',
-    'if (unansweredOwners.length > 0) return',
-    'if (unansweredOwners.length < 0) return',
+    'if (missing.length > 0) return',
+    'if (missing.length < 0) return',
   ),
   situationMutant(
     'narrowNetwork',

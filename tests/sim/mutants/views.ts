@@ -49,8 +49,8 @@ export const views: readonly Mutant[] = [
     'openGate',
     'signatures of entries are not checked',
     'replica/plainReplica.ts',
-    'const result = shapeCheck.ok ? checkClusterAndSignature(entry, { network, verify }) : shapeCheck;',
-    'const result = shapeCheck.ok ? checkClusterAndSignature(entry, { network, verify: () => true }) : shapeCheck;',
+    'const result = shape.ok ? checkClusterAndSignature(entry, { network, verify }) : shape;',
+    'const result = shape.ok ? checkClusterAndSignature(entry, { network, verify: () => true }) : shape;',
   ),
   mutant(
     'anyName',

@@ -134,17 +134,12 @@ export const add: Verb = (request) => {
     ...readAliases(config),
   };
   const vmLocation = locateVm(port, context, agent, [...latestPools.values()], skipped);
-  const attachResult = attach({ ...context, guest: vmLocation }, chains.map(requestWithFallbacks));
+  const attached = attach({ ...context, guest: vmLocation }, chains.map(requestWithFallbacks));
   waitState.budget?.requester.end();
-  recordAddDuration(request, place, attachResult.ok);
-  if (!attachResult.ok) return buildAddError(waitState, attachResult.error, chains);
-  request.onUndelivered(() => takeBack(port.files, place, attachment.value, attachResult.value));
-  const allocated = pairAddressesWithPools(
-    attachResult.value,
-    latestPools,
-    requests.value,
-    ipam.value,
-  );
+  recordAddDuration(request, place, attached.ok);
+  if (!attached.ok) return buildAddError(waitState, attached.error, chains);
+  request.onUndelivered(() => takeBack(port.files, place, attachment.value, attached.value));
+  const allocated = pairAddressesWithPools(attached.value, latestPools, requests.value, ipam.value);
   announceStickyName(port, context, agent, allocated);
   return ok(buildAddResult(version, allocated, ipam.value));
 };

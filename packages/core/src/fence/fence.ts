@@ -80,39 +80,33 @@ export function computeFence(
     (each) => each.isEnded && hasHolderStatements(statements, each),
   );
   const mayAnyMemberFence = generation === 1 && !isInUse && !isEnded;
-  const currentStatements = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
+  const current = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
   const orderedRanges = isEnded
     ? []
     : mergePrefixes(currentTrustedStatements.flatMap((each) => each.ordered));
-  const proposedRanges = mayAnyMemberFence
-    ? currentStatements.flatMap(([, each]) => each.range)
-    : [];
+  const proposedRanges = mayAnyMemberFence ? current.flatMap(([, each]) => each.range) : [];
   const range = mergePrefixes([...orderedRanges, ...proposedRanges]);
   const state = isEnded ? 'ended' : range.length > 0 ? 'open' : 'none';
-  const othersExclusiveRanges = currentStatements.flatMap(([member, each]) =>
+  const othersExclusiveRanges = current.flatMap(([member, each]) =>
     member === self || hasDeparted(member) ? [] : each.own,
   );
-  const ownExclusiveRanges = subtractPrefixes(
-    currentStatements.find(([member]) => member === self)?.[1].own ?? [],
+  const own = subtractPrefixes(
+    current.find(([member]) => member === self)?.[1].own ?? [],
     othersExclusiveRanges,
   );
   const droppedMemberIds = [...new Set(trustedStatements.flatMap((each) => each.dropped))].sort();
   const isDropped = (member: MemberId): boolean =>
     hasDeparted(member) && droppedMemberIds.includes(shortMemberId(member));
-  const heldAddressStatements = all.filter(
-    ([member, each]) => each.held.length > 0 && !isDropped(member),
-  );
-  const heldAddressesByMember = new Map(
-    state === 'none' ? [] : heldAddressStatements.map(([member, { held }]) => [member, held]),
-  );
+  const holders = all.filter(([member, each]) => each.held.length > 0 && !isDropped(member));
+  const held = new Map(state === 'none' ? [] : holders.map(([member, { held }]) => [member, held]));
   const fencedPrefixes = mergePrefixes([
-    ...subtractPrefixes(range, ownExclusiveRanges),
-    ...[...heldAddressesByMember.values()].flat(),
+    ...subtractPrefixes(range, own),
+    ...[...held.values()].flat(),
   ]);
   const rangeFields = {
     range,
     ordered: orderedRanges,
-    own: ownExclusiveRanges,
+    own,
     othersOwn: othersExclusiveRanges,
     fenced: fencedPrefixes,
   };
@@ -121,7 +115,7 @@ export function computeFence(
     generation,
     isOpenToAll: mayAnyMemberFence,
     ...rangeFields,
-    held: heldAddressesByMember,
+    held,
     dropped: droppedMemberIds,
     statements,
   };

@@ -59,17 +59,8 @@ export function openProposer<V, C>(
   highest = 0,
   seen?: Seen<V>,
 ): ProposerState<V, C> {
-  const seenField = seen === undefined ? {} : { seen };
-  return {
-    owner,
-    member,
-    bootNonce,
-    set,
-    highest,
-    phase: { kind: 'idle' },
-    tries: 0,
-    ...seenField,
-  };
+  const evidence = seen === undefined ? {} : { seen };
+  return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...evidence };
 }
 
 /** Starts a read, a write or a change of guardians. Throws if another goal is in progress, which is a bug. */

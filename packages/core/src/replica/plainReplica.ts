@@ -39,10 +39,8 @@ export function createEntryCheck(network: NetworkId, verify: Verify): EntryCheck
   return (entry) => {
     const cached = cache.get(entry);
     if (cached !== undefined) return cached;
-    const shapeCheck = checkEntry(entry);
-    const result = shapeCheck.ok
-      ? checkClusterAndSignature(entry, { network, verify })
-      : shapeCheck;
+    const shape = checkEntry(entry);
+    const result = shape.ok ? checkClusterAndSignature(entry, { network, verify }) : shape;
     if (typeof entry === 'object' && entry !== null) cache.set(entry, result);
     return result;
   };

@@ -49,7 +49,7 @@ export const statusHandlers: Handlers<StatusRoutes> = {
       if (alarms !== undefined) return ok(alarms);
       return refuse(
         'no-answer',
-        `No alarm report from ${host}: this is not a member id, the host is unreachable, or its agent is too old. Run "hedgerow status" on that host.`,
+        `No alarm report from ${member}: this is not a member id, the host is unreachable, or its agent is too old. Run "hedgerow status" on that host.`,
       );
     },
   },

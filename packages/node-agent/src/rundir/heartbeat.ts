@@ -130,7 +130,7 @@ export function createHeartbeat(
   let readiness = initialReadiness(ownFile);
   // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
   let wasReady = ownFile?.wasReady ?? false;
-  let timeLimit = inheritedTimeLimit(last);
+  let limit = inheritedTimeLimit(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
@@ -150,16 +150,13 @@ export function createHeartbeat(
       readiness = { ...readiness, confirmed: false };
     }
     const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
-    if (confirmed) timeLimit = { confirmedSeconds: now };
+    if (confirmed) limit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
-      timeLimit = offlineLimit(
-        Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2),
-        now,
-      );
-    timeLimit = withQuorumDeadline(timeLimit, readiness, forgetRestMs, now);
+      limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
+    limit = withQuorumDeadline(limit, readiness, forgetRestMs, now);
     const pinFields = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
     const state = { ready, wasReady, reasons, pools, ...pinFields };
-    const timeFields = { uptimeSeconds: now, ...timeLimit };
+    const timeFields = { uptimeSeconds: now, ...limit };
     const writeError = writeAgentFile(files, root, { ...identity, ...state, ...timeFields });
     if (writeError === undefined) writtenAt = now;
     failure = writeError ?? checkWritable(now);
@@ -173,10 +170,7 @@ export function createHeartbeat(
     },
     beat() {
       const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
-      if (
-        isMissing ||
-        uptimeSeconds() - writtenAt >= writeIntervalSeconds(timeLimit, periodSeconds)
-      )
+      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(limit, periodSeconds))
         write();
     },
     stop(why) {
@@ -186,7 +180,7 @@ export function createHeartbeat(
     hasExpired: () =>
       !readiness.confirmed &&
       readiness.pinned === undefined &&
-      isLimitExpired({ forgetRestMs, ...timeLimit }, uptimeSeconds()),
+      isLimitExpired({ forgetRestMs, ...limit }, uptimeSeconds()),
     get failure() {
       return failure;
     },

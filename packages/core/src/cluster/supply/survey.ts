@@ -403,10 +403,9 @@ function explainShortage(
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...cooldownsMs), members };
   }
   const owners = [...sharesWithin(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
-  const unansweredOwners = owners.filter((member) => !answers.has(member)).sort();
-  if (unansweredOwners.some((member) => mayBeReachable(turn, member))) return undefined;
-  if (unansweredOwners.length > 0)
-    return { ...facts, kind: 'unreachable', members: unansweredOwners };
+  const missing = owners.filter((member) => !answers.has(member)).sort();
+  if (missing.some((member) => mayBeReachable(turn, member))) return undefined;
+  if (missing.length > 0) return { ...facts, kind: 'unreachable', members: missing };
   const shares = view.shares(pool.name);
   if ([...answers].some(([member, { owned }]) => owned !== toSafeNumber(shares.get(member) ?? 0n)))
     return undefined;

@@ -31,22 +31,18 @@ export function liveOnce(): Checker {
   const clones = new DetectedClones();
   const pins = new ActivePins();
   /** For each machine, the blocks that a clone has closed since the machine itself last wrote its register. */
-  const blocksClosedByClone = new Map<Machine, ReadonlySet<number>>();
+  const closedByClone = new Map<Machine, ReadonlySet<number>>();
 
   function trackCloneClosures({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const copies = cluster.nodesOf(member);
     if (copies.length < 2 || after.sealed) return;
     const closed = closedBlocks(cluster, before, after);
     for (const copy of copies) {
-      if (after.bootNonce.startsWith(`${copy.name}-`)) blocksClosedByClone.delete(copy);
-      else
-        blocksClosedByClone.set(
-          copy,
-          new Set([...(blocksClosedByClone.get(copy) ?? []), ...closed]),
-        );
+      if (after.bootNonce.startsWith(`${copy.name}-`)) closedByClone.delete(copy);
+      else closedByClone.set(copy, new Set([...(closedByClone.get(copy) ?? []), ...closed]));
     }
     for (const use of closed.length > 0 ? [...usesByAddress.values()].flat() : [])
-      use.isClosedByCopy ||= blocksClosedByClone.get(use.node)?.has(use.block) === true;
+      use.isClosedByCopy ||= closedByClone.get(use.node)?.has(use.block) === true;
   }
 
   return {
@@ -64,7 +60,7 @@ export function liveOnce(): Checker {
     claimed(node, address, name) {
       const { cluster, member } = node;
       const block = address >> 8;
-      const isClosedByCopy = blocksClosedByClone.get(node)?.has(block) === true;
+      const isClosedByCopy = closedByClone.get(node)?.has(block) === true;
       const use = {
         node,
         name,

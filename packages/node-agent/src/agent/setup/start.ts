@@ -22,7 +22,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   const { alone = false, machine = readMachineIds() } = options;
   // Accept changed machine ids on a node that has neither containers nor ranges, because it may move to another machine
   // with its volume. The node still stores the ids, because it may gain a pool for containers while it runs.
-  const shouldAdopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);
+  const adopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
   const durable = parts.durable.load(register.estate);
@@ -42,12 +42,7 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
   if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
   const registeredNonce = register.estate.bootNonce;
-  const noteResult = recordStart(state.store, {
-    registeredNonce,
-    next: bootNonce,
-    machine,
-    adopt: shouldAdopt,
-  });
+  const noteResult = recordStart(state.store, { registeredNonce, next: bootNonce, machine, adopt });
   if (!noteResult.ok) return noteResult;
   const offlineSettings = offlineInput(parts);
   if (options.pinBlocks === 'on' && !offlineSettings.pinsBlocks)

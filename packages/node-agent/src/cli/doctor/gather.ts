@@ -105,11 +105,8 @@ async function gatherNodeFacts(
     probeMembers(config.run, agent),
     gatherKernelDifferences(config.run, agent.status !== undefined),
   ]);
-  const sysctlsOfBridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSysctls);
-  const sysctlNames = [
-    ...Object.values(forwardingSysctls),
-    ...sysctlsOfBridges.flatMap((b) => [b.arp, b.delay]),
-  ];
+  const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSysctls);
+  const names = [...Object.values(forwardingSysctls), ...bridges.flatMap((b) => [b.arp, b.delay])];
   return {
     config,
     version,
@@ -127,7 +124,7 @@ async function gatherNodeFacts(
     run: inspectDirectory(config.run, () => runDirProblem(config.run)),
     pools,
     overlaps,
-    sysctls: Object.fromEntries(sysctlNames.map((name) => [name, readSysctl(name)])),
+    sysctls: Object.fromEntries(names.map((name) => [name, readSysctl(name)])),
     firewall,
     unloadableRulesets: unloadableRulesets(host),
     routes,

@@ -108,15 +108,7 @@ export function buildDelegateConfig(
   const type = delegate['type'] ?? 'bridge';
   const ipMasq = FLANNEL_IPMASQ === undefined ? undefined : FLANNEL_IPMASQ !== 'true';
   const isGateway = type === 'bridge' ? true : undefined;
-  const mainPlugin: Fields = {
-    type,
-    mtu,
-    ipMasq,
-    isGateway,
-    ...delegate,
-    capabilities,
-    runtimeConfig,
-  };
+  const main: Fields = { type, mtu, ipMasq, isGateway, ...delegate, capabilities, runtimeConfig };
   const notes = [
     `the flannel plugin is replaced by the ${String(type)} plugin that it calls. Keep flanneld for the routes, and stop its installer (or k3s) from writing this file again`,
     ...(hasFile
@@ -125,7 +117,7 @@ export function buildDelegateConfig(
           `${subnetFile} does not exist, so the mtu, ipMasq and cluster route that flannel takes from it are not carried over: add them to the new file`,
         ]),
   ];
-  return ok({ file: { ...file, main: mainPlugin, ipam }, clusterSubnets, notes });
+  return ok({ file: { ...file, main, ipam }, clusterSubnets, notes });
 }
 
 function readEnvironment(path: string, exists: boolean): Result<z.output<typeof envSchema>> {

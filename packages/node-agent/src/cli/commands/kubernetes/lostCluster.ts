@@ -58,20 +58,14 @@ export async function recoverIfWithoutMember(manager: Manager): Promise<Result<b
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   if (!nodes.value.has(nodeName)) return ok(false);
-  const survivingBindings = (roster?.bindings ?? []).filter(
+  const surviving = (roster?.bindings ?? []).filter(
     (each) =>
       each.name !== nodeName &&
       !hasLostNode(each, nodes.value) &&
       !isReinstalled(each, nodes.value),
   );
-  if (survivingBindings.length > 0) {
-    const written = await redirectToken(
-      manager,
-      secret.value,
-      token.value,
-      survivingBindings,
-      nodes.value,
-    );
+  if (surviving.length > 0) {
+    const written = await redirectToken(manager, secret.value, token.value, surviving, nodes.value);
     return written.ok ? ok(false) : written;
   }
   const agents = await readAgentNodes(client);
