@@ -22,7 +22,7 @@ const patienceMs = 200_000;
 /** What is different in a later version, as it stands in the bundle, which may number names and break lines anywhere. */
 const changes: readonly (readonly [RegExp, string])[] = [
   [/\b(version\d*=)\s*"\d+\.\d+\.\d+(?:\+dev\.\w+)?"/, '$1"1000.0.0"'],
-  [/\b(directVersions=)\s*\[\s*(\w+)/, '$1[{...$2,version:1000},$2'],
+  [/\b(directProtocolVersions=)\s*\[\s*(\w+)/, '$1[{...$2,version:1000},$2'],
   [/\{\s*(layout:\s*layoutVersion,\s*restMs\b)/, '{later:{a:1},$1'],
   [/\{\s*(layout:\s*layoutVersion,\s*\.\.\.file)/, '{later:[1],$1'],
 ];

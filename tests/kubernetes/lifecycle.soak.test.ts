@@ -131,7 +131,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
   });
 
   it('reports an alarm and its end as Events', async () => {
-    await lab().sh(reference.after('two pods of its own:'));
+    await lab().sh(reference.after('a Lease elects the active one:'));
     await lab().node('worker-1').sh('rm -r /run/hedgerow/*/pools/default/blocks/*');
     const events = reference.after('such as `HedgerowWiped`:').trim();
     await lab().eventually(`${events} | grep -E 'Warning +HedgerowWiped'`);
