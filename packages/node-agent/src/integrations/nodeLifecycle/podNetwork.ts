@@ -19,8 +19,10 @@ export function unusedNetworkFindings(
 ): ReadonlyMap<string, Finding> {
   const prefixes = pools.map(({ prefix }) => prefixOf(prefix));
   const findingOf = (name: string, { newest, waiting = [] }: NodePods): Finding | undefined => {
-    if (nodes.get(name)?.lacksNetwork)
-      return { code: 'network-unused', message: `it finds no pod network. ${unusedNetworkRemedy}` };
+    if (nodes.get(name)?.lacksNetwork) {
+      const message = `it finds no pod network. On a new node, this can last a minute. Otherwise: ${unusedNetworkRemedy}`;
+      return { code: 'network-unused', message };
+    }
     if (newest !== undefined && !prefixes.some((prefix) => contains(prefix, newest.address))) {
       const message = `the newest pod, ${newest.holder}, has the address ${formatAddress(newest.address)} of no pool. If it is older than Hedgerow, delete it. Otherwise: ${unusedNetworkRemedy}`;
       return { code: 'network-unused', message };
