@@ -17,5 +17,5 @@ export const CHECK_FILES = [
 export const CHECK_TITLES = {
   'tests/kubernetes/chart.system.test.ts': 'is the source of the generated files',
   'tests/sim/guide.soak.test.ts': 'lists every event',
-  'tests/sim/mutants.slow.test.ts': 'fits the source',
+  'tests/sim/mutants.slow.test.ts': 'each occur exactly once in the source',
 };

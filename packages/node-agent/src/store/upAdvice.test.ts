@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { storageRefusal } from './database.ts';
 
 vi.mock('../support/upHost.ts', () => ({
-  isManagedByUp: (stateDir: string) => stateDir === '/of-up',
+  isManagedByUpCommand: (stateDir: string) => stateDir === '/of-up',
 }));
 
 it.each([

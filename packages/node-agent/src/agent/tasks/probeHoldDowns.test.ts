@@ -20,7 +20,7 @@ vi.mock('../../host/lan/probe.ts', () => ({
 }));
 vi.mock('../../host/network/routes/networks.ts', async (original) => ({
   ...(await original<object>()),
-  hostNetworks: async () => [
+  interfaceAddresses: async () => [
     { device: 'lo', prefix: prefixOf('10.0.0.0/14'), address: prefixOf('10.0.0.2/32') },
   ],
   hostRouters: async () => [],
