@@ -45,6 +45,23 @@ export const limits: readonly Mutant[] = [
     ),
   ),
   {
+    name: 'retireNeededSponsor',
+    says: 'a checkpoint retires a sponsor whose admissions members still need',
+    situation: 'forgottenSponsor',
+    patches: [
+      {
+        file: 'replica/fold.ts',
+        search: 'for (const { writer } of sponsors) retiringMembers.delete(writer);',
+        replace: '',
+      },
+      {
+        file: 'replica/adopt.ts',
+        search: ' && members === membersFingerprint(set)',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'outvoteReclaim',
     says: 'a guardian that reaches few of its peers does not vote for a reclaim',
     situation: 'reclaimAmongFew',

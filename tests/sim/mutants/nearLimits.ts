@@ -63,6 +63,18 @@ function changedThroughRetiring(
   };
 }
 
+/** A sponsor is forgotten, and many checkpoints follow. The members that it admitted earlier must remain. */
+function forgottenSponsor(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 6);
+  const sponsor = nodeAt(cluster, 3);
+  kill(sim, sponsor);
+  wait(cluster, minute);
+  forget(cluster, sponsor, true);
+  wait(cluster, minute);
+  const hasAdvanced = advanceGenerations(nodeAt(cluster, 0), 7);
+  return cluster.violation?.message ?? (hasAdvanced ? undefined : setupFailed);
+}
+
 /** One guardian of a dead member reaches most of its peers. The other guardians do not. */
 function reclaimAmongFew(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 3, 12, { tuning: { ...tuning, reclaimMs: 2 * minute } });
@@ -138,6 +150,7 @@ function reserveBesideSticky(sim: Simulator): string | undefined {
 export const nearLimits = {
   changedDuringVote: changedThroughRetiring('voting'),
   changedDuringStore: changedThroughRetiring('storing'),
+  forgottenSponsor,
   reclaimAmongFew,
   copyOfCutOff,
   copyStaysOff,

@@ -35,15 +35,23 @@ class DerivedStateTracker {
 /** Checks that switching to a checkpoint does not change a node's view, members, guardians or pools (S15). */
 export function checkpointPreservesState(): Checker {
   const tracker = new DerivedStateTracker();
+  /** For each checkpoint, the keys that existed when the first node took it. */
+  const keysByCheckpoint = new Map<string, readonly string[]>();
   return {
     invariant: 'S15',
     says: 'a checkpoint that a node recomputed changes neither its view, its living members nor their guardians',
     stepped: (node) => void tracker.isReplaced(node),
-    checkpoint(node, { generation, isChecked }) {
+    checkpoint(node, { generation, id, isChecked }) {
       const { replica, cluster, name } = node;
+      const olderKeys = keysByCheckpoint.get(id) ?? cluster.nodes.map(({ member }) => member);
+      keysByCheckpoint.set(id, olderKeys);
       const before = tracker.before.get(node);
       if (!isChecked || cluster.liars.size > 0 || !before || !replica) return undefined;
-      const difference = describeDifference(before, replica);
+      const admittedTooLate = livingMembers(before).filter(
+        (member) => !olderKeys.includes(member) && hasRetiredSponsor(before, replica, member),
+      );
+      if (admittedTooLate.length > 0) cluster.excuse('S15', 'a retired node admits a new one');
+      const difference = describeDifference(before, replica, admittedTooLate);
       if (difference === 'the pools' && isRetired(replica, node.member))
         return void cluster.excuse('S15', 'a retired node drops its own log');
       return difference && `checkpoint ${generation} changes ${difference} on ${name}`;
@@ -51,9 +59,22 @@ export function checkpointPreservesState(): Checker {
   };
 }
 
-function describeDifference(before: DerivedState, after: DerivedState): string | undefined {
+function hasRetiredSponsor(before: DerivedState, after: Replica, member: string): boolean {
+  const sponsor = before.admissions.standing(member)?.by;
+  return sponsor !== undefined && isRetired(after, sponsor);
+}
+
+/** Names what differs, except that the members in `mayDrop` may have lost their admission. */
+function describeDifference(
+  before: DerivedState,
+  after: DerivedState,
+  mayDrop: readonly string[],
+): string | undefined {
   if (!equalBytes(before.view.canonicalBytes(), after.view.canonicalBytes())) return 'the view';
-  const [livingBefore, livingAfter] = [livingMembers(before), livingMembers(after)];
+  const livingAfter = livingMembers(after);
+  const livingBefore = livingMembers(before).filter(
+    (member) => livingAfter.includes(member) || !mayDrop.includes(member),
+  );
   if (livingBefore.join() !== livingAfter.join())
     return `the living members from [${livingBefore}] to [${livingAfter}]`;
   const changedMember = livingBefore.find(
