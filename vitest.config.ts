@@ -8,6 +8,7 @@ import { startOrder } from './scripts/test/order.ts';
 import { testFiles } from './scripts/test/tiers.mjs';
 import { compileCache as env } from './tests/support/compileCache.ts';
 import { goSettings } from './tests/support/goSettings.ts';
+import { patienceMs } from './tests/support/patience.ts';
 
 exitOnOldNode();
 
@@ -75,7 +76,7 @@ const KINDS: readonly Kind[] = [
       maxWorkers: mostFiles,
       pool: isolatedPool('shared', admission),
       env: goSettings,
-      expect: { poll: { timeout: 60_000, interval: 250 } },
+      expect: { poll: { timeout: patienceMs, interval: 250 } },
     },
   },
   {
@@ -116,7 +117,7 @@ export default defineConfig({
   resolve: { conditions: ['hedgerow-source'] },
   ssr: { resolve: { conditions: ['hedgerow-source', 'node'] } },
   test: {
-    expect: { poll: { timeout: 60_000 } },
+    expect: { poll: { timeout: patienceMs } },
     globalSetup: ['tests/support/leftovers.ts'],
     setupFiles: ['tests/support/propertySeed.ts'],
     sequence: { sequencer: HostsSequencer },

@@ -11,12 +11,13 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { logLines } from '../support/logLines.ts';
+import { patienceMs } from '../support/patience.ts';
 import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
 import { createHome, hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
-const patience = { timeout: 60_000, interval: 1_000 };
+const patience = { timeout: patienceMs, interval: 1_000 };
 const flags = ['--leak-collection', 'off'];
 let alder: TestNode;
 let birch: TestNode;

@@ -35,9 +35,7 @@ it('after a lost quorum, status, doctor and the plugin advise the same command, 
     doctor: async () => (await alder.cli('doctor')).stdout,
   };
   for (const [name, read] of Object.entries(screens))
-    await expect
-      .poll(async () => commandsIn(await read()), { timeout: 60_000, message: name })
-      .toEqual([command]);
+    await expect.poll(async () => commandsIn(await read()), { message: name }).toEqual([command]);
   await alder.json(...command.split(' ').slice(1), '--yes');
   await survivor.untilReady();
 });
@@ -63,11 +61,11 @@ it('a non-operator whose free space is in hold-down advises `forget --now --auth
   const add = async () =>
     JSON.stringify((await birch.cni('ADD', `c${started++}`, { waitMs: 500 })).answer);
   const advice = '`hedgerow forget alder --now --authority-key FILE`';
-  await expect.poll(add, { timeout: 120_000 }).toContain(advice);
+  await expect.poll(add).toContain(advice);
   const { stdout } = await birch.cli('status');
   expect(stdout).toContain(advice);
   expect(stdout).toContain('Containers cannot start in pool default');
 
   await birch.json('forget', 'alder', '--now', ...key);
-  await expect.poll(add, { timeout: 120_000 }).toContain('"ips"');
+  await expect.poll(add).toContain('"ips"');
 });

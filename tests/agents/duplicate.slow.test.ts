@@ -16,9 +16,7 @@ function duplicatesOn(agent: Agent): readonly string[] {
     .alarms.flatMap(({ code, message }) => (code === 'duplicate' ? message : []));
 }
 
-it('the duplicate alarm fires when a forgotten host returns with a reallocated address, until it releases that', {
-  timeout: 180_000,
-}, async () => {
+it('the duplicate alarm fires when a forgotten host returns with a reallocated address, until it releases that', async () => {
   const home = createHome(cleanup);
   const tuning = { ...fastTuning, heartbeatMs: 1_000 };
   const optionsOf = (name: string) => ({ ...quickOptions(home, name), tuning, api: true });
@@ -50,7 +48,7 @@ it('the duplicate alarm fires when a forgotten host returns with a reallocated a
   const returned = await start(cleanup, optionsOf('cedar'));
   const message = `${address} is in use twice: by new on alder, and by old on the forgotten host cedar. Packets may reach either. Stop old on the forgotten host cedar`;
   const alarms = () => [alder, birch, returned].map(duplicatesOn);
-  await expect.poll(alarms, { timeout: 60_000 }).toEqual([[message], [], [message]]);
+  await expect.poll(alarms).toEqual([[message], [], [message]]);
   await until('birch sees cedar', async () => birch.status().peers.some(({ gone }) => gone));
   const problem = { level: 'problem', message, runbook: 'docs/runbooks/duplicate-address.md' };
   expect(await doctorOn('alder')).toMatchObject([problem]);
@@ -58,6 +56,6 @@ it('the duplicate alarm fires when a forgotten host returns with a reallocated a
   must(await alder.allocate({ ...wish, attachment: 'another' }));
 
   must(returned.release({ attachment: 'old' }));
-  await expect.poll(alarms, { timeout: 60_000 }).toEqual([[], [], []]);
+  await expect.poll(alarms).toEqual([[], [], []]);
   expect(await doctorOn('birch')).toMatchObject([{ level: 'ok' }]);
 });

@@ -211,7 +211,7 @@ it("watch() yields other replicas' changes until an abort or close(), and list()
   expect((await long.next()).done).toBe(true);
 });
 
-it('names survive the replacement of every replica in turn', { timeout: 400_000 }, async () => {
+it('names survive the replacement of every replica in turn', async () => {
   const a = await open('a', { create: true });
   const laptop = must(await a.allocate('laptop'));
   const b = await add('b', a);
@@ -260,7 +260,7 @@ it('a new replica with an existing name warns with the id of the replica to remo
   expect(await successor.remove('b')).toMatchObject({ error: { code: 'ambiguous', message } });
 });
 
-it('a cluster shrinks from three replicas to one', { timeout: 200_000 }, async () => {
+it('a cluster shrinks from three replicas to one', async () => {
   const a = await open('a', { create: true });
   const [b, c] = [await add('b', a), await add('c', a)];
   const laptop = must(await a.allocate('laptop'));

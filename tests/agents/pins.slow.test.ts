@@ -124,7 +124,7 @@ it('status reports no hold-down timer for pinned blocks, because `leave` would w
     pools().every((pool) => pool.holdDownLeftMs === undefined && !pool.holdDownExtended),
   );
   expect(hub.status().pins?.[0]?.blocks).toHaveLength(2);
-}, 60_000);
+});
 
 it("status advises `forget --now` by member id if a new host has the forgotten host's name", async () => {
   const home = createHome(cleanup);
@@ -149,7 +149,7 @@ it("status advises `forget --now` by member id if a new host has the forgotten h
   );
   must(hub.forget(member, { now: true }));
   await until('the hold-down has ended', () => hub.status().pools[0]?.holdDownLeftMs === undefined);
-}, 60_000);
+});
 
 it('the pins of a forgotten host end when it joins again', async () => {
   const { hub, edge, optionsOf } = await site();
@@ -158,4 +158,4 @@ it('the pins of a forgotten host end when it joins again', async () => {
   must(await joinAsNewMember({ stateDir: options.stateDir, token: must(hub.createToken()) }));
   await start(cleanup, { ...options, bootId: randomUUID() });
   await until('the pins have ended', () => hub.status().pins === undefined);
-}, 60_000);
+});

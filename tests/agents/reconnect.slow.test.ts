@@ -41,7 +41,7 @@ async function formAndStop(...names: [string, ...string[]]): Promise<void> {
   await Promise.all(agents.map((agent) => agent.stop()));
 }
 
-describe('after both hosts have changed their address', { timeout: 120_000 }, () => {
+describe('after both hosts have changed their address', () => {
   let alder: Agent;
   let birch: TestNode;
   let token: string;
@@ -93,9 +93,7 @@ describe('after both hosts have changed their address', { timeout: 120_000 }, ()
   });
 });
 
-it('reconnect() with a token links two hosts that reach only each other to the third', {
-  timeout: 120_000,
-}, async () => {
+it('reconnect() with a token links two hosts that reach only each other to the third', async () => {
   await formAndStop('alder', 'birch', 'cedar');
   const alder = await start(cleanup, optionsOf('alder'));
   const birch = await start(cleanup, optionsOf('birch'));
@@ -105,9 +103,7 @@ it('reconnect() with a token links two hosts that reach only each other to the t
   await untilConnected(alder, 2);
 });
 
-it('a node neither advises nor allows a forget while a token or the roster names a member that it does not know', {
-  timeout: 120_000,
-}, async () => {
+it('a node neither advises nor allows a forget while a token or the roster names a member that it does not know', async () => {
   const old = await foundAndStart(cleanup, optionsOf('old'), pool);
   const invitation = must(old.createToken({ role: 'operator' }));
   let spare = await joinAndStart(cleanup, optionsOf('spare'), invitation);
@@ -144,9 +140,7 @@ it('a node neither advises nor allows a forget while a token or the roster names
   expect(must(spare.planRemoval()).unknown).toEqual([]);
 });
 
-it("a replica that is reopened with a new invitation finds its peer's new address, and keeps its member id", {
-  timeout: 120_000,
-}, async () => {
+it("a replica that is reopened with a new invitation finds its peer's new address, and keeps its member id", async () => {
   async function open(name: string, more: object = {}) {
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const ipam = must(await openIpam({ stateDir: join(home, name), name, listen, ...more }));

@@ -16,9 +16,6 @@ import { until } from '../support/until.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-/** Six agents are started one after the other: a busy machine may take minutes. */
-const patienceMs = 200_000;
-
 /** What is different in a later version, as it stands in the bundle, which may number names and break lines anywhere. */
 const changes: readonly (readonly [RegExp, string])[] = [
   [/\b(version\d*=)\s*"\d+\.\d+\.\d+(?:\+dev\.\w+)?"/, '$1"1000.0.0"'],
@@ -44,9 +41,7 @@ function buildLater(home: string): string {
   return program;
 }
 
-it('an older and a newer agent share a cluster, and nodes can be upgraded and downgraded', {
-  timeout: 3 * patienceMs,
-}, async () => {
+it('an older and a newer agent share a cluster, and nodes can be upgraded and downgraded', async () => {
   const home = createHome(cleanup);
   const later = buildLater(home);
   expect((await mustRun(later, ['--version'])).stdout).toBe('1000.0.0\n');
@@ -58,27 +53,23 @@ it('an older and a newer agent share a cluster, and nodes can be upgraded and do
   };
   const token = await a.init('default=10.86.0.0/24,block=28');
   let first = a.start();
-  await first.untilReady(patienceMs);
+  await first.untilReady();
 
   // Retry, because a busy sponsor may not answer in time.
   const join = ['join', token, '--state', b.place.stateDir];
-  await until('b has joined', () => mustRun(later, join), patienceMs);
+  await until('b has joined', () => mustRun(later, join));
   let second = startLater(b);
-  await Promise.all([first.untilReady(patienceMs), second.untilReady(patienceMs)]);
+  await Promise.all([first.untilReady(), second.untilReady()]);
   const kept = addressOf(await b.cni('ADD', 'kept'));
 
   // Swap the versions, which upgrades one node and downgrades the other.
   await Promise.all([first.stop(), second.stop()]);
   [first, second] = [startLater(a), b.start()];
-  await Promise.all([first.untilReady(patienceMs), second.untilReady(patienceMs)]);
-  await until(
-    'they hear each other',
-    async () => {
-      const heard = await Promise.all([first, second].map((agent) => agent.status()));
-      return heard.every(({ peers }) => peers.some(({ connected }) => connected));
-    },
-    patienceMs,
-  );
+  await Promise.all([first.untilReady(), second.untilReady()]);
+  await until('they hear each other', async () => {
+    const heard = await Promise.all([first, second].map((agent) => agent.status()));
+    return heard.every(({ peers }) => peers.some(({ connected }) => connected));
+  });
   const held = await second.ask<readonly { readonly address: string }[]>('/v1/addresses');
   expect(held.map(({ address }) => address)).toEqual([kept]);
   expect(addressOf(await a.cni('ADD', 'other'))).not.toBe(kept);

@@ -93,7 +93,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await first.type('docker run --rm --network pods --ip 10.244.0.11 busybox sleep 0');
     const lines = () => logLines(first.node, 'address', '10.244.0.11');
     await expect
-      .poll(lines, { timeout: 60_000 })
+      .poll(lines)
       .toMatchObject([{ code: 'allocated', network: 'docker' }, { code: 'released' }]);
     expect(lines().filter((line) => 'inferred' in line)).toEqual([]);
   });

@@ -191,10 +191,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('a CNI migratio
     await must(b, 'hedgerow migration release 10.244.1.1');
     const advice = 'hedgerow pool set default exclude+=10.244.1.1';
     const status = () => must(b, 'hedgerow status');
-    await until('status advises it', async () => (await status()).includes(advice), 90_000);
+    await until('status advises it', async () => (await status()).includes(advice));
     expect(await status()).not.toMatch(/migration begin|no routes/);
     await must(a, advice);
-    await until('the warning ends', async () => !(await status()).includes('cni0'), 90_000);
+    await until('the warning ends', async () => !(await status()).includes('cni0'));
   });
 
   it.concurrent('holds addresses that host-local allocates after the import', slow, async () => {

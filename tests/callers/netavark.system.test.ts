@@ -88,7 +88,7 @@ describeCaller(
       );
       await expectNoAllocations(setting);
       await expect
-        .poll(() => logLines(setting.node, 'address', '10.244.0.77').slice(-2), { timeout: 60_000 })
+        .poll(() => logLines(setting.node, 'address', '10.244.0.77').slice(-2))
         .toMatchObject([
           { code: 'allocated', name: 'web' },
           { code: 'released', name: 'web' },

@@ -49,7 +49,7 @@ describe.skipIf(requires({ release: '45f18412' }))('an heir', () => {
         '--heartbeat=1s',
       ]);
       cleanup.add(`the old agent ${name}`, () => agent.kill());
-      await agent.untilReady(200_000);
+      await agent.untilReady();
       return agent;
     };
     const isFragmented = (): boolean => {

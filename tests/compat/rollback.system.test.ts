@@ -50,7 +50,7 @@ describe.skipIf(requires({ release: lastRelease }))('a downgrade', { timeout: 1_
       expect(await node.cli('join', '--if-needed', token)).toMatchObject({ code: 0 });
       const agent = node.start(...flags);
       agents.set(node, agent);
-      await agent.untilReady(200_000);
+      await agent.untilReady();
       return agent;
     }
 

@@ -51,7 +51,7 @@ describe.each(releases)('a cluster of %s', (release) => {
         await agents.get(node)?.stop();
         const agent = node.start(...flags);
         agents.set(node, agent);
-        await agent.untilReady(200_000);
+        await agent.untilReady();
       };
       const statuses = () => Promise.all([...agents.values()].map((agent) => agent.status()));
       const untilGuarded = () =>

@@ -45,7 +45,7 @@ describe.skipIf(requires({ release }))(`a running cluster of ${release}`, () => 
     for (const node of nodes) {
       if (node !== a) await until('it has joined', () => node.json('join', token));
       start(node);
-      await agentOf(node).untilReady(200_000);
+      await agentOf(node).untilReady();
     }
     await until(
       'there are guardians',

@@ -7,6 +7,7 @@ import { openPage } from '../callers/docPage.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { ownersOf } from '../support/hostCluster.ts';
 import type { Namespace } from '../support/namespaces.ts';
+import { patienceMs } from '../support/patience.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { until } from '../support/until.ts';
@@ -45,7 +46,7 @@ describe.skipIf(blocked)('routes: export', () => {
     vi.waitFor(
       async () =>
         expect(await exported(member, table)).toEqual(await holdings(member, 'committed')),
-      { timeout: 60_000, interval: 250 },
+      { timeout: patienceMs, interval: 250 },
     );
   function startBird({ name }: Namespace, config: string): void {
     const path = `${cluster.home}/${name}`;

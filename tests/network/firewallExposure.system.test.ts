@@ -38,7 +38,7 @@ async function reached(from: Namespace, to: AttachedNamespace): Promise<number> 
   return (await readEchoCount(to)) - before;
 }
 const expectOpen = (from: Namespace, to: AttachedNamespace) =>
-  expect.poll(() => reached(from, to), { timeout: 60_000 }).toBe(2);
+  expect.poll(() => reached(from, to)).toBe(2);
 const expectClosed = async (from: Namespace, to: AttachedNamespace) =>
   expect(await reached(from, to)).toBe(0);
 
@@ -275,9 +275,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
 async function untilSent(senders: readonly Namespace[]): Promise<void> {
   for (const sender of senders) {
     const sent = await readEchoCount(sender, 'Out');
-    await expect
-      .poll(() => readEchoCount(sender, 'Out'), { timeout: 60_000 })
-      .toBeGreaterThan(sent + 4);
+    await expect.poll(() => readEchoCount(sender, 'Out')).toBeGreaterThan(sent + 4);
   }
 }
 

@@ -137,14 +137,10 @@ describe.skipIf(blocked)('the probe before a hold-down ends', () => {
       );
 
       // A probe that cannot be sent releases nothing.
-      const blind = await until(
-        'the probe fails in every pool',
-        async () => {
-          const found = await holdDownsOf(agent);
-          return found.failed.length === 2 && found;
-        },
-        60_000,
-      );
+      const blind = await until('the probe fails in every pool', async () => {
+        const found = await holdDownsOf(agent);
+        return found.failed.length === 2 && found;
+      });
       expect(blind.failed[0]).toContain('EPERM');
       expect(blind.blocks.length).toBeGreaterThan(2);
 

@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { patienceMs } from '../support/patience.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
@@ -19,7 +20,7 @@ const pools = [
   'six=fd00:244::/112,block=122,exclude=fd00:244::ff00/120',
 ];
 /** Shorter than the periodic reading of the tunnel and the rules, so only a kernel event can cause their repair. */
-const patience = { timeout: 60_000, interval: 250 };
+const patience = { timeout: patienceMs, interval: 250 };
 
 describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'legacy'])(
   'with iptables-%s',

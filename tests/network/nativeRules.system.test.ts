@@ -62,7 +62,7 @@ const shared = [
 const release = 'eb43d63f';
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables'] };
 
-describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () => {
+describe.skipIf(requires(needs))('the firewall rules', () => {
   let cleanup: Cleanup;
   let host: Namespace;
   let file: string;

@@ -97,9 +97,7 @@ describe.skipIf(requires(needs))('the kernel state', () => {
     try {
       for (const [from] of flows) {
         const sent = await readEchoCount(from, 'Out');
-        await expect
-          .poll(() => readEchoCount(from, 'Out'), { timeout: 60_000 })
-          .toBeGreaterThan(sent);
+        await expect.poll(() => readEchoCount(from, 'Out')).toBeGreaterThan(sent);
       }
       await round(current, expectGuards);
       expect((await sh('nft list tables')).match(/hedgerow\w+/g)?.sort()).toEqual(

@@ -123,7 +123,7 @@ export async function startPod(
 /** Waits until each address of the container answers. */
 export async function untilReached(from: Namespace, to: Pick<Pod, 'addresses'>): Promise<void> {
   for (const address of to.addresses)
-    await until(`${from.name} reaches ${address}`, () => canPing(from, address), 60_000);
+    await until(`${from.name} reaches ${address}`, () => canPing(from, address));
 }
 
 /** What `doctor` prints on the member's host. */

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import type { Namespace } from '../support/namespaces.ts';
+import { patienceMs } from '../support/patience.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import {
@@ -17,7 +18,7 @@ import {
 } from './routedCluster.ts';
 
 const binaries = ['ptp', 'nft', 'iptables', 'ping', 'busybox', 'curl', 'networkctl'];
-const patience = { timeout: 60_000, interval: 250 };
+const patience = { timeout: patienceMs, interval: 250 };
 
 /**
  * Runs networkd, with a /run of its own, until it has deleted a foreign rule. Without udev, version 252 deletes nothing at its start,

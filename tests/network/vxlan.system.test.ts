@@ -55,9 +55,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
 
   test("the totals count each host's tunnel address as in use, and the list names it", async () => {
     const pool = { inUse: '6', withheld: '0', unknown: '0' };
-    await expect
-      .poll(() => a.agent.ask('/v1/cluster/totals'), { timeout: 60_000 })
-      .toMatchObject([pool, pool]);
+    await expect.poll(() => a.agent.ask('/v1/cluster/totals')).toMatchObject([pool, pool]);
     expect(await a.node.json('addr', 'ls', '--all', '--name', 'hedgerow-tunnel')).toHaveLength(6);
   });
 

@@ -124,7 +124,7 @@ async function startCopy(site: Site, original: Member): Promise<void> {
   expect(await runOn(host, 'nft list table inet sent')).toContain('counter packets 0 ');
 }
 
-describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420_000 }, () => {
+describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900_000 }, () => {
   test('can read the payload of unencrypted vxlan during every fault, which shows that the capture works', async () => {
     const { readable, a } = await runFaults('vxlan');
     expect(readable).toEqual([
@@ -160,7 +160,7 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420
 
     const hasFound = ({ node }: Member): boolean =>
       /continues: .* answered the probe via/.test(readFileSync(node.place.logFile, 'utf8'));
-    await until('the probe finds the removed host', () => [a, b].some(hasFound), 90_000);
+    await until('the probe finds the removed host', () => [a, b].some(hasFound));
     for (const { addresses } of [pa, pb]) expect(await canDeliver(pc, addresses)).toBe(false);
 
     // c has neither an agent nor firewall rules, while b's agent repairs the device.

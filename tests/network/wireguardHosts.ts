@@ -76,7 +76,7 @@ export async function canDeliver(from: Namespace, addresses: readonly string[]):
 
 /** Waits until the payload reaches all addresses of a container. */
 export async function untilDelivered(from: Pod, to: Pod): Promise<void> {
-  await until(`${from.name} reaches ${to.name}`, () => canDeliver(from, to.addresses), 60_000);
+  await until(`${from.name} reaches ${to.name}`, () => canDeliver(from, to.addresses));
 }
 
 /** A router with its hosts, which form one cluster. */

@@ -106,6 +106,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
     await until('doctor names b', async () => (await doctor(a)).includes('no handshake with b at'));
     await runOn(router, 'nft delete table inet blocked');
     const { addresses } = await startPod(site.subnets, a);
-    await until('b reaches a container', () => canDeliver(host, addresses.slice(0, 1)), 60_000);
+    await until('b reaches a container', () => canDeliver(host, addresses.slice(0, 1)));
   });
 });

@@ -45,7 +45,7 @@ const needs = {
   ...(isSoak() ? { release: '43d9bbca' } : {}),
 };
 
-describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
+describe.skipIf(requires(needs))('pools by zone', () => {
   const cleanup = createCleanup();
   let lan: Lan;
   let old: ReleaseBuild;
@@ -180,7 +180,7 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
     expect(await one.node.json('addr', 'add', 'peer', '--pool', 'rack1')).toEqual(peer);
     expect((await one.node.cli('addr', 'add', 'new', '--pool', 'rack1')).stderr).toContain('zone');
     await expect
-      .poll(async () => (await founder.node.cli('pool', 'ls')).stdout, { timeout: 60_000 })
+      .poll(async () => (await founder.node.cli('pool', 'ls')).stdout)
       .toMatch(/rack1 +256 +3 +0 +0 +0 +0 +29 +224/);
     await one.node.json('addr', 'rm', 'peer');
     await untilOwned('rack1', [`${address}/32`], one);

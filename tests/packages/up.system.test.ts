@@ -8,6 +8,7 @@ import { openPage } from '../callers/docPage.ts';
 import { onUpHost, upFlags } from '../compat/upHost.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { containerdExec } from '../support/containerdExec.ts';
+import { patienceMs } from '../support/patience.ts';
 import { requires } from '../support/requires.ts';
 import { run } from '../support/run.ts';
 import { isSoak } from '../support/sample.ts';
@@ -128,7 +129,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it('runs dnsmasq without privileges, also if only root can read the configuration', async () => {
     await birch.sh('chmod 600 /etc/hedgerow/config.yaml; systemctl restart hedgerow-dns');
-    await until('the name resolves', () => birch.sh('getent hosts web.hedgerow.internal'), 60_000);
+    await until('the name resolves', () => birch.sh('getent hosts web.hedgerow.internal'));
     const status = await birch.sh('cat /proc/$(systemctl show -P MainPID hedgerow-dns)/status');
     expect(status).toMatch(/^Name:\tdnsmasq$.*^Uid:\t[1-9].*^CapBnd:\t0+$/ms);
   });
@@ -152,7 +153,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       // The second host's usage and addresses reach the first with a delay.
       await vi.waitFor(
         async () => expectSample(await alder.sh(command), openPage(page), 'hosts, it prints:'),
-        { timeout: 120_000, interval: 1000 },
+        { timeout: patienceMs, interval: 1000 },
       );
     }
   });
@@ -300,11 +301,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       host.sh(`${runtime} run --rm --network ${network} busybox sh -c ${shellQuote(script)}`);
     const fetch = (to: string): string => `timeout 2 wget -qO- http://${to}/hostname`;
     for (const runtime of ['docker', 'podman'])
-      await until(
-        `${runtime} reaches store`,
-        () => from(birch, runtime, 'back', fetch(store)),
-        60_000,
-      );
+      await until(`${runtime} reaches store`, () => from(birch, runtime, 'back', fetch(store)));
     for (const host of [alder, birch]) {
       await from(host, 'docker', 'hedgerow', `${fetch(front)} && ! ${fetch(store)}`);
       await from(host, 'docker', 'back', `${fetch(store)} && ! ${fetch(front)}`);

@@ -3,6 +3,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { echoCountCommand } from '../support/echoes.ts';
+import { patienceMs } from '../support/patience.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { isSoak } from '../support/sample.ts';
@@ -22,7 +23,7 @@ const release = isSoak() ? '0e8b7175' : 'eb43d63f';
 const binaries = ['ip', 'nft', 'ping', 'dpkg-deb', 'apt-get', 'gcc'];
 const needs = { root: true, netns: true, binaries, release };
 const timeout = 600_000;
-const patience = { timeout: 60_000 };
+const patience = { timeout: patienceMs };
 
 const install = 'dpkg --install hedgerow_*.deb';
 const up = 'hedgerow up --skip containerd --pool default=10.244.0.0/16,rest=0s';
@@ -43,7 +44,7 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
   let oldPackage = '';
   let hasFirewall = true;
 
-  const untilResolved = () => until('the container resolves', () => host.sh(lookUp), 60_000);
+  const untilResolved = () => until('the container resolves', () => host.sh(lookUp));
 
   /** Stops the units, expects them to be stopped after the action, and starts them again. */
   async function whileStopped(units: string[], action: () => Promise<unknown>): Promise<void> {
@@ -216,12 +217,12 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
     await host.sh(
       `echo 0 >/proc/sys/net/ipv4/ip_forward; systemctl reset-failed; systemctl start hedgerow`,
     );
-    await until('it forwards', () => host.sh('grep 1 /proc/sys/net/ipv4/ip_forward'), 60_000);
+    await until('it forwards', () => host.sh('grep 1 /proc/sys/net/ipv4/ip_forward'));
   });
 
   it('after a firewall flush, a restart of the agent, and a later start of Docker', async () => {
     await host.sh('systemctl stop hedgerow; nft flush ruleset; systemctl start hedgerow docker');
-    await until('the rules are back', () => host.sh('iptables -S FORWARD | grep transit'), 60_000);
+    await until('the rules are back', () => host.sh('iptables -S FORWARD | grep transit'));
     expect(await host.record()).toMatchObject({
       'a published port on docker0': 'open',
       'the office, from a container by name': 'open',

@@ -119,7 +119,7 @@ export async function expectInstallAllocates(
   const place = { name: 'alder', stateDir, runDir, logFile: join(folder, 'log'), prefix };
   const agent = startAgent(program, place, listen);
   try {
-    await agent.untilReady(200_000);
+    await agent.untilReady();
     const ipam = { type: 'hedgerow-ipam', runDir, waitMs: 20_000 };
     const config = { cniVersion: '1.0.0', name: 'pods', ipam };
     for (const [at, from] of (isPluginCopied ? [bin, folder] : [bin]).entries()) {

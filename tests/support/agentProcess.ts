@@ -5,6 +5,7 @@ import { createWriteStream, readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
+import { patienceMs } from './patience.ts';
 
 /** What starts a program: itself, or `ip netns exec NAME` before it. */
 export type CommandPrefix = readonly string[];
@@ -121,7 +122,7 @@ export function startAgent(
     ask,
     status,
     map: () => ask('/v1/map'),
-    async untilReady(timeoutMs = 60_000) {
+    async untilReady(timeoutMs = patienceMs) {
       const deadline = performance.now() + timeoutMs;
       for (;;) {
         if (failure !== undefined || hasEnded(child)) throw new Error(exitMessage(place, failure));
@@ -176,7 +177,13 @@ export function callLocalApi<T>({ runDir }: AgentPaths, path: string, body: unkn
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
     const headers = { 'content-type': 'application/json' };
-    const options = { socketPath: `${runDir}/api.sock`, path, method, headers, timeout: 30_000 };
+    const options = {
+      socketPath: `${runDir}/api.sock`,
+      path,
+      method,
+      headers,
+      timeout: patienceMs,
+    };
     const call = request(options, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (chunk: string) => {

@@ -1,6 +1,7 @@
 // Runs a program to its end, without a shell.
 
 import { spawn } from 'node:child_process';
+import { patienceMs } from './patience.ts';
 
 /** The outcome of a program. */
 export interface RunResult {
@@ -22,7 +23,7 @@ export interface RunOptions {
 export function run(
   command: string,
   args: readonly string[],
-  { input = '', env, timeoutMs = 60_000 }: RunOptions = {},
+  { input = '', env, timeoutMs = patienceMs }: RunOptions = {},
 ): Promise<RunResult> {
   return new Promise((resolve, reject) => {
     const startMs = performance.now();

@@ -1,6 +1,7 @@
 // Waiting for something to become true: tests wait for conditions, never for a time to pass.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { patienceMs } from './patience.ts';
 
 /**
  * A poll that starts a program would occupy a core for the whole wait, so a test pauses for as long as its last poll took, up to this limit.
@@ -15,7 +16,7 @@ const maxPauseMs = process.env['VITEST'] === undefined ? 0 : 500;
 export async function until<T>(
   label: string,
   check: () => T | false | undefined | Promise<T | false | undefined>,
-  timeoutMs = 120_000,
+  timeoutMs = patienceMs,
 ): Promise<T> {
   const beganMs = performance.now();
   let lastError = '';

@@ -27,7 +27,7 @@ export async function startCluster(cleanup: Cleanup): Promise<Cluster> {
   const nodes = await createNodes(cleanup, numberedNames(nodeCount), home);
   const { started } = await formCluster(nodes, ['default=10.230.0.0/20'], async (node) => {
     const agent = node.start();
-    await agent.untilReady(200_000);
+    await agent.untilReady();
     const paths = { ...node.place, socket: driverSocket(node), engine: join(home, 'no-engine') };
     const driver = await startDriver({ ...paths, checkIntervalMs: 3_600_000, log: silentLog });
     if (!driver.ok) throw new Error(driver.error.message);
