@@ -125,7 +125,7 @@ export const forgeRecordEvent: FaultEvent = defineFault(
     const forged = buildForgery(cluster, attacker, target, victim, kind);
     if (forged === undefined) return undefined;
     attack(target, forged, kind % forgeryKindCount === validlySignedForgeryKind);
-    return `${attacker.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
+    return `${attacker.name} forges a ${forged.type} about the space of ${victim.name}, for ${target.name}`;
   },
 );
 
@@ -212,7 +212,7 @@ export const requestFloodEvent: FaultEvent = defineFault(
         cluster.after(each, () => donor.take({ type: 'message', from: requester.member, message }));
       }
     }
-    return `${requester.name} asks ${donor.name} a hundred times`;
+    return `${requester.name} sends a hundred requests to ${donor.name}`;
   },
 );
 
@@ -253,7 +253,7 @@ export const equivocate: FaultEvent = defineFault(
       cluster.equivocations.push(recordId(body));
       target.take(nextGrantMessage(attacker, target, signRecord(attacker.signer, body)));
     }
-    return `${attacker.name} gives ${prefix} to ${one.name} and to ${other.name}`;
+    return `${attacker.name} grants ${prefix} to ${one.name} and to ${other.name}`;
   },
 );
 

@@ -23,7 +23,7 @@ export const nodeDeathEvent: FaultEvent = defineFault('die', (cluster, [pick]) =
   if (node.isGone || survivors.length < minGuardedNodes || !isGuarded) return undefined;
   if (!canLose(cluster, node)) return undefined;
   bury(node, 'die');
-  return `${node.name} is gone for good`;
+  return `${node.name} stops permanently`;
 });
 
 /** Builds an event in which an operator tells a node to leave. The machine is switched off once the node has left. */
@@ -64,7 +64,7 @@ export const dieEvenIfQuorumIsLost: FaultEvent = defineFault('dieBeyond', (clust
   const node = nodeAt(cluster, pick);
   if (node.isGone || countOtherLiving(cluster, node) < minGuardedNodes - 1) return undefined;
   bury(node, 'dieBeyond');
-  return `${node.name} is gone for good, and nobody asked what hangs on it`;
+  return `${node.name} stops permanently, even if a quorum needs it`;
 });
 
 /** An operator force-forgets some or all dead machines. The node refuses if their registers still have a quorum. */
@@ -77,7 +77,7 @@ export const forgetUnsafe: FaultEvent = defineFault('forgetUnsafe', (cluster, [p
     pick % 2 === 0 ? deadMembers : deadMembers.slice(pick % Math.max(1, deadMembers.length));
   if (heir === undefined || membersToForget.length === 0) return undefined;
   tellGiveUp(heir, membersToForget, now === 1);
-  return `${heir.name} is told to give up ${membersToForget.join(', ')}`;
+  return `${heir.name} is told to force-forget ${membersToForget.join(', ')}`;
 });
 
 /** Runs a force-forget on `heir`, as an operator with an authority's key would. */
@@ -103,7 +103,7 @@ export const forget: FaultEvent = defineFault('forget', (cluster, [pick, targetP
   const node = nodeAt(cluster, pick);
   if (target === undefined || !node.isUp) return undefined;
   tellForget(node, target.member, now === 1, shouldReleaseDurable(node, target));
-  return `${node.name} is told that ${target.name} is gone`;
+  return `${node.name} is told to forget ${target.name}`;
 });
 
 /**
@@ -126,7 +126,7 @@ export const wrongForgetEvent: FaultEvent = defineFault(
     if (!canLose(cluster, target)) return undefined;
     cluster.wronglyForgotten.add(member);
     tellForget(node, member, now === 1, shouldReleaseDurable(node, target));
-    return `${node.name} is told that ${target.name} is gone, which lives`;
+    return `${node.name} is told to forget ${target.name}, which still runs`;
   },
 );
 

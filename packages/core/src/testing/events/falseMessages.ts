@@ -86,7 +86,7 @@ export const falseMessageEvent: FaultEvent = defineFault(
     const input: Input = { type: 'message', from: attacker.member, message };
     if (mayChangeState) target.take(input);
     else attack(target, input);
-    return `${attacker.name} lies to ${target.name}: ${message.type}`;
+    return `${attacker.name} sends a false message to ${target.name}: ${message.type}`;
   },
 );
 

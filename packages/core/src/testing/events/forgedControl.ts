@@ -238,7 +238,7 @@ export const forgedControlEvent: FaultEvent = defineFault(
         `${target.name} treats ${subject.name} as force-forgotten because of a forged message`,
       );
     }
-    return `${attacker.name} slanders ${subject.name} to ${target.name}: ${message.type}`;
+    return `${attacker.name} sends a forged message about ${subject.name} to ${target.name}: ${message.type}`;
   },
 );
 

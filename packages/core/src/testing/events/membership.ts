@@ -23,7 +23,7 @@ export const joinEvent: FaultEvent = defineFault(
     const livingCount = cluster.nodes.filter(({ isDead }) => !isDead).length;
     if (livingCount >= maxLivingNodes || cluster.nodes.length >= maxTotalNodes) return undefined;
     requestJoin(cluster, pick, lostRequests, answerDelayMs);
-    return `somebody asks to join, ${lostRequests} times in vain, and is answered after ${answerDelayMs} ms`;
+    return `a new node joins: ${lostRequests} requests are lost, and the answer takes ${answerDelayMs} ms`;
   },
 );
 

@@ -48,7 +48,7 @@ export const oneWayLossEvent: FaultEvent = defineFault(
     if (from === to) return undefined;
     cluster.links.cut(from, to);
     cluster.after(lastsMs, () => cluster.links.mend(from, to));
-    return `${to.name} does not hear ${from.name} for ${lastsMs} ms`;
+    return `${to.name} receives nothing from ${from.name} for ${lastsMs} ms`;
   },
 );
 
@@ -94,6 +94,6 @@ export const connectionLimitEvent: FaultEvent = defineFault(
       links.peersOf(node).length >= maxConnections &&
       node.state?.stayConnectedTo?.has(member) === false;
     cluster.after(lastsMs, links.refuseDials(node, isRefused));
-    return `${node.name} has room for ${maxConnections} connections for ${lastsMs} ms`;
+    return `${node.name} is limited to ${maxConnections} connections for ${lastsMs} ms`;
   },
 );

@@ -176,7 +176,7 @@ export const nonMemberEvent: FaultEvent = defineFault('stranger', (cluster, [pic
     cluster.violated('S8', `a ${inputType} from a non-member changes ${target.name}`);
     break;
   }
-  return `a stranger says everything to ${target.name}`;
+  return `a non-member sends every type of message to ${target.name}`;
 });
 
 /** Serializes a node's reducer state, replicated set and disk, for comparison. */

@@ -50,7 +50,7 @@ export const resolveDisputesEvent: FaultEvent = defineFault(
     const entries = rulings.map((body) => cluster.replicas.rule(body));
     node.take({ type: 'membership', entries });
     const yieldingMemberIds = new Set(rulings.flatMap(({ yields }) => yields));
-    return `${node.name} hears how disputes end, once ${[...yieldingMemberIds].join(', ') || 'nobody'} gives way`;
+    return `${node.name} receives dispute resolutions, in which ${[...yieldingMemberIds].join(', ') || 'no member'} must yield`;
   },
 );
 

@@ -51,7 +51,7 @@ export const setExclusionsEvent: FaultEvent = {
     const excluded = mergePrefixes(excludedPrefixes).map(formatPrefix);
     const properties = { exclude: excluded.length === 0 ? null : excluded };
     node.take({ type: 'membership', entries: [cluster.replicas.change(pool.name, properties)] });
-    return `${node.name} hears that ${pool.name} excludes ${excluded.join(', ') || 'nothing'}`;
+    return `${node.name} learns that ${pool.name} excludes ${excluded.join(', ') || 'nothing'}`;
   },
 };
 
@@ -68,7 +68,7 @@ export const addPoolEvent: FaultEvent = defineFault(
     const prefix = formatPrefix({ family, value: start, length: length + extraBits });
     const pool = { ...spare, name: `more-${name}`, prefix };
     node.take({ type: 'membership', entries: [cluster.replicas.want(pool)] });
-    return `${node.name} hears that ${prefix} is to be pool ${pool.name}`;
+    return `${node.name} learns that ${prefix} is to be pool ${pool.name}`;
   },
 );
 
@@ -93,7 +93,7 @@ export const growPoolEvent: FaultEvent = defineFault(
     const prefix = formatPrefix(enclosingPrefix(prefixOf(currentPrefix), length));
     const request = cluster.replicas.want({ name, prefix, blockLength, subnet }, currentPrefix);
     node.take({ type: 'membership', entries: [request] });
-    return `${node.name} hears that ${name} is to grow from ${currentPrefix} to ${prefix}`;
+    return `${node.name} learns that ${name} is to grow from ${currentPrefix} to ${prefix}`;
   },
 );
 
@@ -138,7 +138,7 @@ export const restrictPoolEvent: FaultEvent = defineFault(
     const properties = propertyChange(kind, span, pool);
     node.take({ type: 'membership', entries: [cluster.replicas.change(pool.name, properties)] });
     if (properties.static) requestFirstAddress(cluster, containerPick + 1, pool, span);
-    return `${node.name} hears that ${pool.name} has ${JSON.stringify(properties)}`;
+    return `${node.name} learns that ${pool.name} has ${JSON.stringify(properties)}`;
   },
 );
 

@@ -130,14 +130,14 @@ export function followsUntold(cluster: World, { pool, prefix, version }: RecordB
  * member grants a block to n1 and n2, and n2 is killed before it publishes that. Then n1 grants the block to n2, whose
  * register cannot accept it twice. Grants are accepted in order, so n2 gets nothing more from n1.
  */
-export function givesWhatIsThere(cluster: World, giver: string, taker: string): boolean {
-  const recipientHoldings = cluster.registers.of(taker).flatMap(({ holdings }) => holdings);
+export function givesWhatIsThere(cluster: World, donor: string, recipient: string): boolean {
+  const recipientHoldings = cluster.registers.of(recipient).flatMap(({ holdings }) => holdings);
   const limitApplies = cluster.registers
-    .of(giver)
+    .of(donor)
     .some(({ outbox }) =>
       outbox.some(
         ({ to, record: { body } }) =>
-          to === taker &&
+          to === recipient &&
           cluster.isTainted(body.pool, body.prefix) &&
           overlapping(recipientHoldings, body.pool, prefixOf(body.prefix)).length > 0,
       ),
