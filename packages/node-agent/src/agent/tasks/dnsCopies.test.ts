@@ -155,7 +155,7 @@ const releases = [
 it.each(releases)(
   'DNS does not switch to a second copy of a database until the stopped first one is removed (hosts of %s)',
   (_, age) => {
-    const { birch, cedar, change } = withLeftover(age);
+    const { birch, cedar, change, settle } = withLeftover(age);
     expect(cedar.said).toMatch(
       /^[^\n]*Compare the data of shop-db-1 on alder, shop-db-1 on birch[^\n]*$/,
     );
@@ -167,6 +167,7 @@ it.each(releases)(
     change(birch, { database: 'running' });
     expect([cedar.served, [...cedar.history]]).toEqual([['birch'], ['birch']]);
     change(birch, { database: 'removed' });
+    if (age.isOld) settle(bootGraceMs);
     expect(cedar).toMatchObject({ served: ['alder'], said: '' });
   },
 );
@@ -188,6 +189,17 @@ it.each(releases)(
     change(birch, { database: 'running' });
     for (const host of [birch, cedar])
       expect([host.served, [...host.history]]).toEqual([['birch'], ['birch']]);
+  },
+);
+
+it.each(releases)(
+  'DNS keeps its copy of a database if that host reboots before it seems unreachable (hosts of %s)',
+  (_, age) => {
+    const { birch, cedar, change } = withLeftover(age);
+    change(birch, { link: 'silent' });
+    change(birch, { link: 'up', database: 'booting' });
+    change(birch, { database: 'running' });
+    expect([cedar.served, [...cedar.history]]).toEqual([['birch'], ['birch']]);
   },
 );
 

@@ -119,13 +119,16 @@ function isListedAsStopped({ projects = [] }: MemberNames, { name, project }: Se
   return projects.some((each) => each.name === project && each.stopped.includes(name));
 }
 
-/** Returns when a member of 0.5.0 came back with an empty list, unless that was more than `bootGraceMs` ago. */
+/**
+ * Returns since when a member of 0.5.0 has listed no container, unless that is longer than `bootGraceMs`. Every empty
+ * list counts as a boot, because a host can reboot before it seems unreachable.
+ */
 function bootingSinceOf(
   { copies, projects = [] }: MemberNames,
   before: ServiceCopy | undefined,
   nowMs: number,
 ): number | undefined {
-  if (copies !== undefined || projects.length > 0) return undefined;
-  const since = before?.state === 'unreachable' ? nowMs : before?.bootingSince;
-  return since !== undefined && Math.abs(nowMs - since) < bootGraceMs ? since : undefined;
+  if (copies !== undefined || projects.length > 0 || before === undefined) return undefined;
+  const since = before.bootingSince ?? nowMs;
+  return Math.abs(nowMs - since) < bootGraceMs ? since : undefined;
 }
