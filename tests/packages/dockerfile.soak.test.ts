@@ -20,7 +20,8 @@ import { bootstrappedDebian, createDebianRoot } from './roots.ts';
 
 const page = openPage('how-to/install.md');
 const needs = { root: true, netns: true, binaries: ['podman', 'crun', 'debootstrap', 'busybox'] };
-const timeout = 1_800_000;
+/** A first build compiles and compresses everything, beside three other test files. */
+const timeout = 3_600_000;
 const store = join(cache, 'dockerfile');
 const base = 'debian:bookworm-slim';
 
