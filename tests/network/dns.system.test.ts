@@ -2,7 +2,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { patienceMs } from '../support/patience.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { resolveIn, startDatabase, turnNamesOn } from './namedCluster.ts';
@@ -17,7 +16,8 @@ import {
 } from './routedCluster.ts';
 
 const binaries = ['ptp', 'nft', 'iptables', 'dnsmasq', 'busybox', 'setpriv'];
-const patience = { timeout: patienceMs, interval: 250 };
+/** Shorter than the agent's periodic refresh of names (120 s), which would hide a missed event. */
+const patience = { timeout: 60_000, interval: 250 };
 const timeout = 300_000;
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('DNS', { timeout }, () => {

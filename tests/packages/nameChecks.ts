@@ -3,11 +3,11 @@
 import { expect } from 'vitest';
 import { openPage } from '../callers/docPage.ts';
 import type { Namespace } from '../support/namespaces.ts';
-import { patienceMs } from '../support/patience.ts';
 import { shellIn } from '../support/subnets.ts';
 import type { BareHost } from './bareHost.ts';
 
-const pollOptions = { timeout: patienceMs, interval: 500 };
+/** Shorter than the agent's periodic refresh of names (120 s), which would hide a missed event. */
+const pollOptions = { timeout: 90_000, interval: 500 };
 const serverArgs = '--stop-signal KILL busybox httpd -f -h /etc';
 
 /** Returns the options with which Compose starts the service `queue` of a project. */

@@ -129,7 +129,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it('runs dnsmasq without privileges, also if only root can read the configuration', async () => {
     await birch.sh('chmod 600 /etc/hedgerow/config.yaml; systemctl restart hedgerow-dns');
-    await until('the name resolves', () => birch.sh('getent hosts web.hedgerow.internal'));
+    await until('the name resolves', () => birch.sh('getent hosts web.hedgerow.internal'), 60_000);
     const status = await birch.sh('cat /proc/$(systemctl show -P MainPID hedgerow-dns)/status');
     expect(status).toMatch(/^Name:\tdnsmasq$.*^Uid:\t[1-9].*^CapBnd:\t0+$/ms);
   });

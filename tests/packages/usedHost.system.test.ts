@@ -44,7 +44,7 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
   let oldPackage = '';
   let hasFirewall = true;
 
-  const untilResolved = () => until('the container resolves', () => host.sh(lookUp));
+  const untilResolved = () => until('the container resolves', () => host.sh(lookUp), 60_000);
 
   /** Stops the units, expects them to be stopped after the action, and starts them again. */
   async function whileStopped(units: string[], action: () => Promise<unknown>): Promise<void> {
