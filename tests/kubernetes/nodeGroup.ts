@@ -29,6 +29,12 @@ const cordonCommands = {
 };
 type Tool = keyof typeof cordonCommands;
 
+const evictedPods =
+  "pods -A --field-selector spec.nodeName=$node -l 'app.kubernetes.io/component!=agent,app!=logs'";
+/** The wait of kubectl 1.34 can hang if a StatefulSet recreates a pod under its name (kubernetes/kubernetes#135562). */
+const deletePodsCommand = `kubectl delete ${evictedPods} --wait=false
+  until left=$(kubectl get ${evictedPods} --output name) && [ -z "$left" ]; do sleep 0.2; done`;
+
 /** The machines of a lab that has Hedgerow as its pod network. */
 export class NodeGroup {
   readonly #lab: Lab;
@@ -70,7 +76,7 @@ export class NodeGroup {
     const evict =
       tool === 'kubectl'
         ? 'kubectl drain $node --ignore-daemonsets --delete-emptydir-data --force'
-        : "kubectl delete pods -A --field-selector spec.nodeName=$node -l 'app.kubernetes.io/component!=agent,app!=logs'";
+        : deletePodsCommand;
     await this.#lab.sh(`node=${name}\n${cordonCommands[tool]}\n${evict}`);
   }
 
