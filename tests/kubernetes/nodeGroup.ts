@@ -31,7 +31,10 @@ type Tool = keyof typeof cordonCommands;
 
 const evictedPods =
   "pods -A --field-selector spec.nodeName=$node -l 'app.kubernetes.io/component!=agent,app!=logs'";
-/** The wait of kubectl 1.34 can hang if a StatefulSet recreates a pod under its name (kubernetes/kubernetes#135562). */
+/**
+ * Deletes the pods of `$node`, and polls until they are gone. In Kubernetes 1.34, `kubectl delete` can wait forever
+ * if a StatefulSet recreates a pod with the same name (kubernetes/kubernetes#135562).
+ */
 const deletePodsCommand = `kubectl delete ${evictedPods} --wait=false
   until left=$(kubectl get ${evictedPods} --output name) && [ -z "$left" ]; do sleep 0.2; done`;
 
