@@ -15,6 +15,7 @@ import { Workload } from './workload.ts';
 const releases = sample(
   [
     lastRelease,
+    '91b56d35',
     'eb43d63f',
     '0e8b7175',
     'e56d9ee1',
@@ -26,7 +27,7 @@ const releases = sample(
   ],
   Number.MAX_SAFE_INTEGER,
 );
-const withNameLog = [lastRelease, 'eb43d63f', '0e8b7175', 'e56d9ee1'];
+const withNameLog = [lastRelease, '91b56d35', 'eb43d63f', '0e8b7175', 'e56d9ee1'];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;

@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const cache = join(root, '.cache');
 
 /** The last release. Tests upgrade from it, and go back to it. */
-export const lastRelease = '91b56d35';
+export const lastRelease = 'e1a1c71b';
 
 /** A release as its own `npm run build` leaves it. */
 export interface ReleaseBuild {
