@@ -26,8 +26,12 @@ const binaries = ['micromamba', 'openssl', 'ip', 'nft', 'ptp', 'setpriv', hedger
 const timeout = 600_000;
 const healthy = 'False HedgerowHasNoProblem';
 
-function nft({ enter: [program = '', ...args] }: Namespace, rules: string): Promise<unknown> {
-  return mustRun(program, [...args, 'nft', rules]);
+function shell({ enter: [program = '', ...args] }: Namespace, script: string): Promise<unknown> {
+  return mustRun(program, [...args, 'sh', '-ec', script]);
+}
+
+function nft(namespace: Namespace, rules: string): Promise<unknown> {
+  return shell(namespace, `nft '${rules}'`);
 }
 
 function drop(hook: string, match: string): string {
@@ -43,8 +47,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
   (routes, unwanted, remedy) => {
     let cleanup: Cleanup;
     let api: FakeApi;
+    let alder: Kubelet;
     let birch: Kubelet;
     let pod: Namespace;
+    let podAddress: string;
     const agents = new Map<string, RunningContainer>();
 
     beforeAll(async () => {
@@ -55,7 +61,12 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
         await render(),
       ];
       api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
-      api.setNodes({ alder: {}, birch: {} });
+      const conditions = [{ type: 'NetworkUnavailable', status: 'True' }];
+      api.setNodes({ alder: {}, birch: { conditions } });
+      const { template } = findManifest(manifests, 'DaemonSet', 'hedgerow').spec as {
+        template: object;
+      };
+      api.setPods([template]);
       const start = (
         node: Kubelet,
         kind: string,
@@ -70,6 +81,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
       for (const [at, name] of ['alder', 'birch'].entries()) {
         const host = await lan.addHost(name, `192.0.2.${at + 1}`);
         birch = createKubelet(cleanup, { home, api, manifests }, host, name, debianPluginDir);
+        alder ??= birch;
         if (at === 0) start(birch, 'Deployment', 'hedgerow-manager', 'manager');
         await until('there is a token', () => api.value('hedgerow-join', 'token'));
         await until(`${name} has joined`, async () => {
@@ -78,17 +90,39 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
         agents.set(name, start(birch, 'DaemonSet', 'hedgerow', 'agent'));
       }
       pod = await lan.addContainer('pod');
-      await startPod(cleanup, birch, pod);
+      podAddress = await startPod(cleanup, birch, pod);
     }, timeout);
     afterAll(() => cleanup.run());
 
     const untilShown = (...wanted: readonly string[]): Promise<void> => {
       const shown = (): readonly string[] =>
-        ['alder', 'birch'].map(api.condition).map((each) => `${each?.status} ${each?.reason}`);
+        ['alder', 'birch']
+          .map((name) => api.condition(name))
+          .map((each) => `${each?.status} ${each?.reason}`);
       return expect.poll(shown, { timeout: 240_000 }).toEqual(wanted);
     };
 
     it('is false while pods start and talk', () => untilShown(healthy, healthy));
+
+    it('is joined by a cleared NetworkUnavailable, where Calico had left that set', async () => {
+      await until(
+        'it is cleared',
+        () => api.condition('birch', 'NetworkUnavailable')?.status === 'False',
+      );
+      expect(api.condition('alder', 'NetworkUnavailable')).toBeUndefined();
+    });
+
+    it("names flannel's bridge, and blames no other Node for the traffic that it takes", async () => {
+      await shell(
+        alder.host,
+        'ip link add cni0 up type bridge; ip addr add 10.244.0.1/24 dev cni0',
+      );
+      await shell(alder.host, `ip route add ${podAddress} dev cni0`);
+      await untilShown('True HedgerowNoRoute', 'Unknown HedgerowNotChecked');
+      expect(api.condition('alder')?.message).toContain('the device cni0');
+      await shell(alder.host, 'ip link delete cni0');
+      await untilShown(healthy, healthy);
+    });
 
     it('is true while the network drops the packets of pods', async () => {
       await nft(birch.host, drop('prerouting', unwanted));
@@ -117,7 +151,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
 );
 
 /** The agent's container sees the pod's namespace through a process in it. */
-async function startPod(cleanup: Cleanup, node: Kubelet, pod: Namespace): Promise<void> {
+async function startPod(cleanup: Cleanup, node: Kubelet, pod: Namespace): Promise<string> {
   const [program = '', ...args] = pod.enter;
   const sandbox = spawn(program, [...args, 'sh', '-c', 'echo; exec sleep infinity']);
   const ended = once(sandbox, 'close');
@@ -137,5 +171,5 @@ async function startPod(cleanup: Cleanup, node: Kubelet, pod: Namespace): Promis
     path: dirname(hedgerow),
     prefix: node.host.enter,
   });
-  addressOf(added);
+  return addressOf(added);
 }

@@ -15,7 +15,7 @@ import type { Manifest } from './manifests.ts';
 /** When a write of the token does not get its answer. */
 type WriteHoldPoint = 'before' | 'after';
 
-/** A Node's condition `HedgerowProblem`. */
+/** A Node's condition. */
 interface Condition {
   readonly status: string;
   readonly reason: string;
@@ -33,8 +33,8 @@ export interface FakeApi {
   secrets(): readonly Manifest[];
   /** Annotates the join Secret. */
   annotate(key: string, value: string): void;
-  /** The condition that was written last for this Node. */
-  condition(node: string): Condition | undefined;
+  /** The condition that was written last for this Node, by default `HedgerowProblem`. */
+  condition(node: string, type?: string): Condition | undefined;
   /** These Nodes are there from now on. */
   setNodes(nodes: FakeNodes): void;
   /** These Pods are there from now on. */
@@ -104,9 +104,11 @@ export async function startFakeApi(
     },
     secrets: () => Object.values(JSON.parse(readFileSync(secretsFile, 'utf8'))),
     annotate: (key, value) => writeJson('annotations', { [key]: value }),
-    condition(node) {
+    condition(node, type = 'HedgerowProblem') {
       const path = join(folder, 'conditions.json');
-      return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8'))[node] : undefined;
+      return existsSync(path)
+        ? JSON.parse(readFileSync(path, 'utf8'))[`${node} ${type}`]
+        : undefined;
     },
     setNodes: (nodes) => writeJson('nodes', nodes),
     setPods: (pods) => writeJson('pods', pods),

@@ -130,7 +130,8 @@ function handleRequest(
 function patchCondition(account: string, text: string): number {
   if (!isAllowed(account, 'patch', 'nodes/status')) return 403;
   const { metadata, status } = JSON.parse(text);
-  conditions.set(metadata.name, status.conditions[0]);
+  const [condition] = status.conditions;
+  conditions.set(`${metadata.name} ${condition.type}`, condition);
   publish('conditions', Object.fromEntries(conditions));
   return 200;
 }

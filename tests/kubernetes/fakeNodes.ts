@@ -6,6 +6,7 @@ import type { Manifest } from './manifests.ts';
 
 /** What a test says of a Node. */
 export interface FakeNode {
+  readonly conditions?: readonly { readonly type: string; readonly status: string }[];
   readonly taints?: readonly string[];
   readonly annotations?: Readonly<Record<string, string>>;
 }
@@ -32,10 +33,14 @@ export function createNodes(path: string) {
       for (const response of watchers) response.write(`${JSON.stringify({ type, object })}\n`);
     }
   });
-  const objectOf = (name: string, { taints = [], annotations = {} }: FakeNode): object => ({
+  const objectOf = (
+    name: string,
+    { taints = [], annotations = {}, conditions }: FakeNode,
+  ): object => ({
     kind: 'Node',
     metadata: { name, annotations, resourceVersion: `${version}` },
     spec: { taints: taints.map((key) => ({ key, effect: 'NoExecute' })) },
+    status: { conditions },
   });
   return {
     /** All in two pages, as the API does with many. */

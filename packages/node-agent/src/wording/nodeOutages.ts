@@ -14,6 +14,8 @@ interface NodeContext {
   /** True for a joining node that allocates from the blocks of an earlier start. */
   readonly servesUnconfirmed: boolean;
   readonly hasContainers: boolean;
+  /** The network or route of the host that takes the traffic of a pool. */
+  readonly overlap?: string | undefined;
 }
 
 /**
@@ -22,14 +24,14 @@ interface NodeContext {
  */
 export function outagesOf(
   status: Status,
-  { servesUnconfirmed, hasContainers }: NodeContext,
+  { servesUnconfirmed, hasContainers, overlap }: NodeContext,
   maxLength: number,
 ): readonly NodeAlarm[] {
   // The standard CNI plugins turn on forwarding for the first container.
   const noRouteCodes = ['route', 'route-refused', ...(hasContainers ? ['forwarding'] : [])];
   const causes = [
     ['no-allocation', whyNoAddress(status, servesUnconfirmed)],
-    ['no-route', status.waiting.find(({ code }) => noRouteCodes.includes(code))],
+    ['no-route', overlap ?? status.waiting.find(({ code }) => noRouteCodes.includes(code))],
   ] as const;
   return causes.flatMap(([code, cause]) => {
     if (cause === undefined) return [];

@@ -6,6 +6,7 @@ import type { NodeHealth } from '../../contract/status.ts';
 import { routeModeOf } from '../../host/network/index.ts';
 import { answersTcp } from '../../support/answersTcp.ts';
 import { outagesOf } from '../../wording/nodeOutages.ts';
+import { overlapOutage } from '../../wording/overlapOutage.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { filterOwnedAddresses, sampledContainers } from './nodeRoutes.ts';
 import { decodeAnswer } from './nodeSummary.ts';
@@ -28,7 +29,8 @@ const healthSchema = z.object({
 
 /** Encodes this node's reply to `queryHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
 export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
-  const sampledAddresses = routeModeOf(parts.options).writesRoutes ? sampledContainers(parts) : [];
+  const { writesRoutes } = routeModeOf(parts.options);
+  const sampledAddresses = writesRoutes ? sampledContainers(parts) : [];
   const answers = await Promise.all(
     sampledAddresses.slice(0, maxItems).map((each) => answersTcp(each)),
   );
@@ -36,6 +38,7 @@ export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
   const healthContext = {
     servesUnconfirmed: allocatesWithoutQuorum(parts),
     hasContainers: sampledAddresses.length > 0,
+    overlap: writesRoutes ? overlapOutage(parts.reports.hostWarnings, parts.pools) : undefined,
   };
   const health: NodeHealth = {
     outages: outagesOf(status, healthContext, maxMessageLength),

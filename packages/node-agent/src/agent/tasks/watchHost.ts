@@ -15,13 +15,14 @@ import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import {
   createPresenceSockets,
+  foreignNetworks,
   hostRoutes,
-  isBridgeOfOpenBlock,
-  isPodBridge,
   matchesOwnership,
   orphanedRouteWarnings,
   overlapWarnings,
   readLocalNetwork,
+  routeModeOf,
+  withCalicoRoutes,
   withDriverBridges,
 } from '../../host/network/index.ts';
 import { createOpenBlockCheck, noBootId } from '../../rundir/index.ts';
@@ -170,11 +171,10 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     recordCheckFailure(parts, 'networks', undefined);
     const { pools } = parts;
     const isOpen = createOpenBlockCheck(parts.options.runDir, parts.bootId);
-    const networks = withDriverBridges(localNetwork.networks, parts.options.stateDir).filter(
-      (network) =>
-        !pools.some(
-          (pool) => isPodBridge(network, pool) || isBridgeOfOpenBlock(network, pool, isOpen),
-        ),
+    const networks = foreignNetworks(
+      withDriverBridges(localNetwork.networks, parts.options.stateDir),
+      pools,
+      isOpen,
     );
     const fences = [...(parts.shell.state.fences ?? [])];
     const migratingPools = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
@@ -183,7 +183,7 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
       ...overlapWarnings(
         pools,
         { ...localNetwork, networks },
-        routes,
+        routeModeOf(parts.options).writesRoutes ? withCalicoRoutes(routes) : routes,
         migratingPools,
         migratedPools,
       ),

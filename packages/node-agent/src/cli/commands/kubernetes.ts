@@ -122,7 +122,7 @@ async function renewJoinToken(
   if (!secret.ok) return secret;
   const token = await withAuthorityKeyFile(client, authoritySecret, async (authorityKey) => {
     const offlineKeyCheck =
-      authorityKey === undefined ? await checkKeyOffline(settings) : undefined;
+      authorityKey === undefined ? await checkKeyOffline(settings, context) : undefined;
     if (offlineKeyCheck?.ok === false) context.io.err(`warning: ${offlineKeyCheck.error.message}`);
     return renewedToken(context, { ttlMs, authorityKey });
   });

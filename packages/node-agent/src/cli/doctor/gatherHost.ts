@@ -17,9 +17,8 @@ import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
 import {
+  foreignNetworks,
   hostRoutes,
-  isBridgeOfOpenBlock,
-  isPodBridge,
   orphanedRouteWarnings,
   overlapWarnings,
   poolRouteTable,
@@ -112,9 +111,10 @@ export async function hostOverlapWarnings(
   try {
     const hostNetworks = await readLocalNetwork();
     const isOpen = createOpenBlockCheck(run, readBootId());
-    const networks = withDriverBridges(hostNetworks.networks, stateDir).filter(
-      (one) =>
-        !pools.some((pool) => isPodBridge(one, pool) || isBridgeOfOpenBlock(one, pool, isOpen)),
+    const networks = foreignNetworks(
+      withDriverBridges(hostNetworks.networks, stateDir),
+      pools,
+      isOpen,
     );
     const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
     const overlaps = overlapWarnings(

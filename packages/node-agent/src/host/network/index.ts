@@ -22,7 +22,6 @@ export {
   type Outcome,
   repairedParts,
 } from './reconcile.ts';
-export { isBridgeOfOpenBlock } from './routes/blockBridge.ts';
 export { bridgeName, withDriverBridges } from './routes/bridges.ts';
 export { filterRoutable, isPodBridge, routeProblems } from './routes/desired.ts';
 export { poolRouteTable, type Route } from './routes/kernel.ts';
@@ -41,7 +40,12 @@ export {
 } from './routes/networks.ts';
 export { createNextHopTracker } from './routes/nextHop.ts';
 export { orphanedRouteWarnings } from './routes/orphanedRoutes.ts';
-export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
+export {
+  foreignNetworks,
+  matchesOwnership,
+  overlapWarnings,
+  withCalicoRoutes,
+} from './routes/overlaps.ts';
 export { createPresenceSockets } from './routes/presence.ts';
 export { isInFirstMigration } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';

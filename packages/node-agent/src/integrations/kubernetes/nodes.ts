@@ -15,6 +15,10 @@ export interface NodeFacts {
   readonly isCordoned?: boolean;
   /** The kubelet reports that the container runtime has no pod network. */
   readonly lacksNetwork?: boolean;
+  /** The Node has the condition `NetworkUnavailable`, so the scheduler avoids it. */
+  readonly isNetworkUnavailable?: boolean;
+  /** The kubelet has stopped reporting, so the status of its pods is old. */
+  readonly isSilent?: boolean;
   /** The Node's condition `HedgerowProblem`. */
   readonly problem?: Condition | undefined;
   /** The Node has the taint `node.kubernetes.io/out-of-service`, which asserts that the machine is off. */
@@ -26,6 +30,7 @@ export interface NodeFacts {
 interface Condition {
   readonly type: string;
   readonly status: string;
+  readonly reason?: string;
   readonly message?: string;
   readonly lastTransitionTime?: string;
 }
@@ -202,13 +207,17 @@ function storeNode(nodes: NodeCache['nodes'], { metadata, spec, status }: NodeOb
   const isTainted = spec?.taints?.some(({ key }) => drainTaints.has(key)) ?? false;
   const isBeingRemoved = isTainted || Boolean(metadata.deletionTimestamp);
   const isCordoned = spec?.unschedulable === true && !isBeingRemoved;
+  const conditionOf = (wanted: string): Condition | undefined =>
+    status?.conditions?.find(({ type }) => type === wanted);
   nodes.set(metadata.name, {
     uid: metadata.uid ?? metadata.name,
     machineId: status?.nodeInfo?.machineID ?? '',
     address: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address,
     isDraining: isBeingRemoved || isCordoned,
     ...(isCordoned && { isCordoned }),
-    problem: status?.conditions?.find(({ type }) => type === problemCondition),
+    problem: conditionOf(problemCondition),
+    ...(conditionOf('NetworkUnavailable')?.status === 'True' && { isNetworkUnavailable: true }),
+    ...(conditionOf('Ready')?.status === 'Unknown' && { isSilent: true }),
     ...(status?.conditions?.some(isWithoutNetwork) && { lacksNetwork: true }),
     isOutOfService: spec?.taints?.some(({ key }) => key === outOfServiceTaint) ?? false,
     isLeaving: metadata.annotations?.[leaveAnnotation] === 'true',

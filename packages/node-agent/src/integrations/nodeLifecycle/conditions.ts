@@ -48,7 +48,7 @@ export async function writeConditions(
   verdicts: VerdictsByNode,
   nodes: Nodes,
 ): Promise<Result<void>> {
-  const now = new Date().toISOString().replace(/\.\d+/, '');
+  const now = timestamp();
   const dueConditions = [...nodes].flatMap(([name, { problem: shown }]) => {
     const wanted = conditionOf(alarms.get(name)?.[0], verdicts.get(name));
     if (wanted === undefined || shown?.message === wanted.message) return [];
@@ -56,10 +56,47 @@ export async function writeConditions(
     const times = { lastHeartbeatTime: now, lastTransitionTime };
     return { name, condition: { type: problemCondition, ...wanted, ...times } };
   });
+  return applyConditions(client, 'hedgerow', dueConditions);
+}
+
+/**
+ * Clears the condition `NetworkUnavailable` of healthy Nodes. Calico sets it when it stops, and only the next pod network clears it.
+ * Codes: those of the client.
+ */
+export function clearNetworkUnavailable(
+  client: KubernetesClient,
+  verdicts: VerdictsByNode,
+  nodes: Nodes,
+): Promise<Result<void>> {
+  const now = timestamp();
+  const condition = {
+    type: 'NetworkUnavailable',
+    status: 'False',
+    reason: 'HedgerowIsUp',
+    message: 'Hedgerow is the pod network of this node.',
+    lastHeartbeatTime: now,
+    lastTransitionTime: now,
+  };
+  const dueConditions = [...nodes].flatMap(([name, { isNetworkUnavailable }]) =>
+    isNetworkUnavailable && verdicts.get(name) === 'healthy' ? { name, condition } : [],
+  );
+  return applyConditions(client, 'hedgerow-network', dueConditions);
+}
+
+function timestamp(): string {
+  return new Date().toISOString().replace(/\.\d+/, '');
+}
+
+/** Each type of condition needs its own `fieldManager`, because the API removes what a manager applied before and omits now. */
+async function applyConditions(
+  client: KubernetesClient,
+  fieldManager: string,
+  dueConditions: readonly { readonly name: string; readonly condition: object }[],
+): Promise<Result<void>> {
   for (const { name, condition } of dueConditions.slice(0, maxConditionWrites)) {
     const status = { conditions: [condition] };
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name }, status };
-    const path = `/api/v1/nodes/${name}/status?fieldManager=hedgerow&force=true`;
+    const path = `/api/v1/nodes/${name}/status?fieldManager=${fieldManager}&force=true`;
     const written = await client.request('PATCH', path, node);
     if (!written.ok && written.error.code !== 'not-found') return written;
   }

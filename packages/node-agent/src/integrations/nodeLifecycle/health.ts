@@ -90,11 +90,19 @@ export async function examineNodes(
   });
   const verdicts = new Map<string, Finding | 'healthy'>();
   const trafficResults: TrafficResult[] = [];
+  const ownHealth = await callAgent(context.runDir, 'GET /v1/node/health', {
+    member: status.member,
+  });
+  const lacksOwnRoute =
+    ownHealth.ok && ownHealth.value.outages.some(({ code }) => code === 'no-route');
   const examineNode = async (name: string): Promise<Finding | undefined> => {
     const { member, connected } = members.get(name) ?? {};
     if (member === undefined) return noMemberFinding(context, name);
     if (!connected && !unconnected.has(member)) return agentDownFinding(context, name);
-    const health = await callAgent(context.runDir, 'GET /v1/node/health', { member });
+    const health =
+      member === status.member
+        ? ownHealth
+        : await callAgent(context.runDir, 'GET /v1/node/health', { member });
     if (!health.ok)
       return evidence.pollResults.get(member)
         ? agentTooOldFinding
@@ -102,6 +110,8 @@ export async function examineNodes(
     const knownFinding = health.value.outages[0] ?? evidence.runtimes.get(name);
     if (knownFinding !== undefined || member === status.member) return knownFinding;
     const traffic = await testTraffic(health.value, agentPortOf(view));
+    if (lacksOwnRoute && (traffic === 'dropped' || traffic === 'filtered'))
+      return untestableFinding(status.name);
     if (traffic !== 'untested') trafficResults.push(traffic);
     return trafficFinding(view, traffic, `from ${status.name} to the pods of ${name}`);
   };
@@ -134,6 +144,11 @@ const agentTooOldFinding: Finding = {
     "This Node's agent or the manager's is too old to report its health. Finish the upgrade.",
   isDoubt: true,
 };
+
+function untestableFinding(managerNode: string): Finding {
+  const message = `The manager cannot test this Node's traffic, because its own node has no route. Run \`kubectl describe node ${managerNode}\`.`;
+  return { code: 'not-checked', message, isDoubt: true };
+}
 
 function agentDownFinding({ commands }: HealthContext, name: string): Finding {
   const message = `it has stopped, its machine is off, or the manager's node cannot reach it. Run \`${commands.podsOn(name)}\``;

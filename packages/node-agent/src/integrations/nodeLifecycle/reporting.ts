@@ -5,7 +5,7 @@ import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { createAlarmPoll, createEventReporter } from '../controller/index.ts';
 import type { KubernetesClient, NodePods, Nodes } from '../kubernetes/index.ts';
-import { type VerdictsByNode, writeConditions } from './conditions.ts';
+import { clearNetworkUnavailable, type VerdictsByNode, writeConditions } from './conditions.ts';
 import { createDebouncer, examineNodes, examineWithoutView, type HealthContext } from './health.ts';
 import { unusedNetworkFindings } from './podNetwork.ts';
 import type { ManagerView } from './view.ts';
@@ -65,6 +65,9 @@ export function createReporting(
     for (const [name, verdict] of verdicts)
       if (verdict !== 'healthy' && !verdict.isDoubt) add(name, verdict);
     const events = await report(alarms, nodes, performance.now());
-    return { events, conditions: await writeConditions(client, alarms, verdicts, nodes) };
+    const conditions = await writeConditions(client, alarms, verdicts, nodes);
+    const isPodNetwork = [...input.pods.values()].some((each) => each.isPodNetwork);
+    if (!conditions.ok || !isPodNetwork) return { events, conditions };
+    return { events, conditions: await clearNetworkUnavailable(client, verdicts, nodes) };
   };
 }

@@ -104,8 +104,7 @@ export async function replaceCluster(
   if (!pools.ok) return pools;
   const pods = await readPodAddresses(client);
   if (!pods.ok) return pods;
-  const live = pods.value.filter(({ isStale }) => !isStale);
-  const podCheck = await checkNoPodInPools(live, pools.value);
+  const podCheck = await checkNoPodInPools(pods.value, pools.value);
   if (!podCheck.ok) return podCheck;
   const signer = await signerFromSecret(client, authoritySecret);
   if (!signer.ok) return signer;
@@ -191,18 +190,22 @@ async function checkNoPods(
   return checkNoPodInPools(pods.value, pools);
 }
 
-/** Refuses pools that contain the address of one of these pods. Code: `live-addresses`. */
+/** Refuses pools that contain the address of one of these pods, unless it has lost its sandbox, as in a reboot. Code: `live-addresses`. */
 export async function checkNoPodInPools(
   pods: readonly PodAddress[],
   pools: readonly Pool[],
 ): Promise<Result<void>> {
   const { addressesInPools, liveAddressesText } = await import('../../earlierCluster.ts');
-  const overlapping = addressesInPools(pods, pools);
+  const live = pods.flatMap((pod) =>
+    pod.isStale ? [] : { ...pod, holder: pod.node ? `${pod.holder} on ${pod.node}` : pod.holder },
+  );
+  const overlapping = addressesInPools(live, pools);
   if (overlapping.length === 0) return ok(undefined);
   return refuse(
     'live-addresses',
-    `Pods already have addresses of the pools: ${liveAddressesText(overlapping)}. Hedgerow would allocate them again. Delete these pods, or ` +
-      'choose a pool that does not overlap. To take them over from another allocator, see docs/how-to/migrate.md. Nothing was changed.',
+    `Pods already have addresses of the pools: ${liveAddressesText(overlapping)}. Hedgerow would allocate them again. Remove their network and ` +
+      'reboot their nodes, as in "Replace flannel or Calico" in docs/how-to/kubernetes.md, or choose a pool that does not overlap. ' +
+      'To keep them running, see docs/how-to/migrate.md. Nothing was changed.',
   );
 }
 

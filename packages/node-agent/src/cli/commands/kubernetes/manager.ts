@@ -114,7 +114,7 @@ async function runRound(manager: Manager): Promise<Result<unknown>> {
   if (isRestored.value) {
     const isReplaced = await recoverIfWithoutMember(manager);
     if (!isReplaced.ok) return isReplaced;
-    if (!isReplaced.value) return restoredClusterRefusal();
+    if (!isReplaced.value) return restoredClusterRefusal(manager);
   }
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) {
@@ -123,7 +123,7 @@ async function runRound(manager: Manager): Promise<Result<unknown>> {
     if (!recovered.ok) return recovered;
     return refuse(
       'agent-down',
-      'Waiting for the agent of this node, in the DaemonSet hedgerow. If it cannot join a cluster that was removed, see "Uninstall" in docs/how-to/kubernetes.md.',
+      'Waiting for the agent of this node, in the DaemonSet hedgerow. If it cannot join a cluster that was removed, see "Start afresh" in docs/how-to/kubernetes.md.',
     );
   }
   const { network, member } = status.value;
@@ -148,7 +148,7 @@ async function loadKeyAndPromoteMembers(
   network: NetworkId,
   keyFile: string | undefined,
 ): Promise<Result<Signer | undefined>> {
-  if (keyFile === undefined) return checkKeyOffline(manager);
+  if (keyFile === undefined) return checkKeyOffline(manager, manager.context);
   const { config } = manager.context;
   const key = loadAuthorityKey(keyFile);
   const secret = `The Secret ${manager.authoritySecret}`;

@@ -23,6 +23,7 @@ import {
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { orderSignerFromSecret } from './secrets.ts';
 import { type Manager, tokenDataKey } from './settings.ts';
+import { startAfreshSteps } from './startAfresh.ts';
 
 /** No node can join with a token whose addresses begin with this. The addresses are not signed. */
 const withheldAddressMarker = 'withheld-after-restore:';
@@ -47,10 +48,10 @@ export async function withholdTokenIfRestored(
 }
 
 /** The problem that the manager shows meanwhile. Code: `restored`. */
-export function restoredClusterRefusal(): Result<never> {
+export function restoredClusterRefusal(manager: Manager): Result<never> {
   return refuse(
     'restored',
-    'The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To replace that cluster, power its machines off. To run both, install Hedgerow here with new Secrets and other pools',
+    `The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To replace that cluster, power its machines off, and run the command that this condition then shows. To run both, with other pools here, wait until \`hedgerow member ls\` there shows that the nodes of this cluster have left. Then, in this cluster, ${startAfreshSteps(manager, manager.context)}`,
   );
 }
 

@@ -26,6 +26,7 @@ import {
   routesDataKey,
   tokenDataKey,
 } from './settings.ts';
+import { startAfreshSteps } from './startAfresh.ts';
 
 /** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
 const authorityKeyFileName = 'authority.key';
@@ -100,10 +101,11 @@ export async function ensureAuthorityKey(
  * Refuses an empty authority Secret, unless an annotation says that the key is kept elsewhere. Without that, the key
  * was lost by accident, as in a reinstallation. Code: `key-missing`.
  */
-export async function checkKeyOffline({
-  client,
-  authoritySecret,
-}: KubernetesSettings): Promise<Result<undefined>> {
+export async function checkKeyOffline(
+  settings: KubernetesSettings,
+  context: CommandContext,
+): Promise<Result<undefined>> {
+  const { client, authoritySecret } = settings;
   const secret = await readSecret(client, authoritySecret);
   if (!secret.ok && secret.error.code !== 'not-found') return secret;
   if (secret.ok && secret.value.metadata.annotations?.[keyOfflineAnnotation] === 'offline')
@@ -111,7 +113,8 @@ export async function checkKeyOffline({
   return refuse(
     'key-missing',
     `The Secret ${authoritySecret} has no authority key, so pools cannot change and new nodes may not become operators. ` +
-      'Restore the key from your copy; see docs/how-to/kubernetes.md. If you keep it elsewhere on purpose, run: ' +
+      `Restore the key from your copy; see docs/how-to/kubernetes.md. If it is lost, as after kubeadm reset, ${startAfreshSteps(settings, context)}. ` +
+      'If you keep it elsewhere on purpose, run: ' +
       `kubectl --namespace ${client.namespace} annotate secret ${authoritySecret} ${keyOfflineAnnotation}=offline`,
   );
 }

@@ -30,6 +30,7 @@ export interface HostRoute {
   readonly device?: string;
   /** True if the routing daemon BIRD or FRR wrote the route. */
   readonly isLearned?: boolean;
+  readonly isBlackhole?: true;
 }
 
 /**
@@ -132,6 +133,7 @@ interface RouteRow {
   readonly nexthops?: readonly { readonly gateway?: unknown; readonly dev?: unknown }[];
   readonly dev?: unknown;
   readonly protocol?: unknown;
+  readonly type?: unknown;
 }
 
 function parseDefaultHops(json: string): readonly DefaultHop[] {
@@ -145,7 +147,7 @@ function parseDefaultHops(json: string): readonly DefaultHop[] {
 
 /** Reads `ip -json route show`. */
 function parseHostRoutes(json: string): readonly HostRoute[] {
-  return parseJsonRows<RouteRow>(json).flatMap(({ dst, gateway, dev, protocol }) => {
+  return parseJsonRows<RouteRow>(json).flatMap(({ dst, gateway, dev, protocol, type }) => {
     const isForeign = protocol !== 'kernel' && String(protocol) !== String(routeProtocol);
     if (!isForeign || typeof dst !== 'string' || !dst.includes('/')) return [];
     const prefix = parsePrefix(dst);
@@ -153,6 +155,7 @@ function parseHostRoutes(json: string): readonly HostRoute[] {
     const hop = {
       ...(typeof gateway === 'string' && { gateway }),
       ...(typeof dev === 'string' && { device: dev }),
+      ...(type === 'blackhole' && { isBlackhole: true as const }),
     };
     const isLearnedByBgp = /^(bird|12|bgp|186)$/.test(String(protocol));
     return [{ prefix: prefix.value, ...hop, isLearned: isLearnedByBgp }];

@@ -20,11 +20,43 @@ import {
   isAllocatable,
   whyNotAllocatable,
 } from '../../machine/poolAddresses.ts';
+import { isBridgeOfOpenBlock } from './blockBridge.ts';
+import { isPodBridge } from './desired.ts';
 import type { LocalNetwork } from './localNetwork.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** The most networks, and the most routes, to report for one pool. */
 const maxWarnings = 3;
+
+/**
+ * Returns the networks that are no bridges of Hedgerow's. The pool's gateway alone does not make a bridge ours: flannel's `cni0` has
+ * it on the first node, with a narrower prefix than the pool ever had.
+ */
+export function foreignNetworks(
+  networks: readonly HostNetwork[],
+  pools: readonly Pool[],
+  isOpen: (pool: string, block: Prefix) => boolean,
+): readonly HostNetwork[] {
+  const isOwnBridge = (network: HostNetwork, pool: Pool): boolean => {
+    const firstPrefix = prefixOf(pool.grownFrom?.[0] ?? pool.prefix);
+    const isWideEnough =
+      network.usesDriver || pool.routes === 'none' || network.prefix.length <= firstPrefix.length;
+    return (
+      (isWideEnough && isPodBridge(network, pool)) || isBridgeOfOpenBlock(network, pool, isOpen)
+    );
+  };
+  return networks.filter((network) => !pools.some((pool) => isOwnBridge(network, pool)));
+}
+
+/**
+ * Marks the routes that Calico's BIRD leaves behind as not learned: the blackholes of this host's blocks, and the routes into its
+ * tunnel. Only for an agent that writes the routes itself, because an exported block can have the same form.
+ */
+export function withCalicoRoutes(routes: readonly HostRoute[]): readonly HostRoute[] {
+  return routes.map((route) =>
+    route.isBlackhole || route.device === 'tunl0' ? { ...route, isLearned: false } : route,
+  );
+}
 
 /**
  * One warning for each network, route or address of this host that overlaps a pool.
