@@ -64,6 +64,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   library: { file: 'library.ts', what: 'the import of the library beside 0.1.2: a minute' },
   durable: { file: 'durable.ts', what: '1,000 and 10,000 durable allocations: two minutes' },
   ipam: { file: 'ipam.ts', what: '50,000 names on three replicas, beside etcd: two minutes' },
+  ranges: { file: 'ranges.ts', what: 'three peers fill a /16 with /24s, beside etcd: a minute' },
   log: {
     file: 'nameLog.ts',
     what: 'idle replicas and a slow leader, beside 0.3.0, as root: four minutes',
@@ -151,6 +152,7 @@ Options of churn: --nodes 100, --days 30, --own-replicas (nodes share no replica
 Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
+Options of ranges: --crowd 30,100 (adds that many peers that start at once)
 Options of log: --idle 120
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15

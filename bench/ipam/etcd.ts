@@ -20,11 +20,16 @@ function newAddress(): string {
   return `10.${8 + (addressCount >> 16)}.${(addressCount >> 8) & 255}.${addressCount & 255}`;
 }
 
+interface EtcdMember extends Member {
+  /** The URL for clients. */
+  readonly url: string;
+}
+
 export async function startEtcd(
   cleanup: Cleanup,
   home: string,
   program: string,
-): Promise<readonly Member[]> {
+): Promise<readonly EtcdMember[]> {
   const newUrl = async () => `http://127.0.0.1:${await freePort()}`;
   const endpoints = await Promise.all(
     ['e1', 'e2', 'e3'].map(async (name) => ({
@@ -52,10 +57,11 @@ export async function startEtcd(
   return members;
 }
 
-function createMember(program: string, args: readonly string[], url: string): Member {
+function createMember(program: string, args: readonly string[], url: string): EtcdMember {
   let child: ChildProcess;
   let session: ClientHttp2Session;
   return {
+    url,
     pid: () => Number(child.pid),
     allocate: (count, callers) =>
       timeCalls(count, callers, () => bind(session, newName(), newAddress(), newValue())),
