@@ -41,7 +41,7 @@ network:
   # The chart installs bandwidth. Any other must be in paths.cniBin on every node.
   chainedPlugins: []
 
-# More options of the agents, by their keys in docs/reference/cli.md, such as `hold-down: 12h`.
+# More options of the agents, by their keys in docs/reference/cli.md, such as `hold-down: 12h`. A null or blank key has its default.
 # A new installation uses `routes: vxlan`, an unencrypted tunnel on UDP port 4710. One from 0.5.0 or earlier keeps host-gw.
 # `routes: wireguard` encrypts that tunnel. Every node needs the kernel module wireguard.
 # `routes: host-gw` needs no tunnel, but one link that carries the pods' addresses, which a cloud's subnet does not.

@@ -170,6 +170,40 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     expect(findManifest(all, 'PrometheusRule', 'hedgerow').spec).toEqual(parse(rules));
   });
 
+  it('gives each null or blank value its default, or refuses it by name', async () => {
+    const pathsIn = (values: object): readonly string[] =>
+      Object.entries(values).flatMap(([key, value]) => [
+        key,
+        ...(value?.constructor === Object ? pathsIn(value).map((path) => `${key}.${path}`) : []),
+      ]);
+    const options = ['routes', 'forwarding', 'preserve-source', 'pin-blocks', 'container-node'];
+    const paths = [
+      ...pathsIn(parse(readFileSync(join(deployDir, '../helm/values.yaml'), 'utf8'))),
+      ...options.map((key) => `config.${key}`),
+    ];
+    // Removing these is a choice, and the plugin has the same default for its pools.
+    const removable = /^nodeSelector|\.resources|^paths.machineId=$|^network.ipam.pools=null/;
+    const settings = paths.flatMap((path) => [`${path}=null`, `${path}=`]);
+    const on = { enabled: true };
+    const nodes = { deletedMeansDestroyed: true, areContainers: true };
+    for (const setting of settings.filter((each) => !removable.test(each))) {
+      // Turn on the features in which the other values take effect.
+      const features = Object.entries({
+        nodes,
+        controller: on,
+        podMonitor: on,
+        prometheusRule: on,
+      });
+      const isSwitch = /^(nodes.*|\w+(\.enabled)?)=/.test(setting);
+      const values = isSwitch ? {} : Object.fromEntries(features);
+      const outcome = await renderChart(values, `--set=${setting}`).catch(String);
+      const [, key = ''] = /([\w-]+)=/.exec(setting) ?? [];
+      if (typeof outcome === 'string')
+        expect.soft(outcome.slice(outcome.indexOf('Error: ', 1)), setting).toContain(key);
+      else expect.soft(outcome, setting).toEqual(await renderChart(values));
+    }
+  });
+
   it.each([
     [{ mode: 'multus' }, /mode.*primary/s],
     [{ pool: ['a=10.0.0.0/16'] }, /'pool' not allowed/],

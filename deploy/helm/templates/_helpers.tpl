@@ -13,6 +13,14 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{ if dig "nodes" "deletedMeansDestroyed" false .Values.AsMap }}true{{ end }}
 {{- end }}
 
+{{/* Removes the null and blank keys of `config`, so that each has its default. An agent would read a blank `routes` as none. */}}
+{{- define "hedgerow.dropBlankConfig" -}}
+{{- $_ := set .Values "config" (.Values.config | default dict) }}
+{{- range $key, $value := .Values.config }}
+{{- if or (kindIs "invalid" $value) (eq (toString $value | trim) "") }}{{ $_ := unset $.Values.config $key }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* What all pods have in common. */}}
 {{- define "hedgerow.pod" -}}
 enableServiceLinks: false
@@ -54,6 +62,7 @@ securityContext:
 
 {{/* The agents' configuration file. */}}
 {{- define "hedgerow.config" -}}
+{{- include "hedgerow.dropBlankConfig" . -}}
 {{- $primary := eq .Values.mode "primary" -}}
 {{- $more := omit .Values.config "routes" "preserve-source" "forwarding" -}}
 {{- range $key, $value := dict "pool" "pools" "state" "paths.state" "http" "podMonitor.enabled" }}
@@ -101,6 +110,7 @@ container-node: "on"
 {{- $names := list -}}
 {{- range .Values.pools }}{{ $names = splitList "=" . | first | trim | append $names }}{{ end -}}
 {{- $ipam := .Values.network.ipam -}}
+{{- if not (kindIs "slice" $ipam.routes) }}{{ fail "network.ipam.routes must be a list, because pods have no default route without it: omit the value, or set [] for no routes" }}{{ end -}}
 {{- range $ipam.pools }}
 {{- if not (has . $names) }}{{ fail (printf "network.ipam.pools names the pool %q, but pools has only: %s" . (join ", " $names)) }}{{ end }}
 {{- end -}}

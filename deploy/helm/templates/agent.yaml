@@ -1,4 +1,5 @@
 {{- if ne .Values.mode "removal" }}
+{{- include "hedgerow.dropBlankConfig" . }}
 {{- $primary := eq .Values.mode "primary" }}
 {{- $forwards := or $primary (hasKey .Values.config "forwarding") }}
 {{- $machineId := dig "machineId" "/etc/machine-id" .Values.paths }}

@@ -4,7 +4,7 @@ kind: PodMonitor
 metadata:
   name: hedgerow
   namespace: {{ .Release.Namespace }}
-  labels: {{ toJson .Values.podMonitor.labels }}
+  labels: {{ .Values.podMonitor.labels | default dict | toJson }}
 spec:
   # The alert rules expect the job "hedgerow".
   jobLabel: app.kubernetes.io/name
@@ -25,6 +25,6 @@ kind: PrometheusRule
 metadata:
   name: hedgerow
   namespace: {{ .Release.Namespace }}
-  labels: {{ toJson .Values.prometheusRule.labels }}
+  labels: {{ .Values.prometheusRule.labels | default dict | toJson }}
 spec: {{- .Files.Get "files/alerts.yaml" | fromYaml | toYaml | nindent 2 }}
 {{- end }}
