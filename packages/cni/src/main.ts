@@ -1,5 +1,6 @@
 /** One call of the plugin: reads the request, runs its verb, prints one answer, gives the exit status. */
 import { ok } from '@hedgerow/core';
+import { startAgentAdvice } from '@hedgerow/core/internal/allocation';
 import { buildErrorAnswer, buildVersionAnswer } from './contract/answer.ts';
 import { chainedResult } from './contract/chain.ts';
 import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';
@@ -55,11 +56,18 @@ export function main(port: Port): number {
     const why = error instanceof Error ? `${error.message}\n${error.stack ?? ''}` : String(error);
     result = cniError('internal', 'the plugin failed; please report it', why);
   }
-  if (!result.ok) return fail(port, call.version, result.error);
+  if (!result.ok) return fail(port, call.version, rewordForPod(port, result.error));
   if (result.value === undefined || port.answer(`${JSON.stringify(result.value)}\n`)) return 0;
   call.undo();
   port.log('hedgerow-ipam: cannot write the result to standard output: nothing was allocated');
   return 1;
+}
+
+/** On Kubernetes the kubelet starts the agent. Only its runtimes pass a pod's uid. */
+function rewordForPod(port: Port, error: CniError): CniError {
+  if (!port.env('CNI_ARGS')?.includes('K8S_POD_UID=')) return error;
+  const advice = 'check its pod on this node, in the DaemonSet hedgerow';
+  return { ...error, details: error.details.replace(startAgentAdvice, advice) };
 }
 
 function fail(port: Port, version: CniVersion, error: CniError): number {

@@ -8,7 +8,7 @@ import {
   type RunPlace,
   readAgent,
 } from '@hedgerow/core/claims';
-import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
+import { startAgentAdvice, usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
 import { startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import { type CniResult, cniError, type errorCode } from '../contract/errors.ts';
@@ -78,7 +78,7 @@ export function openReadyRunDir(
     if (runDir.value === 'absent') {
       const root = readRunDir(config);
       if (!root.ok) return root;
-      const details = `${root.value} does not exist; start it with \`hedgerow agent\`, or set ipam.runDir to the agent's --run`;
+      const details = `${root.value} does not exist; ${startAgentAdvice}, or set ipam.runDir to the agent's --run`;
       return cniError(neverStarted, 'the agent has not been started', details);
     }
     const { agent, place } = runDir.value;

@@ -7,7 +7,7 @@ import { ok } from '@hedgerow/core';
 import { formatAddress, formatPrefix, overlaps, subtract } from '@hedgerow/core/address';
 import { gatewayOf } from '@hedgerow/core/book';
 import { type OpenPool, openPoolNames } from '@hedgerow/core/claims';
-import { readPool } from '@hedgerow/core/internal/allocation';
+import { readPool, startAgentAdvice } from '@hedgerow/core/internal/allocation';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';
@@ -62,7 +62,7 @@ function missingPoolError(
   startupCode: 'tryAgain' | 'notAvailable',
 ): CniResult<never> {
   if (agent?.wasReady !== true) {
-    const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
+    const why = agent?.reasons.join('; ') || startAgentAdvice;
     return cniError(startupCode, 'the agent has not been ready since it started', why);
   }
   const agentPoolNames = Object.keys(agent.pools).filter(

@@ -164,6 +164,19 @@ describe('CHECK', () => {
     });
   });
 
+  test.each([
+    ['K8S_POD_NAME=web', /^start it with `hedgerow agent`/],
+    [
+      'K8S_POD_NAME=web;K8S_POD_UID=1',
+      /^check its pod on this node, in the DaemonSet hedgerow, or wait/,
+    ],
+  ])('after a reboot, tells the caller with %s how its agent starts', (CNI_ARGS, advice) => {
+    const node = createTestNode();
+    node.writeAgent({ bootId: 'b0071d00-0000-4000-8000-000000000000' });
+    const { answer } = node.call({ ...envOf('ADD'), CNI_ARGS }, config());
+    expect(answer?.details).toMatch(advice);
+  });
+
   test('fails for an attachment without an address', () => {
     const node = createTestNode(ipv4Block);
     const { answer } = node.call(envOf('CHECK'), config({}, { prevResult: ours }));

@@ -2,4 +2,4 @@
 export { attach } from '../claims/allocation/attach.ts';
 export { readPool } from '../claims/allocation/openPools.ts';
 export { isFull } from '../claims/layout/usage.ts';
-export { usableBlocksOf } from '../claims/messages/agentLiveness.ts';
+export { startAgentAdvice, usableBlocksOf } from '../claims/messages/agentLiveness.ts';

@@ -3,7 +3,7 @@ import { ok, type Result } from '../../result.ts';
 import { poolFilePath, poolPath, type RunPlace } from '../layout/paths.ts';
 import { listPools, maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
 import type { AgentFile } from '../messages/agentFile.ts';
-import { refuseNotStarted } from '../messages/agentLiveness.ts';
+import { refuseNotStarted, startAgentAdvice } from '../messages/agentLiveness.ts';
 import { fileProblem, type HostRefusal, ioProblem, refuseHost } from '../messages/host.ts';
 import type { Files } from '../types.ts';
 
@@ -56,7 +56,7 @@ function unknownPool(
   if (agent !== undefined && `${place.root}/${agent.bootId}` !== place.boot)
     return refuseNotStarted();
   if (agent?.wasReady !== true) {
-    const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
+    const why = agent?.reasons.join('; ') || startAgentAdvice;
     return refuseHost('not-started', 'the agent has not been ready since it started', why);
   }
   const { isDurableOnly, reason = '' } = agent.pools[name] ?? {};

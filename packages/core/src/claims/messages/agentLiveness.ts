@@ -73,9 +73,12 @@ export function usableBlocksOf(
   return pinned.length > 0 ? ok(pinned) : livenessCheck;
 }
 
+/** The advice in every refusal for an agent that has not started. The plugin rewords it for a pod. */
+export const startAgentAdvice = 'start it with `hedgerow agent`';
+
 /** The refusal for a machine on which no agent has been ready since it booted. */
 export function refuseNotStarted(): ReturnType<typeof refuseHost> {
   const message = 'the agent has not run since this machine booted';
-  const advice = 'start it with `hedgerow agent`, or wait until it is up';
+  const advice = `${startAgentAdvice}, or wait until it is up`;
   return refuseHost('not-started', message, advice);
 }
