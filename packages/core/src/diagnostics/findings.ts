@@ -440,7 +440,8 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       unreadable: ({ part, detail }) => ({
         message: `cannot read the ${part}: ${detail}`,
-        remedy: 'run "hedgerow doctor" as root, with iproute2, nftables and iptables installed',
+        remedy:
+          'run "hedgerow doctor" as root, with iproute2, nftables and iptables installed. On Kubernetes, run it in the agent\'s pod',
       }),
     },
   },

@@ -7,6 +7,7 @@ import { readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { textOrEmpty } from '../../support/files.ts';
 import { version } from '../../support/version.ts';
+import { type KernelAccess, outputOf, realKernel } from './kernel/access.ts';
 import { differencesFrom, type FailuresByPart, type KernelDifference } from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
@@ -54,6 +55,16 @@ export function publishedState(runDir: string): PublishedState | undefined {
   }
 }
 
+/** Rejects a read that this process has no right to, as in the manager's pod. Its empty output would look like missing rules. */
+const strictKernel: KernelAccess = {
+  ...realKernel,
+  async run(program, args, input) {
+    const output = await realKernel.run(program, args, input);
+    if (/not permitted|permission denied/i.test(output.stderr)) outputOf(program, output);
+    return output;
+  },
+};
+
 /**
  * Compares the kernel with the desired state in the run directory, and adds the agent's reason to each difference.
  * Undefined if no usable state is stored there.
@@ -63,6 +74,6 @@ export async function kernelDifferences(
 ): Promise<readonly KernelDifference[] | undefined> {
   const published = publishedState(runDir);
   if (published === undefined) return undefined;
-  const differences = await differencesFrom(published.state);
+  const differences = await differencesFrom(published.state, strictKernel);
   return differences.map((each) => ({ failure: published.failures[each.part], ...each }));
 }
