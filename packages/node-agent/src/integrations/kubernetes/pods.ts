@@ -20,6 +20,8 @@ interface Pod {
   };
   readonly status?: {
     readonly phase?: string;
+    /** When the kubelet accepted the pod. */
+    readonly startTime?: string;
     readonly containerStatuses?: readonly {
       readonly ready: boolean;
       readonly state?: { readonly running?: object };
@@ -51,6 +53,8 @@ export interface PodAddress {
 
 /** What the pods of one Node show about its runtime. */
 export interface NodePods {
+  /** When the list began, in milliseconds since 1970. */
+  readonly listedAtMs: number;
   /** True if the agent's pod installs the pod network. */
   isPodNetwork?: true;
   /** The first address of the newest pod that has one. */
@@ -84,20 +88,25 @@ export async function readPodAddresses(
   return pods.ok ? ok(pods.value.addresses) : pods;
 }
 
-/** Like `readPodAddresses`, and also sums up the pods of each Node. */
-export async function readPods(client: KubernetesClient): Promise<Result<Pods>> {
+/** Like `readPodAddresses`, and also sums up the pods of each Node. With `onlyNode`, it asks the API server's cache for that Node's pods. */
+export async function readPods(client: KubernetesClient, onlyNode?: string): Promise<Result<Pods>> {
+  const listedAtMs = Date.now();
+  const scope =
+    onlyNode === undefined
+      ? `limit=${pageSize}`
+      : `resourceVersion=0&fieldSelector=${encodeURIComponent(`spec.nodeName=${onlyNode}`)}`;
   const addresses: PodAddress[] = [];
   const byNode = new Map<string, NodePods>();
   let next = '';
   do {
-    const query = `limit=${pageSize}${next && `&continue=${encodeURIComponent(next)}`}`;
+    const query = `${scope}${next && `&continue=${encodeURIComponent(next)}`}`;
     const page = await client.request<PodList>('GET', `/api/v1/pods?${query}`);
     if (!page.ok) return page;
     if (!Array.isArray(page.value.items)) return notPodListRefusal;
     for (const pod of page.value.items) {
       const [podAddresses, node] = [addressesOf(pod), pod.spec?.nodeName ?? ''];
       addresses.push(...podAddresses);
-      byNode.set(node, addPodToSummary(byNode.get(node) ?? {}, pod, podAddresses));
+      byNode.set(node, addPodToSummary(byNode.get(node) ?? { listedAtMs }, pod, podAddresses));
     }
     next = page.value.metadata?.continue ?? '';
   } while (next !== '');
@@ -117,7 +126,10 @@ function addPodToSummary(summary: NodePods, pod: Pod, [first]: readonly PodAddre
   if (status?.phase !== 'Pending' || spec?.nodeName === undefined) return summary;
   return {
     ...summary,
-    waiting: [...(summary.waiting ?? []), { holder: `${namespace}/${name}`, since }],
+    waiting: [
+      ...(summary.waiting ?? []),
+      { holder: `${namespace}/${name}`, since: status.startTime ?? since },
+    ],
   };
 }
 

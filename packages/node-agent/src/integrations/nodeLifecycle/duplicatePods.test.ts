@@ -1,10 +1,10 @@
 import { must } from '@hedgerow/core';
 import { expect, it } from 'vitest';
 import { createPodComparison } from './duplicatePods.ts';
-import { clientOf, viewOf } from './testCluster.ts';
+import { clientOf, silent, viewOf } from './testCluster.ts';
 
 const pools = [{ name: 'default', prefix: '10.1.0.0/16' }];
-const { nodes } = viewOf([], ['a', 'b']);
+const bothNodes = viewOf([], ['a', 'b']);
 
 function pod(
   name: string,
@@ -19,13 +19,17 @@ function pod(
 }
 
 /** The alarms after these consecutive lists, each after its Node's name. */
-async function alarmsAfter(lists: readonly object[][], owner = 'b'): Promise<readonly string[]> {
+async function alarmsAfter(
+  lists: readonly object[][],
+  owner = 'b',
+  view = bothNodes,
+): Promise<readonly string[]> {
   const api = { uids: ['a', 'b'], pods: [] as object[] };
   const compare = createPodComparison(clientOf(api), async () => owner);
   let lines: readonly string[] = [];
   for (const pods of lists) {
     api.pods = pods;
-    lines = must(await compare(pools, nodes)).alarms.map(
+    lines = must(await compare(pools, view)).alarms.map(
       ([node, { message }]) => `${node}: ${message}`,
     );
   }
@@ -49,6 +53,19 @@ it('the duplicate alarm advises stopping the newer pod if neither Node owns the 
   const pods = twice(pod('new', 'a', created(2026)), pod('old', 'b', created(2025)));
   expect((await alarmsAfter(pods, 'c'))[0]).toContain('Stop shop/new on a');
 });
+
+it.each([
+  ['is silent, but not forgotten', true, false, 2],
+  ['was forgotten, but its kubelet reports', false, true, 2],
+  ['is silent, and was forgotten', true, true, 0],
+])(
+  'a pod counts as a duplicate unless its Node is known to be off: it %s',
+  async (_, isSilent, isGone, count) => {
+    const view = viewOf([silent('b', { isGone })], ['a', 'b']);
+    const nodes = new Map([...view.nodes].map(([name, node]) => [name, { ...node, isSilent }]));
+    expect(await alarmsAfter(twice(web, db), 'a', { ...view, nodes })).toHaveLength(count);
+  },
+);
 
 it('the pods of two different VMs with one address raise a duplicate alarm', async () => {
   const pods = twice(pod('virt-launcher-one-bcdfg', 'a'), pod('virt-launcher-two-hjklm', 'b'));

@@ -9,11 +9,11 @@ import type { NodeAlarm, PoolStatus } from '../../contract/status.ts';
 import { conflictsAmong, duplicateAlarm, maxDuplicates } from '../../wording/duplicates.ts';
 import {
   type KubernetesClient,
-  type Nodes,
   type PodAddress,
   type Pods,
   readPods,
 } from '../kubernetes/index.ts';
+import type { ManagerView } from './view.ts';
 
 /** The pause between two lists, and the shorter one after a list that showed a pair. */
 export const podListIntervalMs = 60_000;
@@ -38,14 +38,14 @@ export interface PodComparison {
 export function createPodComparison(
   client: KubernetesClient,
   ownerOf: OwnerOf,
-): (pools: Pools, nodes: Nodes) => Promise<Result<PodComparison>> {
+): (pools: Pools, view: Pick<ManagerView, 'nodes' | 'members'>) => Promise<Result<PodComparison>> {
   let suspected = new Set<string>();
-  return async (pools, nodes) => {
+  return async (pools, view) => {
     const pods = await readPods(client);
     if (!pods.ok) return pods;
+    const running = nodesThatMayRun(view);
     const live = pods.value.addresses.filter(
-      ({ node, isEnding, isStale }) =>
-        !isEnding && !isStale && nodes.get(node)?.isOutOfService === false,
+      ({ node, isEnding, isStale }) => !isEnding && !isStale && running.has(node),
     );
     const pairs = await findDuplicatePairs(live, pools, ownerOf);
     const confirmed = pairs.filter((pair) => suspected.has(JSON.stringify(pair)));
@@ -59,6 +59,21 @@ export function createPodComparison(
       pausePerAddressMs * addresses.length;
     return ok({ alarms, byNode, pauseMs });
   };
+}
+
+/**
+ * Omits the Nodes that an operator has declared off, by a taint or by forgetting the member of a silent one. A DaemonSet's pods
+ * show as running there for ever.
+ */
+function nodesThatMayRun({
+  nodes,
+  members,
+}: Pick<ManagerView, 'nodes' | 'members'>): ReadonlySet<string> {
+  const present = new Set(members.flatMap(({ name, isGone }) => (isGone ? [] : name)));
+  const running = [...nodes].filter(
+    ([name, { isOutOfService, isSilent }]) => !isOutOfService && (!isSilent || present.has(name)),
+  );
+  return new Set(running.map(([name]) => name));
 }
 
 async function findDuplicatePairs(

@@ -242,7 +242,7 @@ async function runDuplicateAddressLoop(state: LoopState): Promise<void> {
       await pause(pollIntervalMs, state.signal);
       continue;
     }
-    const compared = await compare(state.view.status.pools, state.view.nodes);
+    const compared = await compare(state.view.status.pools, state.view);
     logFailure(compared);
     if (compared.ok) state.duplicates = compared.value.alarms;
     state.pods = compared.ok ? compared.value.byNode : (state.pods ?? new Map());

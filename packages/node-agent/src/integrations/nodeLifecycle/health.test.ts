@@ -8,7 +8,7 @@ import { testAgent } from '../../api/testAgent.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { NodeHealth } from '../../contract/status.ts';
 import type { VerdictsByNode } from './conditions.ts';
-import { createDebouncer, examineNodes, examineWithoutView } from './health.ts';
+import { examineNodes, examineWithoutView } from './health.ts';
 import { member, silent, threeNodes, viewOf } from './testCluster.ts';
 
 const well: NodeHealth = { outages: [], tunnel: [], containers: [] };
@@ -56,15 +56,4 @@ test("no Node is healthy while the manager's own agent is down", async () => {
   const { nodes } = viewOf([], ['a', 'b']);
   const verdicts = await examineWithoutView(examinerOn(join(tmpdir(), 'hedgerow-absent')), nodes);
   expect(codesOf(verdicts)).toEqual(['agent-down', 'not-checked']);
-});
-
-test("a Node's problem is reported only after a grace period, and its recovery immediately", () => {
-  const { nodes } = viewOf([], ['a']);
-  const grace = createDebouncer();
-  const down: VerdictsByNode = new Map([['a', { code: 'agent-down', message: '' }]]);
-  const up: VerdictsByNode = new Map([['a', 'healthy']]);
-  const shown = [down, down, down, up, down].map((verdicts, at) =>
-    codesOf(grace.settle(verdicts, nodes, 15_000 * at)).join(),
-  );
-  expect(shown).toEqual(['', '', 'agent-down', 'healthy', '']);
 });

@@ -28,31 +28,8 @@ export interface HealthEvidence {
   readonly runtimes: ReadonlyMap<string, Finding>;
 }
 
-/** A finding is shown once it has lasted this long, so that a restart of an agent shows none. */
-const findingDebounceMs = 25_000;
 /** How many Nodes are examined at once. */
 const batchSize = 16;
-
-/** Holds back each finding for `findingDebounceMs`. Meanwhile its Node is a suspect, and keeps its condition. */
-export function createDebouncer(): {
-  settle(verdicts: VerdictsByNode, nodes: Nodes, nowMs: number): VerdictsByNode;
-  suspects(): ReadonlySet<string>;
-} {
-  const sinceMs = new Map<string, number>();
-  return {
-    settle(verdicts, nodes, nowMs) {
-      for (const name of sinceMs.keys()) if (!nodes.has(name)) sinceMs.delete(name);
-      for (const [name, verdict] of verdicts) {
-        if (verdict === 'healthy') sinceMs.delete(name);
-        else if (!sinceMs.has(name)) sinceMs.set(name, nowMs);
-      }
-      const isSettled = (name: string): boolean =>
-        nowMs - (sinceMs.get(name) ?? -findingDebounceMs) >= findingDebounceMs;
-      return new Map([...verdicts].filter(([name]) => isSettled(name)));
-    },
-    suspects: () => new Set(sinceMs.keys()),
-  };
-}
 
 /** The verdicts while the manager has no view of the members. */
 export async function examineWithoutView(

@@ -1,7 +1,7 @@
-/** Finds the Nodes on which Hedgerow is installed as the pod network, but whose runtime does not use it. It does no I/O. */
+/** Finds the Nodes on which Hedgerow is installed as the pod network, but whose runtime does not use it. */
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import type { PoolStatus } from '../../contract/status.ts';
-import type { NodePods, Nodes } from '../kubernetes/index.ts';
+import { type KubernetesClient, type NodePods, type Nodes, readPods } from '../kubernetes/index.ts';
 import type { AdvisedCommands, Finding } from './conditions.ts';
 
 /** A pod that has had no sandbox for this long is stuck. */
@@ -9,18 +9,59 @@ const sandboxTimeoutMs = 120_000;
 const unusedNetworkRemedy =
   "Turn off any other pod network, and set paths.cniConf and paths.cniBin to the runtime's directories";
 
-/** Returns the findings by Node. The newest pod decides, because older ones keep the addresses of an earlier network. */
-export function unusedNetworkFindings(
+/** The most Nodes whose pods one check lists again. The others follow in later checks. */
+const maxRelistedNodes = 20;
+
+type Pools = readonly Pick<PoolStatus, 'prefix'>[];
+
+/**
+ * Returns a function that gives the findings by Node. The last list of all pods can be many minutes old, so it only names the
+ * suspects, whose pods are listed again.
+ */
+export function createRuntimeCheck(
+  client: KubernetesClient,
+  commands: Pick<AdvisedCommands, 'describePod'>,
+): (
+  all: ReadonlyMap<string, NodePods>,
+  nodes: Nodes,
+  pools: Pools,
+) => Promise<ReadonlyMap<string, Finding>> {
+  let pods = new Map<string, NodePods>();
+  return async (all, nodes, pools) => {
+    const listedAtMs = (name: string): number => pods.get(name)?.listedAtMs ?? 0;
+    const relisted = [...pods].filter(
+      ([name, each]) => each.listedAtMs > (all.get(name)?.listedAtMs ?? Infinity),
+    );
+    pods = new Map([...all, ...relisted]);
+    const asIfNew = [...pods].map(
+      ([name, each]) => [name, { ...each, listedAtMs: Date.now() }] as const,
+    );
+    const suspects = [...unusedNetworkFindings(new Map(asIfNew), nodes, pools, commands).keys()];
+    for (const name of suspects
+      .sort((a, b) => listedAtMs(a) - listedAtMs(b))
+      .slice(0, maxRelistedNodes)) {
+      const listed = await readPods(client, name);
+      if (!listed.ok) break;
+      pods.set(name, listed.value.byNode.get(name) ?? { listedAtMs: Date.now() });
+    }
+    return unusedNetworkFindings(pods, nodes, pools, commands);
+  };
+}
+
+/** The findings at the time of each list. The newest pod decides, because older ones keep the addresses of an earlier network. */
+function unusedNetworkFindings(
   pods: ReadonlyMap<string, NodePods>,
   nodes: Nodes,
-  pools: readonly Pick<PoolStatus, 'prefix'>[],
-  nowMs: number,
+  pools: Pools,
   { describePod }: Pick<AdvisedCommands, 'describePod'>,
 ): ReadonlyMap<string, Finding> {
   const prefixes = pools.map(({ prefix }) => prefixOf(prefix));
-  const findingOf = (name: string, { newest, waiting = [] }: NodePods): Finding | undefined => {
+  const findingOf = (
+    name: string,
+    { newest, waiting = [], listedAtMs }: NodePods,
+  ): Finding | undefined => {
     if (nodes.get(name)?.lacksNetwork) {
-      const message = `it finds no pod network. On a new node, this can last a minute. Otherwise: ${unusedNetworkRemedy}`;
+      const message = `it finds no pod network. ${unusedNetworkRemedy}`;
       return { code: 'network-unused', message };
     }
     if (newest !== undefined && !prefixes.some((prefix) => contains(prefix, newest.address))) {
@@ -28,7 +69,8 @@ export function unusedNetworkFindings(
       return { code: 'network-unused', message };
     }
     const stuck = waiting.find(
-      ({ since }) => since > (newest?.since ?? '') && nowMs - Date.parse(since) >= sandboxTimeoutMs,
+      ({ since }) =>
+        since > (newest?.since ?? '') && listedAtMs - Date.parse(since) >= sandboxTimeoutMs,
     );
     if (stuck === undefined) return undefined;
     const message = `A pod waits for its sandbox, and no newer one has started here. Run \`${describePod(stuck.holder)}\`.`;

@@ -6,8 +6,9 @@ import type { NodeAlarm } from '../../contract/status.ts';
 import { createAlarmPoll, createEventReporter } from '../controller/index.ts';
 import type { KubernetesClient, NodePods, Nodes } from '../kubernetes/index.ts';
 import { clearNetworkUnavailable, type VerdictsByNode, writeConditions } from './conditions.ts';
-import { createDebouncer, examineNodes, examineWithoutView, type HealthContext } from './health.ts';
-import { unusedNetworkFindings } from './podNetwork.ts';
+import { createDebouncer } from './debouncer.ts';
+import { examineNodes, examineWithoutView, type HealthContext } from './health.ts';
+import { createRuntimeCheck } from './podNetwork.ts';
 import type { ManagerView } from './view.ts';
 
 /** The minimum time between writes of one series of Events. */
@@ -31,6 +32,7 @@ export function createReporting(
 ) => Promise<{ readonly events: Result<void>; readonly conditions: Result<void> }> {
   const report = createEventReporter(client, minEventIntervalMs);
   const debouncer = createDebouncer();
+  const checkRuntimes = createRuntimeCheck(client, context.commands);
   const pollResults = new Map<MemberId, boolean>();
   const poll = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
@@ -38,15 +40,9 @@ export function createReporting(
     pollResults.set(member, answer.ok);
     return answer.ok ? answer.value : undefined;
   });
-  const verdictsOf = ({ nodes, view, pods }: ReportInput): Promise<VerdictsByNode> => {
+  const verdictsOf = async ({ nodes, view, pods }: ReportInput): Promise<VerdictsByNode> => {
     if (view === undefined) return examineWithoutView(context, nodes);
-    const runtimeFindings = unusedNetworkFindings(
-      pods,
-      nodes,
-      view.status.pools,
-      Date.now(),
-      context.commands,
-    );
+    const runtimeFindings = await checkRuntimes(pods, nodes, view.status.pools);
     pollResults.set(view.status.member, true);
     return examineNodes(context, view, {
       pollResults,
