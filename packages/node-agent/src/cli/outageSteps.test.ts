@@ -143,3 +143,18 @@ test.each([false, true])(
     );
   },
 );
+
+test.each([
+  [3, 0, /1\. No action is needed for h2: a deleted Node[^\n]*$/],
+  [3, 64, /hedgerow forget h2$/],
+  [2, 0, /hedgerow forget h2 --unsafe$/],
+])(
+  'in a pod, status advises on a deleted Node of %i that owns %i addresses',
+  async (count, owned, advice) => {
+    const deleted = [{ member: 'K2', name: 'h2', isConnected: false, guards: 0, owned }];
+    const env = { KUBERNETES_SERVICE_HOST: '10.96.0.1' };
+    expect(await printed({ count, env, more: { drains: { draining: [], deleted } } })).toMatch(
+      advice,
+    );
+  },
+);

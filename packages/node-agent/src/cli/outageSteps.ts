@@ -14,7 +14,7 @@ export async function stepsToShow(
   status: Status,
   isVerbose = false,
 ): Promise<readonly RecoveryStatus[]> {
-  return adaptStepsToEnv(caller.io.env, await chooseSteps(caller, status, isVerbose));
+  return adaptStepsToEnv(caller.io.env, await chooseSteps(caller, status, isVerbose), status);
 }
 
 async function chooseSteps(

@@ -3,10 +3,11 @@
  * these render the removal plan at once.
  */
 import type { RemovalStep } from '../contract/departures.ts';
+import type { DrainedMember } from '../contract/drains.ts';
 import type { MemberReport } from '../contract/members.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
 import { isAddressReassigned, isUnansweredDial } from '../support/outage.ts';
-import { formatList, printable } from '../support/text.ts';
+import { formatList, nameOrId, printable } from '../support/text.ts';
 import {
   commandOf,
   keyLostText,
@@ -152,11 +153,33 @@ const deletedNodeHint =
 export function adaptStepsToEnv(
   env: Readonly<Record<string, string | undefined>>,
   steps: readonly RecoveryStatus[],
+  { drains }: Pick<Status, 'drains'>,
 ): readonly RecoveryStatus[] {
   if (!env['KUBERNETES_SERVICE_HOST']) return steps;
+  const waitStep = handedOverStep(steps, drains?.deleted ?? []);
+  if (waitStep !== undefined) return [waitStep];
   return steps.map((step) =>
     step.action === 'reconnect' ? { ...step, summary: `${deletedNodeHint} ${step.summary}` } : step,
   );
+}
+
+/** The step that replaces all others if they concern only deleted Nodes that have nothing left, and no quorum is lost. */
+function handedOverStep(
+  steps: readonly RecoveryStatus[],
+  deleted: readonly DrainedMember[],
+): RecoveryStatus | undefined {
+  const members = [...new Set(steps.flatMap((step) => step.members))];
+  const done = deleted.filter(
+    ({ member, owned, guards }) => members.includes(member) && owned + guards === 0,
+  );
+  const isPlainOutage = steps.every(({ action }) => action === 'reconnect' || action === 'forget');
+  if (!isPlainOutage || done.length === 0 || done.length < members.length) return undefined;
+  return {
+    action: 'reconnect',
+    members,
+    summary: `No action is needed for ${formatList(printable(done).map(nameOrId))}: a deleted Node that has handed over everything is forgotten within about 4 minutes.`,
+    commands: [],
+  };
 }
 
 /** Follows the steps that `safeStepsIfCutOff` returns. */

@@ -131,7 +131,7 @@ export class HistoryRecorder {
   #status(): Omit<Snapshot, 'pools' | 'pieces'> {
     const status = this.#agent.status();
     const members = this.#agent.members();
-    const recovery = adaptStepsToEnv(process.env, this.#recoverySteps(status, members));
+    const recovery = adaptStepsToEnv(process.env, this.#recoverySteps(status, members), status);
     return statusTables({ ...status, recovery }, members, Date.now());
   }
 
