@@ -1,66 +1,33 @@
 // Tests `openRanges` with real peers on loopback.
 import { cpSync, existsSync } from 'node:fs';
-import { join } from 'node:path';
-import {
-  createAgent,
-  joinCluster,
-  must,
-  openIpam,
-  openRanges,
-  type Ranges,
-  type RangesOptions,
-} from '@hedgerow/node-agent';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createCleanup } from '../support/cleanup.ts';
-import { fastTuning } from '../support/embedded.ts';
+import { createAgent, joinCluster, must, openIpam } from '@hedgerow/node-agent';
+import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
-import { createHome } from '../support/testNode.ts';
-import { until } from '../support/until.ts';
+import {
+  listed,
+  listen,
+  own,
+  patiently,
+  pods,
+  pods6,
+  refused,
+  stop,
+  useRangePeers,
+} from '../support/rangePeers.ts';
 
-const cleanup = createCleanup();
-let home = '';
-beforeEach(() => {
-  home = createHome(cleanup);
-});
-afterEach(() => cleanup.run());
-
-const pods = 'pods=10.244.0.0/16,block=24';
-const pods6 = 'pods6=fd00:244::/112,block=120';
-const listen = ['/ip4/127.0.0.1/tcp/0'];
-const patiently = { waitMs: 120_000 };
-
-async function tryOpen(name: string, more: Partial<RangesOptions> = {}) {
-  // An empty block that is no range returns to the reserve at once.
-  const tuning = { ...fastTuning, heartbeatMs: 1_000, withdrawAfterMs: 500 };
-  const opened = await openRanges({ stateDir: join(home, name), name, listen, tuning, ...more });
-  if (opened.ok) cleanup.add(name, opened.value.close);
-  return opened;
-}
-
-const open = async (name: string, more?: Partial<RangesOptions>) => must(await tryOpen(name, more));
-const found = (...pools: string[]) => open('a', { create: true, pools });
-const add = async (name: string, sponsor: Ranges) =>
-  open(name, { join: must(await sponsor.invite()) });
-const own = (peer: Ranges) => must(peer.own()).map(({ cidr }) => cidr);
-const listed = (peer: Ranges) =>
-  must(peer.list())
-    .map(({ cidr }) => cidr)
-    .sort();
-const refused = (code: string) => ({ ok: false, error: { code } });
-
-async function stop(peer: Ranges, witness: Ranges) {
-  await peer.close();
-  await until(
-    'the peer is disconnected',
-    () => !must(witness.agent.aboutForget(peer.id)).isConnected,
-  );
-}
+const { dirOf, tryOpen, open, found, add } = useRangePeers();
 
 it.each([
   [{ create: false }, 'state-missing'],
   [{ blocks: 24 }, 'bad-option'],
   [{ nodeAddresses: ['host'] }, 'bad-option'],
-  [{ pools: ['pods=10.244.0.0/16,block=20'] }, 'bad-pool'],
+  [{ pools: ['pods=10.244.0.0/16,block=15'] }, 'bad-pool'],
+  [{ pools: ['pods=10.244.0.0/16,block=20,subnet=pool'] }, 'bad-pool'],
+  [{ ranges: '10.244.1.0/24' }, 'bad-option'],
+  [{ ranges: ['10.244.1.7/24'] }, 'bad-option'],
+  [{ ranges: ['10.245.1.0/24'] }, 'outside'],
+  [{ value: 'x'.repeat(1_023) }, 'bad-value'],
+  [{ value: new Map() }, 'bad-value'],
   [{ pools: ['pods=10.244.0.0/16,durable=only'] }, 'bad-pool'],
   [{ pools: [`${pods},isolated=true`] }, 'bad-pool'],
   [{ join: 'nonsense' }, 'cannot-join'],
@@ -68,14 +35,14 @@ it.each([
   expect(await tryOpen('a', { create: true, pools: [pods], ...options })).toMatchObject(
     refused(code),
   );
-  expect(existsSync(join(home, 'a'))).toBe(false);
+  expect(existsSync(dirOf('a'))).toBe(false);
 });
 
 it('five peers each get a range in both families, even while one member is off and another has never started', async () => {
   const a = await found(pods, pods6);
   const b = await add('b', a);
   const [c, d] = await Promise.all([add('c', a), add('d', b)]);
-  must(await joinCluster({ stateDir: join(home, 'never'), token: must(b.agent.createToken()) }));
+  must(await joinCluster({ stateDir: dirOf('never'), token: must(b.agent.createToken()) }));
   const ofA = own(a);
   await stop(a, b);
   const e = await add('e', b);
@@ -213,7 +180,7 @@ it("openRanges fails on a copy of a running peer's state directory, and the orig
   const [b] = [await add('b', a), await add('c', a)];
   const ofB = own(b);
   await b.close();
-  cpSync(join(home, 'b'), join(home, 'copy'), { recursive: true });
+  cpSync(dirOf('b'), dirOf('copy'), { recursive: true });
   const original = await open('b');
   expect(await tryOpen('copy')).toMatchObject({ ok: false });
   expect(own(original)).toEqual(ofB);
@@ -223,13 +190,13 @@ it('createAgent and openIpam refuse a state directory of openRanges, which refus
   const a = await found(pods);
   const ofA = own(a);
   await a.close();
-  const place = { stateDir: join(home, 'a'), runDir: join(home, 'run'), listen };
+  const place = { stateDir: dirOf('a'), runDir: dirOf('run'), listen };
   expect(await createAgent(place)).toMatchObject(refused('state-kind'));
   expect(await openIpam(place)).toMatchObject(refused('cannot-start'));
   const reopened = await open('a');
   expect(own(reopened)).toEqual(ofA);
 
-  const stateDir = join(home, 'agent');
+  const stateDir = dirOf('agent');
   must(await joinCluster({ stateDir, token: must(reopened.agent.createToken()) }));
   await must(await createAgent({ ...place, stateDir })).stop();
   expect(await tryOpen('agent')).toMatchObject({ error: { cause: 'state-kind' } });
@@ -237,7 +204,7 @@ it('createAgent and openIpam refuse a state directory of openRanges, which refus
 
 it('an embedded agent in a cluster of range peers becomes ready and allocates after it restarts alone', async () => {
   const a = await found(pods);
-  const options = { stateDir: join(home, 'agent'), runDir: join(home, 'run'), listen };
+  const options = { stateDir: dirOf('agent'), runDir: dirOf('run'), listen };
   must(await joinCluster({ stateDir: options.stateDir, token: must(a.agent.createToken()) }));
   const first = must(await createAgent(options));
   must(await first.untilReady());

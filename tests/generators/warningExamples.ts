@@ -43,6 +43,7 @@ export const warningExamples: Examples<WarningArguments> = {
     'large-blocks': [{ ...vms, bits: 32 }],
   },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
+  'large-ranges': { unserved: [{ pool: 'pods6', blockLength: 64 }] },
   'disk-full': { state: [{ path: '/var/lib/hedgerow' }] },
   slow: {
     disk: [{ path: '/var/lib/hedgerow', longestMs: 2000 }],

@@ -1,9 +1,9 @@
 // Mutants of the announcement of tunnel keys, which needs feature level 6.
 import { type Mutant, mutant, type UnitTest } from './types.ts';
 
-const offerFile = '../../node-agent/src/agent/tasks/encryptionLevel.ts';
+const offerFile = '../../node-agent/src/agent/tasks/optionalLevels.ts';
 const test: UnitTest = [
-  '../../node-agent/src/agent/tasks/encryptionLevel.test.ts',
+  '../../node-agent/src/agent/tasks/optionalLevels.test.ts',
   'announces its tunnel key only once all members can read it',
 ];
 
@@ -12,15 +12,15 @@ export const encryption: readonly Mutant[] = [
     'tunnelKeyEarly',
     'a node announces its tunnel key while a member cannot read it',
     offerFile,
-    'tunnelKey && allSupportEncryption(parts)',
+    'tunnelKey && allSupport(parts, encryptionLevel)',
     'tunnelKey',
   ),
   mutant(
     'tunnelLevelUnused',
     'a node gives up its way back to 0.4.0 although no member encrypts',
     offerFile,
-    'tunnelKey === undefined && !isEncryptionRequested(parts)',
-    'false',
+    'tunnel?.key !== undefined',
+    'true',
   ),
   mutant(
     'tunnelKeyNeedsNoLevel',

@@ -2,9 +2,10 @@
 // most recently allocated address is tried last. The cursor is only a hint: any cursor yields every usable address
 // once.
 
-import { compareAddress, contains, overlaps, sizeNumber } from '../address/index.ts';
-import { inSpans } from '../address/spans.ts';
+import { compareAddress, contains, covers, overlaps, sizeNumber } from '../address/index.ts';
+import { countSpans, inSpans } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
+import { autoAllocatableSpans } from './automatic.ts';
 import { isInRangeOrStaticArea, reservedRoles } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
@@ -84,16 +85,17 @@ export function* candidates(
   }
 }
 
-/** How many addresses of a block are allocated automatically: from 0 to the block's size. */
+/** How many addresses of a block are allocated automatically: from 0 to the block's size, and at most 2^53 - 1. */
 export function usableCount(
   pool: BookPool,
   block: Prefix,
   excluded: readonly Prefix[] = [],
 ): number {
-  if (isPoolRestricted(pool) || excludedNear(pool, block, excluded).length > 0) {
-    let count = 0;
-    for (const _ of candidates(pool, block, excluded)) count++;
-    return count;
+  const exclusions = excludedNear(pool, block, excluded);
+  if (exclusions.some((prefix) => covers(prefix, block))) return 0;
+  if (isPoolRestricted(pool) || exclusions.length > 0) {
+    const count = countSpans(autoAllocatableSpans(pool, block, exclusions));
+    return Math.min(Number(count), Number.MAX_SAFE_INTEGER);
   }
   const { family } = block;
   let count = sizeNumber(block);

@@ -42,6 +42,7 @@ const storeShape = /^[!-~]{1,64}$/;
 const zoneShape = /^[!-~]{0,63}$/;
 const dialAddressShape = /^[!-~]{1,256}$/;
 /** 32 bytes in canonical base64. `wg` refuses any other text, and with it the changes to all other peers. */
+const maxValueLength = 1024;
 const tunnelKeyShape = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 
 const entryKeys = ['type', 'body', 'writer', 'signature'];
@@ -145,7 +146,10 @@ function announcementProblem(body: unknown, writer: string): Problem {
   const hasPools = isNonArrayObject(body) && Object.hasOwn(body, 'inPools');
   const hasDurableSummary = isNonArrayObject(body) && Object.hasOwn(body, 'durable');
   const hasTunnelKey = isNonArrayObject(body) && Object.hasOwn(body, 'tunnelKey');
-  const optionalCount = Number(hasPools) + Number(hasDurableSummary) + Number(hasTunnelKey);
+  const hasValue = isNonArrayObject(body) && Object.hasOwn(body, 'value');
+  const optionalCount = [hasPools, hasDurableSummary, hasTunnelKey, hasValue].filter(
+    Boolean,
+  ).length;
   if (!isNonArrayObject(body) || !hasExactKeys(body, memberKeys, optionalCount)) {
     return 'the body of an announcement has missing or unknown fields';
   }
@@ -166,7 +170,19 @@ function announcementProblem(body: unknown, writer: string): Problem {
   }
   if (hasTunnelKey && !isStringMatching(body.tunnelKey, tunnelKeyShape))
     return 'the tunnel key of a member is not 32 bytes in base64';
+  if (hasValue && !isShortJson(body.value))
+    return `the value of a member is not JSON of at most ${maxValueLength} characters`;
   return hasDurableSummary ? durableSummaryProblem(body.durable) : undefined;
+}
+
+function isShortJson(text: unknown): boolean {
+  if (typeof text !== 'string' || text.length > maxValueLength) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function durableSummaryProblem(durable: unknown): Problem {

@@ -45,8 +45,9 @@ export function canonicalMemberBytes(body: MemberBody): Uint8Array {
     nodeAddresses,
     dial,
   ];
-  // A map, unlike the optional fields that may follow, so that no two announcements have the same bytes.
+  // Maps, unlike the optional fields that may follow, so that no two announcements have the same bytes.
   if (body.tunnelKey !== undefined) fields.push({ tunnelKey: body.tunnelKey });
+  if (body.value !== undefined) fields.push({ value: body.value });
   if (body.durable) {
     const { count, serial, isInheritable } = body.durable;
     return encode([...fields, inPools ?? null, count, serial, ...(isInheritable ? [true] : [])]);

@@ -61,6 +61,8 @@ export interface MemberBody {
   };
   /** The member's WireGuard public key in base64, while its tunnel is encrypted. Needs feature level 6. */
   readonly tunnelKey?: string;
+  /** The JSON text that the program of a peer publishes, of at most 1,024 bytes. Needs feature level 7. */
+  readonly value?: string;
 }
 
 /**

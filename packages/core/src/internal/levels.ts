@@ -4,8 +4,10 @@ export {
   durableAddressLevel,
   encryptionLevel,
   featureLevel,
+  highestLevel,
   levelOfEntry,
   levelOfPool,
   nameValueLevel,
   poolGrowthLevel,
+  rangesLevel,
 } from '../membership/levels.ts';

@@ -1,2 +1,2 @@
-/** Pools as `init` and `pool add` create them. */
-export { parseNewPools } from '../pool/poolSpec.ts';
+/** Pools as `init`, `pool add` and `openRanges` create them. */
+export { parseNewPools, parseRangePool } from '../pool/poolSpec.ts';

@@ -22,7 +22,7 @@ export { formatPoolFile } from '../claims/layout/poolFile.ts';
 export { addedPrefixes } from '../entries/poolAddition.ts';
 export { Pools } from '../membership/pools.ts';
 export { autoBlockLength, largeBlockLength } from '../pool/blockSize.ts';
-export { refuseDurableOnlyMigration } from '../pool/pool.ts';
+export { hasLargeBlocks, refuseDurableOnlyMigration } from '../pool/pool.ts';
 export { fixedKeys, specifiesBlockLength } from '../pool/poolSpec.ts';
 export { withOwnedExclusions } from '../pool/properties.ts';
 export {

@@ -13,6 +13,7 @@ import * as z from 'zod';
 import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
 import { readEnvelope, signEnvelope } from '../entries/envelope.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
+import { hasLargeBlocks } from '../pool/pool.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 import { isPinStatement } from './pins.ts';
@@ -26,10 +27,19 @@ import { isPinStatement } from './pins.ts';
 export const featureLevel = 5;
 
 /**
- * The feature level needed to read a tunnel key in an announcement, and the highest that this build reads. An agent
- * announces it only once a member uses the encrypted tunnel, so that it can return to 0.4.0 until then.
+ * The feature level needed to read a tunnel key in an announcement. An agent announces it only once a member uses the
+ * encrypted tunnel, so that it can return to 0.4.0 until then.
  */
 export const encryptionLevel = 6;
+
+/**
+ * The feature level needed to read a pool with large ranges, or a value in an announcement. An agent announces it only
+ * once a member needs it, so that it can return to 0.6.0 until then.
+ */
+export const rangesLevel = 7;
+
+/** The highest feature level that this build reads. */
+export const highestLevel: number = rangesLevel;
 
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;
@@ -88,13 +98,15 @@ const fieldLevels: ReadonlyMap<string, number> = new Map([
  * build's.
  */
 export function levelOfPool(pool: Pool | Properties): number {
-  const levels = Object.keys(pool).map((field) => fieldLevels.get(field) ?? encryptionLevel + 1);
-  return Math.max(0, ...levels);
+  const levels = Object.keys(pool).map((field) => fieldLevels.get(field) ?? highestLevel + 1);
+  const isLarge = 'prefix' in pool && hasLargeBlocks(pool);
+  return Math.max(isLarge ? rangesLevel : 0, ...levels);
 }
 
 /** The lowest level that can read an entry. */
 export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
+  if (entry.type === 'member' && entry.body.value !== undefined) return rangesLevel;
   if (entry.type === 'member' && entry.body.tunnelKey !== undefined) return encryptionLevel;
   if (entry.type === 'member' && entry.body.durable)
     return entry.body.durable.isInheritable ? durableInheritanceLevel : durableAddressLevel;

@@ -1,6 +1,6 @@
 /**
- * Validates pools. A valid pool has a canonical prefix of ordinary unicast addresses, has blocks of at most 256
- * addresses, and shares no address with another pool.
+ * Validates pools. A valid pool has a canonical prefix of ordinary unicast addresses, and shares no address with another
+ * pool. Its blocks have at most 256 addresses, unless they are the ranges of programs.
  */
 
 import {
@@ -26,8 +26,13 @@ import type { Pool } from './types.ts';
 /** Codes of `parsePoolSpec` and `checkPools`. */
 export type PoolRefusal = Refusal<'bad-pool' | 'pools-overlap'>;
 
-/** A block has at most 2^8 addresses: one directory holds them all. */
+/** A block for containers has at most 2^8 addresses: one directory holds them all. */
 const maxBlockBits = 8;
+
+/** True if the pool's blocks are too large for a run directory, so that they can only be ranges. */
+export function hasLargeBlocks({ prefix, blockLength }: Pool): boolean {
+  return bitsOf(prefixOf(prefix).family) - blockLength > maxBlockBits;
+}
 
 /** Validates each pool, and that no two share a name or an address. Returns the pools. */
 export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], PoolRefusal> {
@@ -59,6 +64,14 @@ function findConflict(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined 
 
 /** Validates one pool, which may be untrusted input. Does not compare it with other pools. */
 export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
+  return checkPoolFor('ranges', pool);
+}
+
+/** What a pool's blocks are for. Only a range that is a subnet of its own may have more than 256 addresses. */
+export type BlockPurpose = 'containers' | 'ranges';
+
+/** Like `checkPool`, for a pool whose blocks have this purpose. */
+export function checkPoolFor(purpose: BlockPurpose, pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
     return refuse('bad-pool', wrongTypeMessage('pool.name', 'a text', pool?.name));
   if (!/^[a-z0-9-]{1,63}$/.test(pool.name)) {
@@ -77,7 +90,7 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
       `${overlapText}, which containers cannot use; choose another prefix`,
     );
   }
-  const problem = blockLengthProblem(parsed.value, pool.blockLength);
+  const problem = blockLengthProblem(purpose, parsed.value, pool);
   if (problem) return refuseBadPool(pool.name, problem);
   if (pool.subnet !== 'pool' && pool.subnet !== 'block') {
     return refuseBadPool(pool.name, 'subnet must be "pool" or "block"');
@@ -93,16 +106,22 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   return settingProblem === undefined ? ok(pool) : refuseBadPool(pool.name, settingProblem);
 }
 
-function blockLengthProblem(prefix: Prefix, blockLength: number): string | undefined {
+function blockLengthProblem(
+  purpose: BlockPurpose,
+  prefix: Prefix,
+  { blockLength, subnet }: Pool,
+): string | undefined {
   const bits = bitsOf(prefix.family);
-  const minLength = Math.max(bits - maxBlockBits, prefix.length);
+  const mayBeLarge = purpose === 'ranges' && subnet === 'block';
+  const minLength = mayBeLarge ? prefix.length : Math.max(bits - maxBlockBits, prefix.length);
   if (Number.isInteger(blockLength) && blockLength >= minLength && blockLength <= bits)
     return undefined;
-  const explanation =
-    blockLength < prefix.length
-      ? `blocks of /${blockLength} do not fit into ${formatPrefix(prefix)}`
-      : `blocks of /${blockLength} are not possible: a block has 1 to ${2 ** maxBlockBits} addresses`;
-  return `${explanation}; choose a block length from ${minLength} to ${bits}`;
+  const advice = `choose a block length from ${minLength} to ${bits}`;
+  if (blockLength < prefix.length)
+    return `blocks of /${blockLength} do not fit into ${formatPrefix(prefix)}; ${advice}`;
+  if (mayBeLarge) return `blocks of /${blockLength} are not possible; ${advice}`;
+  const limited = purpose === 'ranges' ? 'with subnet=pool, a block' : 'a block for containers';
+  return `blocks of /${blockLength} are not possible: ${limited} has 1 to ${2 ** maxBlockBits} addresses; ${advice}`;
 }
 
 /** A `bad-pool` refusal whose message names the pool. */

@@ -12,7 +12,13 @@ import { parseSpan, prefixesOf } from '../address/spans.ts';
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { autoBlockLength, largeBlockLength } from './blockSize.ts';
-import { checkPool, type PoolRefusal, refuseBadPool } from './pool.ts';
+import {
+  type BlockPurpose,
+  checkPool,
+  checkPoolFor,
+  type PoolRefusal,
+  refuseBadPool,
+} from './pool.ts';
 import {
   containersOnlyMessage,
   propertyConflictProblem,
@@ -31,9 +37,19 @@ import type { Pool, Properties } from './types.ts';
  * large pool.
  */
 export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
+  return parsePoolFor('containers', text);
+}
+
+/** Like `parsePoolSpec`, for the ranges of programs. `subnet` defaults to `block`, whose blocks may have any size. */
+export function parseRangePool(text: string): Result<Pool, PoolRefusal> {
+  return parsePoolFor('ranges', text);
+}
+
+function parsePoolFor(purpose: BlockPurpose, text: string): Result<Pool, PoolRefusal> {
   const parsed = readSpec(text);
   if (!parsed.ok) return parsed;
-  const { name, prefix, subnet, blockLength, ...properties } = parsed.value;
+  const defaultSubnet = purpose === 'ranges' && !parsed.value.durable ? 'block' : 'pool';
+  const { name, prefix, subnet = defaultSubnet, blockLength, ...properties } = parsed.value;
   const withBlockLength = (length: number): Pool => ({
     name,
     prefix,
@@ -43,7 +59,7 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
   });
   if (blockLength !== undefined && properties.durable)
     return refuseBadPool(name, containersOnlyMessage('block'));
-  if (blockLength !== undefined) return checkPool(withBlockLength(blockLength));
+  if (blockLength !== undefined) return checkPoolFor(purpose, withBlockLength(blockLength));
   const poolWithLargeBlocks = withBlockLength(largeBlockLength({ prefix }));
   // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
   const { reserveBlocks: _, ...withoutReserve } = poolWithLargeBlocks;
@@ -91,7 +107,8 @@ export function specifiesBlockLength(text: string): boolean {
   return parsed.ok && parsed.value.blockLength !== undefined;
 }
 
-type ParsedSpec = Omit<Pool, 'blockLength'> & Partial<Pick<Pool, 'blockLength'>>;
+type ParsedSpec = Omit<Pool, 'blockLength' | 'subnet'> &
+  Partial<Pick<Pool, 'blockLength' | 'subnet'>>;
 
 function readSpec(text: string): Result<ParsedSpec, PoolRefusal> {
   if (typeof text !== 'string') return refuse('bad-pool', wrongTypeMessage('pool', 'a text', text));
@@ -108,7 +125,6 @@ function readSpec(text: string): Result<ParsedSpec, PoolRefusal> {
   return ok({
     name,
     prefix: formatPrefix(prefix.value),
-    subnet: 'pool',
     ...Object.fromEntries(Object.entries(settings.value).filter(([, value]) => value !== null)),
   });
 }

@@ -21,6 +21,7 @@ import { endRouting } from './runtime/routing.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces, type StartInput } from './setup/start.ts';
+import { checkPoolsFitHost } from './status/largeRanges.ts';
 import { announceAddresses } from './tasks/announcing.ts';
 import { compareArchives } from './tasks/compareArchives.ts';
 import { maintainContacts } from './tasks/contacts.ts';
@@ -50,7 +51,7 @@ import { watchSlowness } from './tasks/watchSlowness.ts';
 
 /**
  * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
- * `relative-path`, `state-...`, `storage-...`, `key-...`, `run-directory`, `interfaces`, `left`, and the codes for a failure to listen.
+ * `relative-path`, `state-...`, `storage-...`, `key-...`, `run-directory`, `interfaces`, `left`, `bad-pool`, and the codes for a failure to listen.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
   const checked = checkAgentOptions(options);
@@ -68,7 +69,8 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   const parts = partsResult.value;
   const notLeftCheck = checkNotLeft(parts);
   if (!notLeftCheck.ok) await parts.routes?.remove();
-  const startInput = notLeftCheck.ok ? buildStartInput(parts) : notLeftCheck;
+  const poolsCheck = notLeftCheck.ok ? checkPoolsFitHost(parts) : notLeftCheck;
+  const startInput = poolsCheck.ok ? buildStartInput(parts) : poolsCheck;
   if (!startInput.ok) {
     await stopParts(parts, startInput.error.message);
     return startInput;

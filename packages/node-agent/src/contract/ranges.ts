@@ -5,41 +5,47 @@ import type { Allocation } from './allocator.ts';
 import type { IpamOptions, IpamResult } from './ipam.ts';
 
 /** Options of `openRanges`. An empty state directory also needs `create` or `join`, or else `replicas` and `secret`. In the inherited options, a replica is a peer. */
-export interface RangesOptions extends IpamOptions {
+export interface RangesOptions<Value = unknown> extends IpamOptions {
   /**
-   * The pools of a new cluster, such as `pods=10.244.0.0/16,block=24`. `block` is the prefix length of a range: 24 to 32,
-   * or 120 to 128. Default: 26 or 122. Each range is a subnet with its own gateway.
+   * The pools of a new cluster, such as `pods=10.244.0.0/16,block=24`. `block` is the prefix length of a range, such as 22,
+   * or 64 for IPv6. Default: 26 or 122. Each range is a subnet with its own gateway.
    */
   readonly pools?: readonly string[] | undefined;
   /** The IP addresses that other peers see as this host's. Default: those of its interfaces, the uplink's first. */
   readonly nodeAddresses?: readonly string[] | undefined;
+  /** The `cidr` of each range that the first start gets, such as a subnet that this host already uses. Default: any one in each pool. */
+  readonly ranges?: readonly string[] | undefined;
+  /** Up to 1,024 bytes of JSON that other peers see as `range.peer.value`, such as a public key. Pass it at every start. */
+  readonly value?: Value | undefined;
 }
 
 /** The peer that has a range. */
-export interface RangePeer {
+export interface RangePeer<Value = unknown> {
   /** The peer's member id. */
   readonly id: string;
   readonly name: string;
   /** The IP addresses of the peer's host, best first. */
   readonly addresses: readonly string[];
+  /** The peer's option `value`, if it has published one. */
+  readonly value?: Value;
 }
 
 /** A prefix that belongs to one peer. */
-export interface AddressRange {
+export interface AddressRange<Value = unknown> {
   /** The prefix in canonical form, such as `10.244.3.0/24`. */
   readonly cidr: string;
   readonly pool: string;
   /** The address for the peer's bridge, which `allocate` never returns. Undefined if the pool has no gateway. */
   readonly gateway: string | undefined;
-  readonly peer: RangePeer;
+  readonly peer: RangePeer<Value>;
   /** Returns the range as an object of the package `ip-num`, for arithmetic. */
   toIpNum(): IPv4CidrRange | IPv6CidrRange;
 }
 
-/** A change that `Ranges.watch` reports. `changed` means that the range's peer has a new name or new addresses. */
-export interface RangeChange {
+/** A change that `Ranges.watch` reports. `changed` means that the range's peer has a new name, new addresses or a new value. */
+export interface RangeChange<Value = unknown> {
   readonly type: 'added' | 'changed' | 'removed';
-  readonly range: AddressRange;
+  readonly range: AddressRange<Value>;
 }
 
 /** An address in one of this peer's ranges, and the name that holds it. */
@@ -51,8 +57,10 @@ export interface RangeAllocation extends Allocation {
 
 /** The options of `Ranges.requestRange`. */
 export interface RangeRequest {
-  /** The names of pools. Default: all that are enabled and serve this peer's zone. */
+  /** The names of pools. Default: all that are enabled and serve this peer's zone, less a full one if another of its family has room. */
   readonly pools?: readonly string[] | undefined;
+  /** Requests only this range, which may lie in a `static` area. It is refused with `taken` if another peer has it. */
+  readonly cidr?: string | undefined;
   /** How long to wait for the other peers, in milliseconds. Default: 30,000. */
   readonly waitMs?: number | undefined;
   /** Ends the wait with `aborted`. */
@@ -65,6 +73,8 @@ export interface RangeScope {
   readonly pools?: readonly string[] | undefined;
   /** The `cidr` of each range to allocate from. Leave out those that another allocator uses. Default: all. */
   readonly ranges?: readonly string[] | undefined;
+  /** The name's address in the pool that contains it. Codes: `outside`, `reserved`, `taken`, `held`. */
+  readonly address?: string | undefined;
 }
 
 /** The options of `Ranges.remove`. */
@@ -76,29 +86,29 @@ export interface RangeRemoval {
 }
 
 /** A running peer. Its ranges overlap with no other peer's, and end only by `returnRange`, `leave` or `remove`. */
-export interface Ranges extends AsyncDisposable {
+export interface Ranges<Value = unknown> extends AsyncDisposable {
   /** The member id of this peer. */
   readonly id: string;
   /** The underlying agent, for its status, members and alarms. */
   readonly agent: Agent;
   /** Returns this peer's ranges, oldest first. It refuses once the peer has learned of its removal, or doubts its state. */
-  own(): IpamResult<readonly AddressRange[]>;
-  /** Adds one range in each pool, all or none, and returns them. It needs a quorum of this peer's guardians. Codes: `no-space`, `not-ready`, `limit`. */
-  requestRange(options?: RangeRequest): Promise<IpamResult<readonly AddressRange[]>>;
+  own(): IpamResult<readonly AddressRange<Value>[]>;
+  /** Adds one range in each pool, all or none, and returns them. It needs a quorum of this peer's guardians. Codes: `no-space`, `taken`, `not-ready`, `limit`. */
+  requestRange(options?: RangeRequest): Promise<IpamResult<readonly AddressRange<Value>[]>>;
   /**
    * Returns a range to the pool. Stop using it first, because another peer can get it at once. It refuses with `held` while
    * `allocations` lists an address in it, and with `outside` if this peer does not have it.
    */
   returnRange(cidr: string): Promise<IpamResult<void>>;
   /** Lists the ranges of all peers in address order, as far as gossip has reported them. No two overlap. */
-  list(): IpamResult<readonly AddressRange[]>;
+  list(): IpamResult<readonly AddressRange<Value>[]>;
   /**
    * Reports each range of `list` as `added`, and then the changes of that list. A slow reader gets only the net changes.
    * The iteration ends when `signal` aborts or the peer closes.
    */
   watch(options?: {
     readonly signal?: AbortSignal | undefined;
-  }): IpamResult<AsyncIterableIterator<RangeChange>>;
+  }): IpamResult<AsyncIterableIterator<RangeChange<Value>>>;
   /**
    * Returns the name's address in each pool, and allocates those that it lacks from this peer's ranges. It needs no other
    * peer. The name belongs to this peer, has 1 to 256 bytes of UTF-8, and keeps its addresses until `release`.
@@ -108,6 +118,14 @@ export interface Ranges extends AsyncDisposable {
   release(name: string): Promise<IpamResult<readonly RangeAllocation[]>>;
   /** Lists the addresses that `allocate` has allocated on this peer. */
   allocations(): IpamResult<readonly RangeAllocation[]>;
+  /**
+   * Adds the pool that `spec` defines, such as `more=10.246.0.0/16,block=24`. If it exists, the call widens it to that prefix, or
+   * sets the properties that `spec` lists. It is safe to repeat. Other peers learn of the change a moment later.
+   */
+  setPool(
+    spec: string,
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<IpamResult<void>>;
   /** Returns the secret with which new peers `join` for `ttlMs` (default: 24 hours). Each can then invite and remove peers. */
   invite(options?: { readonly ttlMs?: number | undefined }): Promise<IpamResult<string>>;
   /**

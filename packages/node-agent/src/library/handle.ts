@@ -22,6 +22,7 @@ import {
   withPublicCode,
 } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
+import { durablePoolKind } from './poolSpecs.ts';
 import { removeReplicas } from './removeReplica.ts';
 import { setPool } from './setPool.ts';
 import { watchChanges } from './watchChanges.ts';
@@ -92,7 +93,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
         closeController.signal,
         options.signal ?? closeController.signal,
       ]);
-      return withPublicCode(await setPool(agent, membership, spec, signal));
+      return withPublicCode(await setPool({ agent, membership }, durablePoolKind, spec, signal));
     },
     async invite(options = {}) {
       const checked = check(options, { ttlMs: 'a number?' });

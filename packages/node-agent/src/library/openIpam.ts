@@ -5,7 +5,7 @@ import { withPublicCode } from './errors.ts';
 import { ipamHandle } from './handle.ts';
 import { openMember } from './openMember.ts';
 import { parseSettings } from './options.ts';
-import { parseDurablePools, warnOfIgnoredPools } from './poolSpecs.ts';
+import { durablePoolKind, parseDurablePools, warnOfIgnoredPools } from './poolSpecs.ts';
 
 /**
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
@@ -22,6 +22,6 @@ export async function openIpam<Value = unknown>(
   const running = await openMember(settings.value, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
   const { agent, membership } = running.value;
-  warnOfIgnoredPools(agent, membership.genesis, options.pools ?? []);
+  warnOfIgnoredPools(running.value, durablePoolKind, options.pools ?? []);
   return ok(ipamHandle(agent, membership) as Ipam<Value>);
 }

@@ -1,16 +1,34 @@
 /** Reads the pool definitions that a program passes, and compares them with the pools of its cluster. */
 import { isDeepStrictEqual } from 'node:util';
-import { must, type Result } from '@hedgerow/core';
+import { must, ok, type Result } from '@hedgerow/core';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
-import { fixedKeys, splitSettings } from '@hedgerow/core/internal/pool';
+import { fixedKeys, specifiesBlockLength, splitSettings } from '@hedgerow/core/internal/pool';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { PoolReport } from '../contract/pools.ts';
 import { withPublicCode } from './errors.ts';
+import type { RunningMember } from './startMember.ts';
+
+/** How one of the two handles reads a pool's definition. */
+export interface PoolKind {
+  /** Code: `bad-pool`. */
+  parse(spec: string): Result<Pool>;
+  /** Adds the handle's defaults that `Agent.planAddition` lacks. */
+  complete(spec: string): string;
+}
+
+/** The pools of `openIpam`. */
+export const durablePoolKind: PoolKind = {
+  parse(spec) {
+    const parsed = parseDurablePools([spec]);
+    return parsed.ok ? ok(parsed.value[0] as Pool) : parsed;
+  },
+  complete: withDurableOnly,
+};
 
 /** Adds `durable=only` to a definition that lacks it. */
-export function withDurableOnly(spec: string): string {
+function withDurableOnly(spec: string): string {
   return /,\s*durable=/.test(spec) ? spec : `${spec},durable=only`;
 }
 
@@ -40,25 +58,28 @@ export function hasHadPrefix(current: PoolReport, { prefix }: Pool): boolean {
 
 /** Warns of each valid definition that describes neither a pool at the founding nor a present one. */
 export function warnOfIgnoredPools(
-  agent: Agent,
-  genesis: Uint8Array,
+  { agent, membership: { genesis } }: RunningMember,
+  kind: PoolKind,
   specs: readonly string[],
 ): void {
+  const openFunction = kind === durablePoolKind ? 'openIpam' : 'openRanges';
   const genesisPools = must(decodeGenesis(genesis)).pools;
   for (const spec of specs) {
-    const [pool] = must(parseDurablePools([spec])) as readonly [Pool];
+    const pool = must(kind.parse(spec));
     if (genesisPools.some((each) => isDeepStrictEqual(each, pool))) continue;
-    if (isInEffect(agent, pool, changeableSettings(spec))) continue;
+    if (isInEffect(agent, pool, spec)) continue;
     process.emitWarning(
-      `openIpam: \`pools\` applies only to a new cluster, and this one lacks that definition of "${pool.name}". To apply it, call setPool('${spec}').`,
+      `${openFunction}: \`pools\` applies only to a new cluster, and this one lacks that definition of "${pool.name}". To apply it, call setPool('${spec}').`,
       { code: 'HEDGEROW_POOLS' },
     );
   }
 }
 
-function isInEffect(agent: Agent, pool: Pool, settings: readonly string[]): boolean {
+function isInEffect(agent: Agent, pool: Pool, spec: string): boolean {
   const current = agent.pools().find(({ name }) => name === pool.name);
   if (current === undefined || !hasHadPrefix(current, pool)) return false;
+  if (specifiesBlockLength(spec) && pool.blockLength !== current.blockLength) return false;
+  const settings = changeableSettings(spec);
   if (settings.length === 0) return true;
   const plan = agent.planPool(pool.name, settings, agent.authorities().authorities[0]?.key ?? '');
   return !plan.ok && plan.error.code === 'same';

@@ -1,4 +1,4 @@
-/** Adds, grows and changes `durable=only` pools with a replica's authority key. */
+/** Adds, grows and changes pools with the authority key of a replica or a peer. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
@@ -10,13 +10,9 @@ import type { Agent } from '../contract/agent.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../identity/keys/index.ts';
 import { refuseAborted } from './errors.ts';
-import { becomeOperator, type Membership } from './invitation.ts';
-import {
-  changeableSettings,
-  hasHadPrefix,
-  parseDurablePools,
-  withDurableOnly,
-} from './poolSpecs.ts';
+import { becomeOperator } from './invitation.ts';
+import { changeableSettings, hasHadPrefix, type PoolKind } from './poolSpecs.ts';
+import type { RunningMember } from './startMember.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
 const [additionTimeoutMs, pollIntervalMs] = [30_000, 50];
@@ -27,16 +23,16 @@ interface CallContext {
   readonly signal: AbortSignal;
 }
 
-/** See `Ipam.setPool`. */
+/** See `Ipam.setPool` and `Ranges.setPool`. */
 export async function setPool(
-  agent: Agent,
-  membership: Membership,
+  { agent, membership }: RunningMember,
+  kind: PoolKind,
   spec: string,
   signal: AbortSignal,
 ): Promise<Result<void>> {
   if (typeof spec !== 'string')
     return refuse('bad-pool', 'Pass the pool as a string, such as "vpn=10.8.0.0/19".');
-  const parsed = parseDurablePools([spec]);
+  const parsed = kind.parse(spec);
   if (!parsed.ok) return parsed;
   if (signal.aborted) return refuseAborted();
   const key = becomeOperator(agent, membership);
@@ -44,13 +40,13 @@ export async function setPool(
   if (key.value === undefined)
     return refuse(
       'not-allowed',
-      'This replica has no authority key, so it cannot change pools. Use a replica that has one.',
+      'This member has no authority key, so it cannot change pools. Use a member that has one.',
     );
   const call = { agent, signer: signerOf(key.value), signal };
-  const [pool] = parsed.value as readonly [Pool];
+  const pool = parsed.value;
   const current = agent.pools().find(({ name }) => name === pool.name);
   if (current !== undefined) return changePool(call, current, pool, spec);
-  return addOrGrowPool(call, () => agent.planAddition(withDurableOnly(spec), call.signer.member));
+  return addOrGrowPool(call, () => agent.planAddition(kind.complete(spec), call.signer.member));
 }
 
 async function changePool(
@@ -61,7 +57,7 @@ async function changePool(
 ): Promise<Result<void>> {
   const { agent, signer } = call;
   const isResized = specifiesBlockLength(spec) && pool.blockLength !== current.blockLength;
-  if (!current.durable || isResized || pool.subnet !== current.subnet)
+  if (pool.durable !== current.durable || isResized || pool.subnet !== current.subnet)
     return refuse(
       'bad-pool',
       `Pool ${pool.name} exists with another \`durable\`, \`block\` or \`subnet\`, which cannot change. Add a pool with another name.`,
@@ -74,7 +70,8 @@ async function changePool(
     if (plan.value === undefined) return ok(undefined);
     const { before, after } = plan.value;
     const isGatewayMoved = after.gateway !== before.gateway && after.gateway !== 'none';
-    return isGatewayMoved ? moveGateway(call, pool.name, spec) : publish(call, plan.value);
+    if (isGatewayMoved && pool.durable) return moveGateway(call, pool.name, spec);
+    return publish(call, plan.value);
   }
   if (!covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
     return refuse(
@@ -156,5 +153,5 @@ async function addOrGrowPool(
       `The change of the pool stays requested, and waits ${waitReason}.`,
     );
   if (signal.aborted) return refuseAborted();
-  return refuse('not-ready', 'A replica has never announced its version. Start it, or remove it.');
+  return refuse('not-ready', 'A member has never announced its version. Start it, or remove it.');
 }

@@ -1,6 +1,7 @@
 // The database schema. `PRAGMA user_version` is its version, and `application_id` marks the file as Hedgerow's.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
+import { encryptionLevel, rangesLevel } from '@hedgerow/core/internal/levels';
 import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
 import { checksumSqlByTable } from './rowChecksums.ts';
 
@@ -16,8 +17,14 @@ import { checksumSqlByTable } from './rowChecksums.ts';
  */
 const schemaVersion = 11;
 
-/** The schema of a node that has announced feature level 6. It has the same tables, and only keeps 0.4.0 out. */
-const encryptionSchemaVersion = 12;
+/**
+ * The schema of a node that has announced one of these feature levels. It has the same tables, and only keeps out the
+ * releases that lack the level.
+ */
+const schemaByLevel: ReadonlyMap<number, number> = new Map([
+  [encryptionLevel, 12],
+  [rangesLevel, 13],
+]);
 
 /** The checksum column (see rowChecksums.ts). It has a default, because a schema migration could not add it otherwise. */
 const checksumColumn = 'sum INTEGER NOT NULL DEFAULT 0';
@@ -132,7 +139,8 @@ export function checkSchema(
   if (!found.ok) return found;
   const version = found.value;
   if (version === targetVersion) return ok(undefined);
-  if (version === encryptionSchemaVersion && targetVersion === schemaVersion) return ok(undefined);
+  const isMarked = [...schemaByLevel.values()].includes(version);
+  if (isMarked && targetVersion === schemaVersion) return ok(undefined);
   if (version === v010SchemaVersion || version === exportedSchemaVersion)
     return refuseNotImported(path, version);
   const detail = `schema ${version}, known is ${targetVersion}`;
@@ -149,13 +157,18 @@ export function checkSchema(
   });
 }
 
-/** See `Store.markEncryption`. */
-export function markEncryption(database: DatabaseSync, path: string): StorageResult<void> {
+/** See `Store.markLevel`. */
+export function markLevel(
+  database: DatabaseSync,
+  path: string,
+  level: number,
+): StorageResult<void> {
+  const markedVersion = schemaByLevel.get(level) ?? schemaVersion;
   const version = tryStorage(path, () => readPragma(database, 'user_version'));
   if (!version.ok) return version;
-  if (version.value >= encryptionSchemaVersion) return ok(undefined);
+  if (version.value >= markedVersion) return ok(undefined);
   return transactDurably(database, path, () =>
-    database.exec(`PRAGMA user_version = ${encryptionSchemaVersion}`),
+    database.exec(`PRAGMA user_version = ${markedVersion}`),
   );
 }
 

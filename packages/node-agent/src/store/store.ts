@@ -20,7 +20,7 @@ import { createNoteMethods } from './notes.ts';
 import { createPreallocation } from './preallocation.ts';
 import { createRegisterRow } from './registerRow.ts';
 import { checkRows } from './rowChecksums.ts';
-import { checkSchema, markEncryption } from './schema.ts';
+import { checkSchema, markLevel } from './schema.ts';
 import { createTokenMethods } from './tokens.ts';
 import type { Store, StoreWrite } from './types.ts';
 import { createCheckpointMethods, openUpdateLog } from './updateLog.ts';
@@ -134,7 +134,7 @@ function assembleStore(
     ...createCheckpointMethods(database, path, append),
     ...createNameLogMethods(database, path, writer),
     ...notes,
-    markEncryption: () => markEncryption(database, path),
+    markLevel: (level) => markLevel(database, path, level),
     ...createTokenMethods(database, path),
     preallocate: preallocation.preallocate,
     close() {

@@ -125,8 +125,8 @@ export interface Store {
     notes: Readonly<Record<string, string | undefined>>,
     lifetime?: 'boot',
   ): StorageResult<void>;
-  /** Raises the schema, so that releases which cannot read tunnel keys refuse this database. */
-  markEncryption(): StorageResult<void>;
+  /** Raises the schema, so that releases which lack this feature level refuse this database. */
+  markLevel(level: number): StorageResult<void>;
   /** All join tokens that this store knows. */
   tokens(): StorageResult<readonly KnownToken[]>;
   /** Records a token and, with `member`, that member's use of it. Existing rows are unchanged. */

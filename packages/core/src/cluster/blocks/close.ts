@@ -62,6 +62,7 @@ export function closeBlock(turn: Turn, cause: CloseCause, pool: string, prefix: 
   const { from, to, effects } = transitionsByCause[cause];
   if (block === undefined || !from.includes(block.phase)) return;
   if (to === 'withdrawing' && cause !== 'leaving' && isHeld(turn.state, pool, prefix)) return;
+  if (cause === 'spare' && turn.state.offline?.awaitsChoice) return;
   block.phase = to;
   const cooldownOption = cause === 'moved' ? { skipsCooldown: true as const } : {};
   for (const type of effects) sendBlockEffect(turn, { type, pool, prefix, ...cooldownOption });

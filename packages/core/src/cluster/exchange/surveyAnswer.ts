@@ -102,6 +102,7 @@ export function buildSurveyAnswer(
   return {
     ...counts,
     ...(inCooldownCount > 0n && withReserveInCooldown(turn, pool, counts, inCooldownCount)),
+    stranded: toSafeNumber(BigInt(counts.stranded)),
     moving: toSafeNumber(incomingReserve + unopenedCount + BigInt(counts.moving)),
     reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOfferedBlocks) : [],
     idle: idle.slice(0, maxOfferedBlocks),

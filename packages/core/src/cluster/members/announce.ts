@@ -76,6 +76,7 @@ function isSameAnnouncement(
     published.zone === wanted.zone &&
     published.store === wanted.store &&
     published.tunnelKey === wanted.tunnelKey &&
+    published.value === wanted.value &&
     isSameList(published.nodeAddresses, wanted.nodeAddresses) &&
     isSameList(published.dial, wanted.dial) &&
     isSameList(published.inPools ?? [], wanted.inPools ?? [])

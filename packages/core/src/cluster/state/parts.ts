@@ -178,6 +178,11 @@ export interface OfflineState {
   readonly pins?: boolean;
   /** The offline blocks that a program has chosen. Absent if this node chooses them itself. */
   chosen?: readonly Piece[];
+  /**
+   * True from a start until the program renews its choice. The disk may be older than the ranges that the program uses,
+   * so the node meanwhile withdraws no block, and keeps its pin statement.
+   */
+  awaitsChoice?: boolean;
   /** True once this start has opened its pinned blocks without a confirmation. */
   hasOpenedPins?: boolean;
   stored: OfflineMarks | undefined;

@@ -9,6 +9,7 @@ import { noFences } from '../../fence/index.ts';
 import { networkIdOf } from '../../membership/genesis.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Genesis } from '../../membership/types.ts';
+import { hasLargeBlocks } from '../../pool/pool.ts';
 import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
@@ -289,14 +290,15 @@ export function mayOpenBlocks({ booted, isInDoubt }: NodeState): boolean {
   return booted && !isInDoubt;
 }
 
-/** True if the pool has zones, and this node is in none of them. A `durable=only` pool opens no blocks, so every node is outside it. */
+/**
+ * True if the pool has zones, and this node is in none of them. A node is also outside a pool of which it can open no
+ * block: one with `durable=only`, or one with large blocks, unless a program takes them as ranges.
+ */
 export function isOutsideZone(state: NodeState, name: string): boolean {
   const pool = state.pools.get(name);
-  if (pool?.durable) return true;
-  return (
-    pool !== undefined &&
-    !servesZone(pool, state.announcement?.zone ?? internalState(state).startZone)
-  );
+  if (pool === undefined) return false;
+  if (pool.durable || (state.offline?.chosen === undefined && hasLargeBlocks(pool))) return true;
+  return !servesZone(pool, state.announcement?.zone ?? internalState(state).startZone);
 }
 
 /** True if this state directory knows that it is a clone. */

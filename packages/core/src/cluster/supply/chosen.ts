@@ -25,7 +25,9 @@ import { pinnedBlocksOf } from './offlineUse.ts';
 /** Replaces the program's choice. A node that started without `chosenBlocks` ignores it. */
 export function onOfflineBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void {
   const { offline } = sliceOf(state, 'supply');
-  if (offline?.chosen !== undefined) offline.chosen = blocks;
+  if (offline?.chosen === undefined) return;
+  offline.chosen = blocks;
+  offline.awaitsChoice = false;
 }
 
 /**

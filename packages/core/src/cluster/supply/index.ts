@@ -30,6 +30,7 @@ export {
 } from './offlineUse.ts';
 export {
   advancePinning,
+  confirmedStatement,
   membersBlockingPins,
   onPinPollRequest,
   onPinsStored,

@@ -62,7 +62,10 @@ export function initOfflineState(
   const earliestMs = (stored?.seenAtMs ?? 0) - renewIntervalMs(state);
   const clockFields = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
   const isFittedField = input.fitsOfflineBlocks ? { isFitted: true } : {};
-  const chosenBlocksField = input.chosenBlocks && { chosen: input.chosenBlocks };
+  const chosenBlocksField = input.chosenBlocks && {
+    chosen: input.chosenBlocks,
+    awaitsChoice: true,
+  };
   const options = {
     ...isFittedField,
     ...chosenBlocksField,

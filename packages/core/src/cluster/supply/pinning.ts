@@ -8,10 +8,10 @@
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { pinLevel } from '../../membership/levels.ts';
-import { isPinStatement, maxPins, signPins } from '../../membership/pins.ts';
+import { isPinStatement, maxPins, type PinStatement, signPins } from '../../membership/pins.ts';
 import type { Message, Piece } from '../contract/index.ts';
-import { mayBeReachable, type NodeContext } from '../members/index.ts';
-import { guardiansOf } from '../register/index.ts';
+import { isReachable, mayBeReachable, type NodeContext } from '../members/index.ts';
+import { guardiansOf, storesRegisterAlone } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
   blockKey,
@@ -52,11 +52,21 @@ function membersWithoutPinSupport(node: NodeContext): readonly MemberId[] {
   return heirs.filter((member) => (levels?.of(member) ?? 0) < pinLevel);
 }
 
-/** The blocks that this node's statement should list: first those that its disk pins, then its other offline blocks. */
-function blocksToPin({ offline }: NodeState): readonly Piece[] {
-  const { stored, writing, pins } = offline ?? {};
-  const wantedPins = pins ? (stored?.blocks ?? []) : [];
-  const all = [...(stored?.pinned ?? []), ...(writing?.pinned ?? []), ...wantedPins];
+/**
+ * The blocks that this node's statement should list: first those that its disk pins, then its other offline blocks. A
+ * block that a program has chosen stays in the statement even while the disk lacks it, as after a restore.
+ */
+function blocksToPin({ state, env }: NodeContext): readonly Piece[] {
+  const { stored, writing, pins, chosen, awaitsChoice } = state.offline ?? {};
+  const published = env.replica.pins?.of(state.member)?.blocks ?? [];
+  if (awaitsChoice && !state.isLeaving) return published;
+  const chosenKeys = new Set(chosen?.map(keyOf));
+  const all = [
+    ...(stored?.pinned ?? []),
+    ...(writing?.pinned ?? []),
+    ...published.filter((block) => chosenKeys.has(keyOf(block))),
+    ...(pins ? (stored?.blocks ?? []) : []),
+  ];
   return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, maxPins);
 }
 
@@ -79,8 +89,11 @@ export function advancePinning(turn: Turn): void {
   const previousPoll = slice.pinPoll;
   slice.pinPoll = undefined;
   if (!mayOpenBlocks(state) || isPublishingPins(state)) return;
-  const blocks = blocksToPin(state);
-  if (!isSubset(publishedPins, blocks) || !isSubset(blocks, publishedPins)) {
+  const blocks = blocksToPin(turn);
+  const awaitsChoice = state.offline?.awaitsChoice === true;
+  // A program's first statement is empty. It gives the poll something to ask about, and never outranks a later one.
+  const lacksStatement = awaitsChoice && latest === undefined;
+  if (lacksStatement || !isSubset(publishedPins, blocks) || !isSubset(blocks, publishedPins)) {
     if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;
     queueIntent(turn, {
       kind: 'publish',
@@ -88,7 +101,8 @@ export function advancePinning(turn: Turn): void {
     });
     return;
   }
-  if (latest === undefined || isSubset(publishedPins, state.offline?.stored?.pinned ?? [])) return;
+  if (latest === undefined) return;
+  if (!awaitsChoice && isSubset(publishedPins, state.offline?.stored?.pinned ?? [])) return;
   const { id } = latest;
   slice.pinPoll =
     previousPoll?.id === id
@@ -124,12 +138,26 @@ function pollPinsIfDue(turn: Turn): void {
 /** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */
 export function membersBlockingPins(node: NodeContext): readonly MemberId[] {
   const { member, pinPoll, offline } = internalState(node.state);
-  if (!offline?.pins || blocksToPin(node.state).length === 0) return [];
+  if (!offline?.pins || (!offline.awaitsChoice && blocksToPin(node).length === 0)) return [];
   if (node.env.replica.pins?.of(member) === undefined)
     return membersWithoutPinSupport(node).filter((each) => each !== member);
   if (pinPoll === undefined || pinPoll.isComplete) return [];
-  if (offline.chosen && isGuardianQuorum(node.state, pinPoll.storedBy)) return [];
-  return possibleHeirs(node).filter((each) => each !== member && !pinPoll.storedBy.has(each));
+  const others = possibleHeirs(node).filter(
+    (each) => each !== member && !pinPoll.storedBy.has(each),
+  );
+  if (!offline.chosen || !isGuardianQuorum(node.state, pinPoll.storedBy)) return others;
+  if (!offline.awaitsChoice || !storesRegisterAlone(node.state)) return [];
+  // A joining node waits for one reply, which it gets only once it has synced, and so knows all pools.
+  if (offline.chosen.length === 0 && pinPoll.storedBy.size === 0) return others;
+  // A register without guardians is restored with its disk, so only other members can know of a later statement.
+  return others.filter((each) => isReachable(node.state, each));
+}
+
+/** This node's pin statement, once the poll of this start has confirmed that no later one exists. */
+export function confirmedStatement({ state, env }: NodeContext): PinStatement | undefined {
+  const { member, pinPoll } = internalState(state);
+  const latest = env.replica.pins?.of(member);
+  return pinPoll?.isComplete && pinPoll.id === latest?.id ? latest : undefined;
 }
 
 /** True if these members and this node include a quorum of its guardians. */

@@ -5,7 +5,12 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { checkpointLevel, encryptionLevel, nameValueLevel } from '@hedgerow/core/internal/levels';
+import {
+  checkpointLevel,
+  encryptionLevel,
+  nameValueLevel,
+  rangesLevel,
+} from '@hedgerow/core/internal/levels';
 import { formatList, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
@@ -96,6 +101,7 @@ export function checkJoinerLevel(
   if (!lacksCheckpoints && level >= neededLevel) return ok(undefined);
   let why = 'whose pools have settings or durable addresses';
   if (neededLevel >= encryptionLevel) why = 'whose hosts have WireGuard keys';
+  if (neededLevel >= rangesLevel) why = 'whose peers have large ranges or values';
   if (lacksCheckpoints) why = 'whose history has been replaced by a checkpoint';
   return refuse(
     'too-old',

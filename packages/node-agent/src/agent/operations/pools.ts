@@ -20,13 +20,14 @@ import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { levelOfPool, poolGrowthLevel } from '@hedgerow/core/internal/levels';
-import { parseNewPools } from '@hedgerow/core/internal/newPools';
+import { parseNewPools, parseRangePool } from '@hedgerow/core/internal/newPools';
 import {
   addedPrefixes,
   autoBlockLength,
   findSetting,
   fixedKeys,
   formatSpan,
+  hasLargeBlocks,
   largeBlockLength,
   Pools,
   parseSpan,
@@ -67,7 +68,10 @@ import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status
 import type { MethodContext } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'genesis' | 'options' | 'runDirectory' | 'shell' | 'state'>;
+type Dependencies = Pick<
+  Parts,
+  'env' | 'genesis' | 'options' | 'ranges' | 'runDirectory' | 'shell' | 'state'
+>;
 
 /** Creates the agent's methods for pools. */
 export function poolMethods({ guard }: MethodContext): PoolMethods {
@@ -183,6 +187,8 @@ function checkSettingsSupported(parts: Dependencies, settings: Pool | Properties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
   if ('durable' in settings) newerKeys.unshift('"durable"');
+  if ('prefix' in settings && hasLargeBlocks(settings))
+    newerKeys.unshift(`"block=${settings.blockLength}"`);
   return checkFeatureLevel(parts, levelOfPool(settings), `Setting ${newerKeys.join(' and ')}`);
 }
 
@@ -345,10 +351,10 @@ function planPoolAddition(
   text: string,
   writer: MemberId,
 ): Result<AdditionPlan> {
-  const parsed = parseNewPools([text], allPools(parts));
+  const parsed = parseAddedPool(parts, text);
   if (!parsed.ok) return refuseUnchanged(parsed.error);
   const hasBlockSize = specifiesBlockLength(text);
-  const [parsedPool] = parsed.value as readonly [Pool];
+  const parsedPool = parsed.value;
   const pool = hasBlockSize ? parsedPool : withRemovableExclusions(parts, parsedPool);
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
@@ -372,6 +378,13 @@ function planPoolAddition(
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };
   return ok({ addition, isAsked: isRequested, waits: describeKeystoneWait(parts) });
+}
+
+/** A peer adds pools for ranges, which may be large. */
+function parseAddedPool(parts: Dependencies, text: string): Result<Pool> {
+  if (parts.ranges !== undefined) return parseRangePool(text);
+  const parsed = parseNewPools([text], allPools(parts));
+  return parsed.ok ? ok(parsed.value[0] as Pool) : parsed;
 }
 
 function isWider(outer: Cidr, inner: Cidr): boolean {

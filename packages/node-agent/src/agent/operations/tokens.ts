@@ -17,7 +17,7 @@ import type { KnownToken, OpenedState, Store, TokenUse } from '../../store/index
 import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { containerPools } from '../runtime/poolKinds.ts';
+import { rangePools } from '../runtime/poolKinds.ts';
 import { namedMember } from '../status/peers.ts';
 import type { MethodContext } from './guard.ts';
 import { revokedSelfMessage } from './members.ts';
@@ -191,7 +191,7 @@ function ownDialAddresses({ state, transport, options, env }: Parts): readonly s
     listen: listenAddresses(options),
     listening: transport.addresses(),
   };
-  const addresses = tokenDialAddresses(endpoints, containerPools({ env }));
+  const addresses = tokenDialAddresses(endpoints, rangePools({ env }));
   return advertise.length > 0
     ? addresses
     : addresses.map((at) => withMemberId(at, state.key.member));

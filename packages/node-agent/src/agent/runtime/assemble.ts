@@ -44,7 +44,7 @@ import { openTransport } from './network.ts';
 import { OwnRanges } from './ownRanges.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
-import { containerPools } from './poolKinds.ts';
+import { containerPools, rangePools } from './poolKinds.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
 import { openRoutes } from './routing.ts';
 import { SharedNames } from './sharedNames.ts';
@@ -126,7 +126,7 @@ function openNode(options: AgentOptions, state: OpenedState): Result<StoredNode>
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
   const env = createEnv(signatures, replica);
-  const bootId = chooseBootId(options, store, containerPools({ env }).length > 0);
+  const bootId = chooseBootId(options, store, rangePools({ env }).length > 0);
   if (!bootId.ok) return bootId;
   const register = store.loadRegister();
   if (!register.ok) return register;
@@ -143,7 +143,7 @@ function openNode(options: AgentOptions, state: OpenedState): Result<StoredNode>
     zone,
   });
   const shell = new Shell(node, env);
-  const ranges = OwnRanges.open({ env, options, shell, state });
+  const ranges = OwnRanges.open({ env, options, shell, state, isCopied: confirmationNeeded.value });
   if (!ranges.ok) return ranges;
   const deferredStore = createDeferredStore(store, log, stored.evictUpdate);
   return ok({

@@ -1,11 +1,8 @@
-/**
- * The ranges of an agent that `openRanges` has started: the blocks that its program may use as it likes.
- *
- * Guarantee: a range is stored only once it is pinned, and the reducer drops it only after it has left the database.
- */
-import { ok, type Result, refuse } from '@hedgerow/core';
+/** The ranges of an agent that `openRanges` has started: the blocks that its program may use as it likes. */
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env, Input } from '@hedgerow/core/cluster';
-import { type Piece, usableChosenBlocks } from '@hedgerow/core/internal/offline';
+import type { Piece } from '@hedgerow/core/internal/offline';
+import { RangeKeeper, type RangeRecord } from '@hedgerow/core/internal/ranges';
 import * as z from 'zod';
 import type { Agent, AgentOptions } from '../../contract/agent.ts';
 import { absentRunDirectory, type RunDirectory } from '../../rundir/index.ts';
@@ -15,6 +12,8 @@ import type { Shell } from './shell.ts';
 /** The parts of the agent that ranges need. */
 interface Node {
   readonly env: Env;
+  /** True if this start found its state directory copied, moved or restored. */
+  readonly isCopied: boolean;
   readonly options: AgentOptions;
   readonly shell: Shell;
   readonly state: OpenedState;
@@ -22,13 +21,16 @@ interface Node {
 
 /** The note that lists the ranges. It marks the state directory of a peer, and is `null` until that has its first ones. */
 const rangesNoteName = 'ranges';
+const sequenceNoteName = 'ranges sequence';
 const rangesShape = z.array(z.object({ pool: z.string(), prefix: z.string() })).nullable();
 
 const openRangesMarker = Symbol('opened by openRanges');
 
-/** Marks the options of an agent that `openRanges` starts, without adding a public option. */
-export function withRangesMarker(options: AgentOptions): AgentOptions {
-  return Object.assign({ [openRangesMarker]: true }, options);
+type MarkedOptions = AgentOptions & { [openRangesMarker]?: { readonly value: string | undefined } };
+
+/** Marks the options of an agent that `openRanges` starts, without adding a public option. It publishes `value`. */
+export function withRangesMarker(options: AgentOptions, value: string | undefined): AgentOptions {
+  return Object.assign({ [openRangesMarker]: { value } }, options);
 }
 
 /** True for options that `withRangesMarker` has marked. */
@@ -70,81 +72,51 @@ export function checkStateKind(options: AgentOptions, store: Store, hasRun: bool
   return store.putNotes({ [rangesNoteName]: 'null' });
 }
 
-/** Keeps the list of ranges in the database and in the reducer. */
-export class OwnRanges {
+/** Connects the list of ranges to the agent's database and reducer. */
+export class OwnRanges extends RangeKeeper {
   readonly node: Node;
   /** Each is called soon after anything that may have changed a range of any peer, and when the agent stops. */
   readonly listeners: Set<() => void> = new Set();
-  #stored: readonly Piece[] | null;
-  /** The blocks that wait for their pins. */
-  #pending: readonly Piece[] = [];
+  /** Each is called as soon as the reducer has run. */
+  readonly waiters: Set<() => void> = new Set();
+  /** The JSON text that the program publishes, if any. */
+  readonly value: string | undefined;
+  /** True once the program needs every member to read large ranges and values. */
+  needsLevel: boolean;
+  /** Why the last attempt to settle could not store its result. */
+  settleFailure: Refusal | undefined;
+  #isWakeQueued = false;
 
-  private constructor(node: Node, stored: readonly Piece[] | null) {
+  private constructor(node: Node, record: RangeRecord | undefined) {
+    const { shell, env, state } = node;
+    const dispatch = (input: Input): void => shell.dispatch(input);
+    const store = (next: RangeRecord): Result<void> => storeRecord(state.store, next);
+    super({ state: shell.state, env, dispatch, store }, record);
     this.node = node;
-    this.#stored = stored;
+    this.value = (node.options as MarkedOptions)[openRangesMarker]?.value;
+    this.needsLevel = this.value !== undefined;
   }
 
   /** Loads the ranges. Returns undefined for any other kind of agent. Codes: `state-damaged`, `storage-...`. */
   static open(node: Node): Result<OwnRanges | undefined> {
-    const note = node.state.store.note(rangesNoteName);
-    if (!note.ok) return note;
-    if (note.value === undefined) return ok(undefined);
-    try {
-      return ok(new OwnRanges(node, rangesShape.parse(JSON.parse(note.value))));
-    } catch {
-      return refuse(
-        'state-damaged',
-        'The stored list of ranges is damaged. Stop what uses them, and remove this peer from another one.',
-      );
-    }
+    if (!isOpenedByOpenRanges(node.options)) return ok(undefined);
+    const { store, key } = node.state;
+    const record = loadRecord(store, node.env.replica.pins?.of(key.member)?.sequence ?? 0);
+    return record.ok ? ok(new OwnRanges(node, record.value)) : record;
   }
 
-  /** True until the peer has stored its first ranges. */
-  get isNew(): boolean {
-    return this.#stored === null;
-  }
-
-  /** The ranges in the database, oldest first. */
-  get stored(): readonly Piece[] {
-    return this.#stored ?? [];
-  }
-
-  /** The stored ranges, and the blocks that are about to become ranges. */
-  get chosen(): readonly Piece[] {
-    return [...this.stored, ...this.#pending];
-  }
-
-  /** The stored ranges that the program may use now. */
-  get usable(): readonly Piece[] {
-    const blocks = usableChosenBlocks(this.node.shell.state, this.node.env);
-    return blocks.filter((block) => includesBlock(this.stored, block));
-  }
-
-  /** True if all these blocks are pinned, and this start has no reason to doubt them. */
-  areUsable(blocks: readonly Piece[]): boolean {
-    const usableBlocks = usableChosenBlocks(this.node.shell.state, this.node.env);
-    return blocks.every((block) => includesBlock(usableBlocks, block));
-  }
-
-  /** Pins open blocks, and stores them as ranges if `untilUsable` succeeds. Otherwise it changes nothing. */
-  async add(
-    blocks: readonly Piece[],
-    untilUsable: () => Promise<Result<void>>,
-  ): Promise<Result<void>> {
-    this.#pending = [...this.#pending, ...blocks];
-    this.#notifyReducer();
-    const usable = await untilUsable();
-    const stored = usable.ok ? this.#store([...this.stored, ...blocks]) : usable;
-    this.#pending = this.#pending.filter((block) => !includesBlock(blocks, block));
-    this.#notifyReducer();
-    return stored;
-  }
-
-  /** Ends these ranges. Codes: `storage-...`. */
-  drop(blocks: readonly Piece[]): Result<void> {
-    const stored = this.#store(this.stored.filter((block) => !includesBlock(blocks, block)));
-    if (stored.ok) this.#notifyReducer();
-    return stored;
+  /** Call it when the reducer has processed its inputs. The work waits until the shell accepts inputs again. */
+  onIdle(): void {
+    const hasWork = this.settlement === undefined || this.waiters.size > 0;
+    if (this.#isWakeQueued || !hasWork) return;
+    this.#isWakeQueued = true;
+    queueMicrotask(() => {
+      this.#isWakeQueued = false;
+      if (this.node.shell.isStopped) return;
+      const settled = this.settle();
+      this.settleFailure = settled.ok ? undefined : settled.error;
+      for (const waiter of this.waiters) waiter();
+    });
   }
 
   /** Takes the place of the run directory. A block opens without any file, and a range always counts as in use. */
@@ -153,29 +125,46 @@ export class OwnRanges {
     const notify = (): void => {
       for (const listener of this.listeners) listener();
     };
+    const isChosen = ({ prefix }: Piece): boolean =>
+      this.chosen.some((each) => each.prefix === prefix);
     return {
       ...absentRunDirectory(() => [], onEvent),
       publish,
       reopen: publish,
       defer: (_, block) => () => publish(block),
-      withdraw: (block) =>
-        onEvent({ ...block, type: includesBlock(this.chosen, block) ? 'published' : 'withdrawn' }),
+      withdraw: (block) => onEvent({ ...block, type: isChosen(block) ? 'published' : 'withdrawn' }),
       setReadiness: notify,
       stop: notify,
     };
   }
-
-  #store(ranges: readonly Piece[]): Result<void> {
-    const written = this.node.state.store.putNotes({ [rangesNoteName]: JSON.stringify(ranges) });
-    if (written.ok) this.#stored = ranges;
-    return written;
-  }
-
-  #notifyReducer(): void {
-    this.node.shell.dispatch({ type: 'chosen', blocks: this.chosen });
-  }
 }
 
-function includesBlock(blocks: readonly Piece[], { prefix }: Piece): boolean {
-  return blocks.some((each) => each.prefix === prefix);
+/** Loads the stored ranges. `latestSequence` is that of the peer's pin statement on this disk. */
+function loadRecord(store: Store, latestSequence: number): Result<RangeRecord | undefined> {
+  const note = store.note(rangesNoteName);
+  if (!note.ok) return note;
+  const sequenceNote = store.note(sequenceNoteName);
+  if (!sequenceNote.ok) return sequenceNote;
+  let ranges: readonly Piece[] | null;
+  try {
+    ranges = rangesShape.parse(JSON.parse(note.value ?? 'null'));
+  } catch {
+    return refuse(
+      'state-damaged',
+      'The stored list of ranges is damaged. Stop what uses them, and remove this peer from another one.',
+    );
+  }
+  if (ranges === null) return ok(undefined);
+  if (sequenceNote.value !== undefined) return ok({ ranges, sequence: Number(sequenceNote.value) });
+  // 0.6.0 stored no sequence. Store it now, before a sync can bring a later statement.
+  const record = { ranges, sequence: latestSequence };
+  const stored = storeRecord(store, record);
+  return stored.ok ? ok(record) : stored;
+}
+
+function storeRecord(store: Store, { ranges, sequence }: RangeRecord): Result<void> {
+  return store.putNotes({
+    [rangesNoteName]: JSON.stringify(ranges),
+    [sequenceNoteName]: String(sequence),
+  });
 }

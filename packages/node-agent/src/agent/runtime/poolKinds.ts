@@ -1,19 +1,30 @@
-/** Separates the pools that serve containers from those with `durable=only`. */
+/** Separates the pools by what they serve: containers, the ranges of peers, or the names of `durable=only`. */
 import type { Env } from '@hedgerow/core/cluster';
+import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 
 interface PoolSource {
   readonly env: Pick<Env, 'replica'>;
 }
 
-/** Returns all current pools: those that serve containers, and those with `durable=only`. */
+/** Returns all current pools. */
 export function allPools({ env }: PoolSource): readonly Pool[] {
   return [...env.replica.pools.current.values()];
 }
 
-/** Returns the current pools that serve containers, which are those without `durable=only`. */
-export function containerPools(source: PoolSource): readonly Pool[] {
+/** Returns the current pools whose blocks can be ranges, which are those without `durable=only`. */
+export function rangePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => !pool.durable);
+}
+
+/** Returns the current pools that can serve containers: those of `rangePools` whose blocks fit a run directory. */
+export function containerPools(source: PoolSource): readonly Pool[] {
+  return rangePools(source).filter((pool) => !hasLargeBlocks(pool));
+}
+
+/** Returns the current pools whose blocks are too large for containers. */
+export function largeRangePools(source: PoolSource): readonly Pool[] {
+  return rangePools(source).filter(hasLargeBlocks);
 }
 
 /** The current pools with `durable=only`. */

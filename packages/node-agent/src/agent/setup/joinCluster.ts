@@ -9,7 +9,7 @@ import {
   refuse,
 } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { encryptionLevel } from '@hedgerow/core/internal/levels';
+import { highestLevel } from '@hedgerow/core/internal/levels';
 import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
 import { checkCanListInterfaces } from '../../host/machine/host.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
@@ -98,7 +98,7 @@ export async function joinWithKeyRequest(
     key: key.value,
     question: {
       ...buildJoinQuestion(token.value, member),
-      level: encryptionLevel,
+      level: highestLevel,
       ...(request && { voucher: request.voucher }),
     },
     ...(signal === undefined ? {} : { signal }),

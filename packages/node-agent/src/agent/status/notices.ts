@@ -9,6 +9,7 @@ import {
 import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { largeRangeWarnings } from './largeRanges.ts';
 import { slowWarnings } from './slowness.ts';
 import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { noPoolForZoneWarnings } from './zones.ts';
@@ -30,6 +31,7 @@ export function noticeFields(
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
     ...parts.findings.foreign.warnings,
     ...noPoolForZoneWarnings(parts),
+    ...largeRangeWarnings(parts),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
     ...(isFullStatus

@@ -13,9 +13,9 @@ import { withCurrentAddresses } from '../../host/network/index.ts';
 import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { containerPools } from '../runtime/poolKinds.ts';
+import { rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { prepareLevelAnnouncement } from './encryptionLevel.ts';
+import { prepareLevelAnnouncement } from './optionalLevels.ts';
 import { intervalTask } from './schedule.ts';
 
 type Dependencies = Pick<
@@ -78,8 +78,8 @@ export function announceAddresses(
     lastBodyJson = text;
     lastLevelJson = JSON.stringify(levelAnnouncement);
     lastPoolAddresses = body.inPools ?? [];
-    const { level, ...key } = levelAnnouncement;
-    parts.shell.dispatch({ type: 'announce', body: { ...body, ...key }, level });
+    const { level, ...newerFields } = levelAnnouncement;
+    parts.shell.dispatch({ type: 'announce', body: { ...body, ...newerFields }, level });
     parts.routes?.update();
     parts.poolFiles.write();
   };
@@ -89,7 +89,7 @@ export function announceAddresses(
       if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
     },
     announceLevels() {
-      const replicaFingerprint = `${parts.env.replica.size} ${parts.shell.state.booted}`;
+      const replicaFingerprint = `${parts.env.replica.size} ${parts.shell.state.booted} ${parts.ranges?.needsLevel}`;
       if (!isRunning || replicaFingerprint === lastReplicaFingerprint) return;
       lastReplicaFingerprint = replicaFingerprint;
       levelTimer ??= setTimeout(() => {
@@ -119,7 +119,7 @@ export function announceAddresses(
  */
 function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
   const blockSubnetPools = ranges
-    ? containerPools({ env }).filter(({ subnet }) => subnet === 'block')
+    ? rangePools({ env }).filter(({ subnet }) => subnet === 'block')
     : [];
   return hostAddresses(pools).filter(
     (address) =>

@@ -171,6 +171,7 @@ function createShellPorts(
       tasks.durable.check();
       tasks.copies.check();
       tasks.announcer.announceLevels();
+      parts.ranges?.onIdle();
       updateRoutes();
     },
     fail: (error) => {

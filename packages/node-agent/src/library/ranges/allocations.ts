@@ -6,18 +6,18 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
-  compareAddress,
   contains,
   formatAddress,
   formatPrefix,
   type Prefix,
-  parseAddress,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, candidates, ipEntry } from '@hedgerow/core/book';
+import { blockOf, bookPool, ipEntry, reservedReason } from '@hedgerow/core/book';
+import type { Piece } from '@hedgerow/core/internal/offline';
 import type { Pool } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import type { RangeAllocation } from '../../contract/ranges.ts';
 import type { Store } from '../../store/index.ts';
+import { addressesFromCursor } from './addressOrder.ts';
 
 type Notes = Pick<Store, 'note' | 'notes' | 'putNotes'>;
 
@@ -73,11 +73,28 @@ export class Allocations {
     return [...this.#byAddress.values()];
   }
 
-  /** Returns the name's address in each source, and allocates all that it lacks or none. Codes: `held`, `no-space`, `storage-...`. */
-  allocate(name: string, sources: readonly PoolRanges[]): Result<readonly RangeAllocation[]> {
+  /**
+   * Returns the name's address in each source, and allocates all that it lacks or none. `requested` is the address in one
+   * of them. Codes: `held`, `no-space`, `outside`, `reserved`, `taken`, `storage-...`.
+   */
+  allocate(
+    name: string,
+    sources: readonly PoolRanges[],
+    requested?: Address,
+  ): Result<readonly RangeAllocation[]> {
+    const requestedSource =
+      requested && sources.find(({ ranges }) => ranges.some((range) => contains(range, requested)));
+    if (requested !== undefined && requestedSource === undefined)
+      return refuse(
+        'outside',
+        `${formatAddress(requested)} is in none of the ranges that this call may use. own() lists this peer's ranges.`,
+      );
     const all: RangeAllocation[] = [];
     for (const source of sources) {
-      const chosenAllocation = this.#choose(name, source);
+      const chosenAllocation =
+        requested && source === requestedSource
+          ? this.#chooseExactly(name, source.pool, requested)
+          : this.#choose(name, source);
       if (!chosenAllocation.ok) return chosenAllocation;
       all.push(chosenAllocation.value);
     }
@@ -85,7 +102,9 @@ export class Allocations {
     if (added.length === 0) return ok(all);
     const notes = added.flatMap((each) => [
       [addressNotePrefix + each.address, JSON.stringify(each)],
-      [cursorNotePrefix + each.pool, each.address],
+      ...(each.pool === requestedSource?.pool.name
+        ? []
+        : [[cursorNotePrefix + each.pool, each.address]]),
     ]);
     const stored = this.#notes.putNotes(Object.fromEntries(notes));
     if (!stored.ok) return stored;
@@ -96,12 +115,26 @@ export class Allocations {
   /** Releases the name's addresses, and returns them. Codes: `storage-...`. */
   release(name: string): Result<readonly RangeAllocation[]> {
     const existing = this.list().filter((each) => each.name === name);
-    if (existing.length === 0) return ok(existing);
-    const notes = existing.map(({ address }) => [addressNotePrefix + address, undefined]);
-    const stored = this.#notes.putNotes(Object.fromEntries(notes));
-    if (!stored.ok) return stored;
+    const erased = this.#erase(existing);
+    if (!erased.ok) return erased;
     for (const { address } of existing) this.#byAddress.delete(address);
     return ok(existing);
+  }
+
+  /** Drops the allocations outside these ranges, as a restored disk may have them. */
+  keepWithin(ranges: readonly Piece[]): void {
+    const outside = this.list().filter(
+      ({ range }) => !ranges.some(({ prefix }) => prefix === range),
+    );
+    for (const { address } of outside) this.#byAddress.delete(address);
+    // If this write fails, the next start drops them again.
+    this.#erase(outside);
+  }
+
+  #erase(allocations: readonly RangeAllocation[]): Result<void> {
+    if (allocations.length === 0) return ok(undefined);
+    const notes = allocations.map(({ address }) => [addressNotePrefix + address, undefined]);
+    return this.#notes.putNotes(Object.fromEntries(notes));
   }
 
   /** Freezes the allocation, because callers get the same object. */
@@ -109,9 +142,13 @@ export class Allocations {
     this.#byAddress.set(allocation.address, Object.freeze(allocation));
   }
 
+  #find(name: string, pool: Pool): RangeAllocation | undefined {
+    return this.list().find((each) => each.name === name && each.pool === pool.name);
+  }
+
   #choose(name: string, source: PoolRanges): Result<RangeAllocation> {
     const { pool, ranges } = source;
-    const existing = this.list().find((each) => each.name === name && each.pool === pool.name);
+    const existing = this.#find(name, pool);
     if (existing !== undefined) {
       if (ranges.map(formatPrefix).includes(existing.range)) return ok(existing);
       return refuse(
@@ -121,7 +158,7 @@ export class Allocations {
     }
     const cursor = this.#notes.note(cursorNotePrefix + pool.name);
     if (!cursor.ok) return cursor;
-    for (const address of addressesFromCursor(source, cursor.value))
+    for (const address of addressesFromCursor(pool, ranges, cursor.value))
       if (!this.#byAddress.has(formatAddress(address)))
         return ok(toAllocation(name, pool, address));
     return refuse(
@@ -129,21 +166,21 @@ export class Allocations {
       `This peer has no free address in its ranges of pool ${pool.name}. Call requestRange() for another range.`,
     );
   }
-}
 
-/** Yields the addresses after the cursor, and then all from the start, so that a released address is not reused at once. */
-function* addressesFromCursor({ pool, ranges }: PoolRanges, cursorText = ''): Iterable<Address> {
-  const parsedPool = bookPool(pool);
-  const sorted = ranges.toSorted(compareAddress);
-  const cursor = parseAddress(cursorText);
-  if (cursor.ok) {
-    const isAfterCursor = (address: Address): boolean => compareAddress(address, cursor.value) > 0;
-    for (const range of sorted.filter(
-      (each) => isAfterCursor(each) || contains(each, cursor.value),
-    ))
-      yield* [...candidates(parsedPool, range)].filter(isAfterCursor);
+  #chooseExactly(name: string, pool: Pool, address: Address): Result<RangeAllocation> {
+    const text = formatAddress(address);
+    const existing = this.#find(name, pool);
+    if (existing?.address === text) return ok(existing);
+    if (existing !== undefined)
+      return refuse('held', `"${name}" already has ${existing.address}. Call release() first.`);
+    const holder = this.#byAddress.get(text);
+    if (holder !== undefined)
+      return refuse('taken', `"${holder.name}" has ${text}. Release that name first.`);
+    const layout = bookPool(pool);
+    const reason = reservedReason(layout, blockOf(layout, address), address);
+    if (reason === undefined) return ok(toAllocation(name, pool, address));
+    return refuse('reserved', `${text} is reserved (${reason}). Choose another address.`);
   }
-  for (const range of sorted) yield* candidates(parsedPool, range);
 }
 
 function toAllocation(name: string, pool: Pool, address: Address): RangeAllocation {

@@ -1,6 +1,6 @@
 /** Builds the methods of `Ranges`. They refuse unknown options, and return the error codes of `openIpam`. */
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { formatPrefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import { formatPrefix, parseAddress, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import { checkStrictOptions } from '../../agent/operations/guard.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';
@@ -11,19 +11,25 @@ import { createInvitation } from '../invitation.ts';
 import { withoutUndefined } from '../withoutUndefined.ts';
 import type { Allocations } from './allocations.ts';
 import { leaveCluster, removePeers } from './departures.ts';
-import { describeRange, listRanges } from './list.ts';
+import { describeAllRanges, describeRange } from './list.ts';
 import { checkPeerOpen, type Peer, usableRanges } from './peer.ts';
 import { selectPools } from './pools.ts';
 import { requestRanges } from './request.ts';
+import { setRangePool } from './setPool.ts';
 import { watchRanges } from './watch.ts';
 
 const signalOptionKind = { signal: 'an AbortSignal?' } as const;
 const requestOptionKinds = {
   ...signalOptionKind,
   pools: 'a list of texts?',
+  cidr: 'a text?',
   waitMs: 'a number?',
 } as const;
-const scopeOptionKinds = { pools: 'a list of texts?', ranges: 'a list of texts?' } as const;
+const scopeOptionKinds = {
+  pools: 'a list of texts?',
+  ranges: 'a list of texts?',
+  address: 'a text?',
+} as const;
 const removalOptionKinds = { ...signalOptionKind, force: 'true or false?' } as const;
 
 /** Creates the object that `openRanges` returns. */
@@ -38,7 +44,11 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
     return leaveCluster(peer, () => checkNoAllocations(allocations.list()), signal);
   }
 
-  const close = (): Promise<void> => agent.stop();
+  const closing = new AbortController();
+  function close(): Promise<void> {
+    closing.abort();
+    return agent.stop();
+  }
 
   return {
     id: agent.member,
@@ -50,7 +60,7 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
       ),
     returnRange: async (cidr, options = {}) =>
       callChecked(peer, options, {}, () => returnRange(peer, allocations, cidr)),
-    list: (options = {}) => callChecked(peer, options, {}, () => ok(listRanges(peer))),
+    list: (options = {}) => callChecked(peer, options, {}, () => ok(describeAllRanges(peer))),
     watch: (options = {}) =>
       callChecked(peer, options, signalOptionKind, () => ok(watchRanges(peer, options.signal))),
     allocate: async (name, options = {}) =>
@@ -60,6 +70,14 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
     release: async (name, options = {}) =>
       callChecked(peer, options, {}, () => release(allocations, name)),
     allocations: (options = {}) => callChecked(peer, options, {}, () => ok(allocations.list())),
+    setPool: (spec, options = {}) =>
+      callCheckedAsync(peer, options, signalOptionKind, () =>
+        setRangePool(
+          peer,
+          spec,
+          AbortSignal.any([closing.signal, options.signal ?? closing.signal]),
+        ),
+      ),
     invite: async (options = {}) =>
       callChecked(peer, options, { ttlMs: 'a number?' }, () =>
         withKeyAdvice(createInvitation(agent, membership, withoutUndefined(options))),
@@ -132,7 +150,10 @@ function allocate(
     .filter(({ ranges }) => scope.pools !== undefined || ranges.length > 0);
   if (rangesByPool.length === 0)
     return refuse('no-space', 'This peer has no range. Call requestRange().');
-  return allocations.allocate(name, rangesByPool);
+  if (scope.address === undefined) return allocations.allocate(name, rangesByPool);
+  const address = parseAddress(scope.address);
+  if (!address.ok) return refuse('bad-request', address.error.message);
+  return allocations.allocate(name, rangesByPool, address.value);
 }
 
 function release(allocations: Allocations, name: string): Result<readonly RangeAllocation[]> {

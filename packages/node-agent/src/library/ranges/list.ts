@@ -1,7 +1,8 @@
-/** Lists the ranges of all peers, from the pin statements in the replicated set. */
-import { compareAddress, prefixOf } from '@hedgerow/core/address';
+/** Describes ranges for the program. */
+import { prefixOf } from '@hedgerow/core/address';
 import { bookPool, ipEntry } from '@hedgerow/core/book';
 import type { Piece } from '@hedgerow/core/internal/offline';
+import { listRanges } from '@hedgerow/core/internal/ranges';
 import { IPv4CidrRange, IPv6CidrRange } from 'ip-num';
 import type { AddressRange, RangePeer } from '../../contract/ranges.ts';
 import type { Peer } from './peer.ts';
@@ -32,28 +33,16 @@ export function describeRange(
   id: string = peer.agent.member,
 ): AddressRange {
   const { members, pools } = peer.ranges.node.env.replica;
-  const { name = '', nodeAddresses = [] } = members.get(id) ?? {};
+  const { name = '', nodeAddresses = [], value } = members.get(id) ?? {};
   const pool = pools.current.get(block.pool);
   const gateway = pool && ipEntry(bookPool(pool), prefixOf(block.prefix)).gateway;
-  return new Range(block, gateway, { id, name, addresses: [...nodeAddresses] });
+  // The program sees its own value at once, even while other peers cannot.
+  const json = id === peer.agent.member ? peer.ranges.value : value;
+  const valueField = json !== undefined && { value: JSON.parse(json) };
+  return new Range(block, gateway, { id, name, addresses: [...nodeAddresses], ...valueField });
 }
 
-/**
- * Implements `Ranges.list`. A statement can be outdated or false, so it counts only for whole blocks that the ownership
- * view assigns to its signer. That view has one owner for each address.
- */
-export function listRanges(peer: Peer): readonly AddressRange[] {
-  const { agent, ranges } = peer;
-  const { pins, pools, view } = ranges.node.env.replica;
-  const found = new Map<string, AddressRange>();
-  for (const { member, blocks } of pins?.inForce() ?? []) {
-    if (member === agent.member) continue;
-    for (const block of blocks) {
-      const isBlock = prefixOf(block.prefix).length === pools.current.get(block.pool)?.blockLength;
-      if (isBlock && view.lookup(block.pool, block.prefix)?.owner === member)
-        found.set(block.prefix, describeRange(peer, block, member));
-    }
-  }
-  for (const block of ranges.usable) found.set(block.prefix, describeRange(peer, block));
-  return [...found.values()].sort((a, b) => compareAddress(prefixOf(a.cidr), prefixOf(b.cidr)));
+/** Implements `Ranges.list`. */
+export function describeAllRanges(peer: Peer): readonly AddressRange[] {
+  return listRanges(peer.ranges).map((range) => describeRange(peer, range, range.member));
 }

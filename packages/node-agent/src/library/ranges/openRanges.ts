@@ -1,69 +1,75 @@
 /** Opens a peer that has address ranges of its own. docs/explanation/protocol/ranges.md says why they stay its own. */
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { parsePrefix } from '@hedgerow/core/address';
+import { wantOfPrefixes } from '@hedgerow/core/internal/ranges';
 import { rangesOf, withRangesMarker } from '../../agent/runtime/ownRanges.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
+import { checkStateDirUnused } from '../../store/index.ts';
+import { encodeValue } from '../../support/nameValues.ts';
 import { withPublicCode } from '../errors.ts';
 import { openMember } from '../openMember.ts';
-import { parseSettings } from '../options.ts';
-import { waitForGuardians } from '../untilGuarded.ts';
-import { Allocations } from './allocations.ts';
+import { parseSettings, type Settings } from '../options.ts';
+import { warnOfIgnoredPools } from '../poolSpecs.ts';
 import { rangesHandle } from './handle.ts';
-import { type Peer, waitUntilUsable } from './peer.ts';
-import { parseRangePools, warnOfOtherPools } from './pools.ts';
-import { requestRanges } from './request.ts';
-
-/** The opening waits this many milliseconds for the peer's ranges. */
-const openTimeoutMs = 60_000;
+import { parseRangePools, rangePoolKind } from './pools.ts';
+import { prepareRanges } from './start.ts';
 
 /**
  * Starts a peer inside this program, and returns once it may use its ranges. If `stateDir` is empty, the peer joins or founds a cluster
- * as `join`, `create` or `replicas` says, and gets one range in each pool. Otherwise it has its earlier ranges, even if no other peer runs.
+ * as `join`, `create` or `replicas` says, and gets its first ranges. Otherwise it has its earlier ranges, even if no other peer runs.
  * A refusal leaves nothing running, and the call is safe to repeat.
+ *
+ * `Value` is the type of the peers' values. Only the compiler checks it.
  */
-export async function openRanges(options: RangesOptions): Promise<IpamResult<Ranges>> {
-  return withPublicCode(await open(options), 'cannot-start');
+export async function openRanges<Value = unknown>(
+  options: RangesOptions<Value>,
+): Promise<IpamResult<Ranges<Value>>> {
+  return withPublicCode(await open(options), 'cannot-start') as IpamResult<Ranges<Value>>;
 }
 
-async function open(options: RangesOptions): Promise<Result<Ranges>> {
+async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
+  const { ranges: cidrs, value, ...options } = { ...allOptions };
   const settings = parseSettings(options, parseRangePools, { nodeAddresses: 'a list of texts?' });
   if (!settings.ok) return settings;
+  const rangesCheck = checkFirstRanges(allOptions, settings.value);
+  if (!rangesCheck.ok) return rangesCheck;
+  const json = value === undefined ? ok(undefined) : encodeValue(value);
+  if (!json.ok) return json;
   const running = await openMember(
-    { ...settings.value, agent: peerOptions(settings.value.agent) },
+    { ...settings.value, agent: peerOptions(settings.value.agent, json.value) },
     options,
   );
   if (!running.ok) return running;
   const { agent } = running.value;
   const peer = { ...running.value, ranges: rangesOf(agent) };
-  const allocations = await prepareRanges(peer, options.signal);
+  const allocations = await prepareRanges(peer, { ranges: cidrs, signal: options.signal });
   if (!allocations.ok) {
     await agent.stop();
     return allocations;
   }
-  warnOfOtherPools(peer, settings.value.pools);
+  warnOfIgnoredPools(peer, rangePoolKind, options.pools ?? []);
   return ok(rangesHandle(peer, allocations.value));
 }
 
-/** A peer opens no block ahead of need. It also sends no probe, because it knows nothing about its host's network. */
-function peerOptions(options: AgentOptions): AgentOptions {
-  const tuning = { lowFree: 1, highFree: 1, ...options.tuning };
-  return withRangesMarker({ ...options, tuning, holdDownProbe: 'off' });
+/** Checks the option `ranges` before anything is stored. Only a founder knows the pools by then. */
+function checkFirstRanges(
+  { ranges = [], create, zone = '' }: RangesOptions,
+  { agent, pools, invitation }: Settings,
+): Result<unknown> {
+  if (!Array.isArray(ranges) || ranges.some((each) => typeof each !== 'string'))
+    return refuse('bad-option', '`ranges` must be a list of prefixes, such as ["10.244.1.0/24"].');
+  for (const cidr of ranges) {
+    const parsed = parsePrefix(cidr);
+    if (!parsed.ok) return refuse('bad-option', `\`ranges\`: ${parsed.error.message}`);
+  }
+  const isFounder = create && !invitation && checkStateDirUnused(agent.stateDir).ok;
+  return isFounder && pools.length > 0 ? wantOfPrefixes(pools, zone, ranges) : ok(undefined);
 }
 
-async function prepareRanges(
-  peer: Peer,
-  signal: AbortSignal | undefined,
-): Promise<Result<Allocations>> {
-  const { agent, ranges } = peer;
-  const wait = { waitMs: openTimeoutMs, signal };
-  if (ranges.isNew) {
-    const requested = await requestRanges(peer, wait);
-    if (!requested.ok) return requested;
-    await waitForGuardians(agent, signal);
-  } else if (ranges.stored.length > 0) {
-    const usable = await waitUntilUsable(peer, ranges.stored, wait);
-    if (!usable.ok) return usable;
-  }
-  return Allocations.open(ranges.node.state.store);
+/** A peer opens no block ahead of need. It also sends no probe, because it knows nothing about its host's network. */
+function peerOptions(options: AgentOptions, value: string | undefined): AgentOptions {
+  const tuning = { lowFree: 1, highFree: 1, ...options.tuning };
+  return withRangesMarker({ ...options, tuning, holdDownProbe: 'off' }, value);
 }

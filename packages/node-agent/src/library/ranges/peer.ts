@@ -1,7 +1,7 @@
 /** Decides whether a peer may use its ranges, and waits until it may. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Piece } from '@hedgerow/core/internal/offline';
+import { RangeAttempt } from '@hedgerow/core/internal/ranges';
 import type { OwnRanges } from '../../agent/runtime/ownRanges.ts';
 import { nameOrId } from '../../support/text.ts';
 import { refuseAborted, refusePeerRemoved } from '../errors.ts';
@@ -17,8 +17,6 @@ export interface WaitOptions {
   readonly waitMs: number;
   readonly signal?: AbortSignal | undefined;
 }
-
-const pollIntervalMs = 25;
 
 /** Code: `stopped`. */
 export function checkPeerOpen({ ranges }: Peer): Result<void> {
@@ -50,20 +48,14 @@ export function usableRanges(peer: Peer): Result<readonly Piece[]> {
   return ranges.areUsable(ranges.stored) ? ok(ranges.stored) : refuseNotReady(peer);
 }
 
-/** Waits until the program may use these blocks. Codes: those of `pollUntil`. */
-export function waitUntilUsable(
-  peer: Peer,
-  blocks: readonly Piece[],
-  wait: WaitOptions,
-): Promise<Result<void>> {
-  return pollUntil(peer, wait, () => (peer.ranges.areUsable(blocks) ? ok(undefined) : undefined));
-}
-
-/** Calls `attempt` until it has an outcome. Codes: its own, `aborted`, `not-ready`, and those of `checkActiveMember`. */
-export async function pollUntil<T>(
+/**
+ * Calls `attempt` whenever the reducer has run, until it has an outcome. Codes: its own, `aborted`, `not-ready`, and those
+ * of `checkActiveMember`.
+ */
+export async function waitFor<T>(
   peer: Peer,
   { waitMs, signal }: WaitOptions,
-  attempt: () => Result<T> | Promise<Result<T>> | undefined,
+  attempt: () => Result<T> | undefined,
 ): Promise<Result<T>> {
   const deadline = performance.now() + waitMs;
   for (;;) {
@@ -73,11 +65,25 @@ export async function pollUntil<T>(
     const outcome = attempt();
     if (outcome !== undefined) return outcome;
     if (performance.now() >= deadline) return refuseNotReady(peer);
-    await sleep(pollIntervalMs);
+    await nextStep(peer);
   }
 }
 
-function refuseNotReady({ agent }: Peer): Result<never> {
+/** Resolves once the reducer has run, or when a request must be repeated. */
+function nextStep({ ranges }: Peer): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(wake, RangeAttempt.repeatMs);
+    function wake(): void {
+      clearTimeout(timer);
+      ranges.waiters.delete(wake);
+      resolve();
+    }
+    ranges.waiters.add(wake);
+  });
+}
+
+function refuseNotReady({ agent, ranges }: Peer): Result<never> {
+  if (ranges.settleFailure !== undefined) return { ok: false, error: ranges.settleFailure };
   const { alarms, waiting, peers } = agent.status();
   const [localProblem] = [...alarms, ...waiting.filter(({ cause }) => cause === 'copied')];
   if (localProblem !== undefined)

@@ -1,7 +1,7 @@
 /** Reports how the list of ranges differs from what a reader has seen. */
 import { isDeepStrictEqual } from 'node:util';
 import type { AddressRange, RangeChange } from '../../contract/ranges.ts';
-import { listRanges } from './list.ts';
+import { describeAllRanges } from './list.ts';
 import { checkPeerOpen, type Peer } from './peer.ts';
 
 /** The ranges by their peer and prefix, so that a range that moves is `removed` and then `added`. */
@@ -15,7 +15,9 @@ export async function* watchRanges(
   const hasEnded = (): boolean => signal?.aborted === true || !checkPeerOpen(peer).ok;
   let seen: Snapshot = new Map();
   while (!hasEnded()) {
-    const current = new Map(listRanges(peer).map((each) => [`${each.peer.id} ${each.cidr}`, each]));
+    const current = new Map(
+      describeAllRanges(peer).map((each) => [`${each.peer.id} ${each.cidr}`, each]),
+    );
     const changes = changesBetween(seen, current);
     seen = current;
     if (changes.length === 0) await nextUpdate(peer, signal);

@@ -3,7 +3,7 @@ import { ok } from '@hedgerow/core';
 import { allCheckers, Cluster, type SimNode } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { prepareLevelAnnouncement } from './encryptionLevel.ts';
+import { prepareLevelAnnouncement } from './optionalLevels.ts';
 
 const key = `${'a'.repeat(42)}A=`;
 
@@ -18,7 +18,7 @@ it('a node announces its tunnel key only once all members can read it, and keeps
     const { level, ...offered } = prepareLevelAnnouncement({
       env: { replica: node.replica },
       shell: { state: node.state },
-      state: { store: { markEncryption: () => ok(marked.add(node.name)) } },
+      state: { store: { markLevel: () => ok(marked.add(node.name)) } },
       tunnel: encrypting.has(node) ? { key } : undefined,
     } as unknown as Parts);
     // The changing address of one node makes checkpoints due.

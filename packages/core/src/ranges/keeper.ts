@@ -1,0 +1,179 @@
+/**
+ * Keeps the list of a peer's ranges on its disk and in the reducer. See docs/explanation/protocol/ranges.md.
+ *
+ * Guarantees: a range is stored only once it is pinned, and the reducer drops it only after it has left the disk. A start
+ * withdraws no block before it knows whether its disk lacks a range.
+ */
+import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
+import type { Env, Input, Piece } from '../cluster/contract/index.ts';
+import { estateOf, type NodeState } from '../cluster/state/index.ts';
+import { confirmedStatement, usableChosenBlocks } from '../cluster/supply/index.ts';
+import { containing } from '../estate/index.ts';
+import type { PinStatement } from '../membership/pins.ts';
+import { ok, type Result } from '../result.ts';
+
+/** What a peer stores about its ranges. */
+export interface RangeRecord {
+  /** The ranges, oldest first. */
+  readonly ranges: readonly Piece[];
+  /** The sequence of the peer's latest pin statement that `ranges` accounts for. */
+  readonly sequence: number;
+}
+
+/** The node of a keeper, and its disk. */
+export interface RangePorts {
+  readonly state: NodeState;
+  readonly env: Env;
+  dispatch(input: Input): void;
+  /** Replaces the record durably. A refusal changes nothing. */
+  store(record: RangeRecord): Result<void>;
+}
+
+/** How a start has corrected the ranges on its disk. */
+export interface Settlement {
+  readonly gained: readonly Piece[];
+  readonly lost: readonly Piece[];
+}
+
+/** The ranges of one start of a peer. */
+export class RangeKeeper {
+  readonly ports: RangePorts;
+  #record: RangeRecord | undefined;
+  /** The blocks that wait for their pins. */
+  #pending: readonly Piece[] = [];
+  #settlement: Settlement | undefined;
+
+  /** `record` is undefined until the peer has stored its first ranges. */
+  constructor(ports: RangePorts, record: RangeRecord | undefined) {
+    this.ports = ports;
+    this.#record = record;
+  }
+
+  /** True until the peer has stored its first ranges. */
+  get isNew(): boolean {
+    return this.#record === undefined;
+  }
+
+  /** The ranges on disk, oldest first. */
+  get stored(): readonly Piece[] {
+    return this.#record?.ranges ?? [];
+  }
+
+  /** The stored ranges, and the blocks that are about to become ranges. */
+  get chosen(): readonly Piece[] {
+    return [...this.stored, ...this.#pending];
+  }
+
+  /** The stored ranges that the program may use now. */
+  get usable(): readonly Piece[] {
+    return common(this.stored, usableChosenBlocks(this.ports.state, this.ports.env));
+  }
+
+  /** Undefined until this start has compared its disk with what its guardians know. */
+  get settlement(): Settlement | undefined {
+    return this.#settlement;
+  }
+
+  /** True if all these blocks are pinned, and this start has no reason to doubt them. */
+  areUsable(blocks: readonly Piece[]): boolean {
+    return without(blocks, usableChosenBlocks(this.ports.state, this.ports.env)).length === 0;
+  }
+
+  /**
+   * Corrects the stored ranges once the guardians have confirmed the peer's latest pin statement. Call it after the
+   * reducer has run, until `settlement` is set. Codes: those of `store`.
+   */
+  settle(): Result<void> {
+    const statement = this.#settlement === undefined ? confirmedStatement(this.ports) : undefined;
+    if (statement === undefined) return ok(undefined);
+    const ranges = this.#rangesAfter(statement);
+    const settlement = { gained: without(ranges, this.stored), lost: without(this.stored, ranges) };
+    if (settlement.gained.length + settlement.lost.length > 0) {
+      const stored = this.#store(ranges);
+      if (!stored.ok) return stored;
+    }
+    this.#settlement = settlement;
+    this.#notifyReducer();
+    for (const block of ranges) if (this.#useOf(block) === 'reserve') this.requestBlock(block);
+    return ok(undefined);
+  }
+
+  /** Asks the reducer to open this block, and to get it from its owner if necessary. */
+  requestBlock({ pool, prefix }: Piece): void {
+    const first = prefixOf(prefix);
+    const requested = `${formatAddress(first)}/${bitsOf(first.family)}`;
+    this.ports.dispatch({ type: 'wanted', pool, requested });
+  }
+
+  /** Begins to pin open blocks. `confirm` or `abandon` must follow. */
+  choose(blocks: readonly Piece[]): void {
+    this.#pending = [...this.#pending, ...blocks];
+    this.#notifyReducer();
+  }
+
+  /** Stores pinned blocks as ranges. Codes: those of `store`. */
+  confirm(blocks: readonly Piece[]): Result<void> {
+    const stored = this.#store([...this.stored, ...without(blocks, this.stored)]);
+    if (stored.ok) this.#pending = without(this.#pending, blocks);
+    return stored;
+  }
+
+  /** Undoes `choose`. */
+  abandon(blocks: readonly Piece[]): void {
+    this.#pending = without(this.#pending, blocks);
+    this.#notifyReducer();
+  }
+
+  /** Ends these ranges. Codes: those of `store`. */
+  drop(blocks: readonly Piece[]): Result<void> {
+    const stored = this.#store(without(this.stored, blocks));
+    if (stored.ok && this.#settlement !== undefined) this.#notifyReducer();
+    return stored;
+  }
+
+  /**
+   * The ranges of this peer, given its latest statement. One that the disk does not account for is from a call that was
+   * interrupted, or from after a backup. It lists every range that the program may use.
+   */
+  #rangesAfter({ sequence, blocks }: PinStatement): readonly Piece[] {
+    const isDiskOlder = sequence > (this.#record?.sequence ?? 0) && !this.ports.state.isLeaving;
+    const ranges = isDiskOlder
+      ? [...common(this.stored, blocks), ...without(blocks, this.stored)]
+      : this.stored;
+    // A register without guardians is restored with its disk, so it has a later range in its reserve.
+    const mayReopen = (block: Piece): boolean =>
+      this.#useOf(block) === 'reserve' &&
+      blocks.some(({ prefix }) => prefix === block.prefix) &&
+      this.ports.state.pools.get(block.pool)?.disabled !== true;
+    return ranges.filter((block) => this.#useOf(block) === 'committed' || mayReopen(block));
+  }
+
+  #useOf({ pool, prefix }: Piece): string | undefined {
+    return containing(estateOf(this.ports.state).holdings, pool, prefixOf(prefix))?.use;
+  }
+
+  /** Stores the ranges. They account for the latest statement unless it lists a block that has never been among them. */
+  #store(ranges: readonly Piece[]): Result<void> {
+    const { state, env } = this.ports;
+    const latest = env.replica.pins?.of(state.member);
+    const isAccountedFor =
+      latest !== undefined && without(latest.blocks, [...this.stored, ...ranges]).length === 0;
+    const sequence = isAccountedFor ? latest.sequence : (this.#record?.sequence ?? 0);
+    const stored = this.ports.store({ ranges, sequence });
+    if (stored.ok) this.#record = { ranges, sequence };
+    return stored;
+  }
+
+  #notifyReducer(): void {
+    this.ports.dispatch({ type: 'chosen', blocks: this.chosen });
+  }
+}
+
+function without(blocks: readonly Piece[], others: readonly Piece[]): readonly Piece[] {
+  const prefixes = new Set(others.map(({ prefix }) => prefix));
+  return blocks.filter(({ prefix }) => !prefixes.has(prefix));
+}
+
+function common(blocks: readonly Piece[], others: readonly Piece[]): readonly Piece[] {
+  return without(blocks, without(blocks, others));
+}

@@ -1,0 +1,156 @@
+/**
+ * Gets new ranges. A peer requests each block as the plugin does for a container that can use none of the open ones.
+ *
+ * Guarantee: a request stores all its ranges in one write, or none.
+ */
+import { prefixOf } from '../address/index.ts';
+import { usableBlocks } from '../book/automatic.ts';
+import { bookPool } from '../book/index.ts';
+import type { Piece } from '../cluster/contract/index.ts';
+import { blockKey, internalState } from '../cluster/state/index.ts';
+import { findChoosableBlock, unchoosableBlocks } from '../cluster/supply/index.ts';
+import { maxPins } from '../membership/pins.ts';
+import type { Pool } from '../pool/types.ts';
+import { ok, type Result, refuse } from '../result.ts';
+import type { RangeKeeper } from './keeper.ts';
+import { findRangeHolder } from './list.ts';
+
+/** What a request is for: any range in each of `pools`, or exactly `blocks`. */
+export type RangeWant =
+  | { readonly pools: readonly Pool[]; readonly skipsFull: boolean }
+  | { readonly blocks: readonly Piece[] };
+
+/** The blocks of a request, a refusal, or undefined while it waits. */
+type Outcome = Result<readonly Piece[]> | undefined;
+
+/** One request for ranges. Its caller decides how long it may take. */
+export class RangeAttempt {
+  /** The reducer forgets a request that is not repeated. The caller advances it at least this often. Milliseconds. */
+  static readonly repeatMs: number = 100;
+
+  readonly #keeper: RangeKeeper;
+  readonly #want: RangeWant;
+  readonly #startedAtMs: number;
+  #askedAtMs = Number.NEGATIVE_INFINITY;
+  /** The result, once all its blocks are open. */
+  #found: readonly Piece[] | undefined;
+  /** Those of them that wait for their pins. */
+  #pending: readonly Piece[] = [];
+
+  constructor(keeper: RangeKeeper, want: RangeWant) {
+    this.#keeper = keeper;
+    this.#want = want;
+    this.#startedAtMs = keeper.ports.env.nowMs;
+  }
+
+  /** Takes the next step. Call it after the reducer has run. Codes: `no-space`, `taken`, `limit`, and those of storage. */
+  advance(): Outcome {
+    const keeper = this.#keeper;
+    if (keeper.settlement === undefined) return undefined;
+    if (this.#found === undefined) {
+      const found = this.#findOpenBlocks();
+      if (found === undefined || !found.ok) return found;
+      this.#found = found.value;
+      this.#pending = found.value.filter((block) => !includes(keeper.stored, block));
+      keeper.choose(this.#pending);
+    }
+    if (!keeper.areUsable(this.#pending)) return undefined;
+    const stored = keeper.confirm(this.#pending);
+    if (!stored.ok) return stored;
+    this.#pending = [];
+    return ok(this.#found.filter((block) => includes(keeper.stored, block)));
+  }
+
+  /** Ends the request, whatever its outcome. Blocks that have not become ranges can return to the pool. */
+  end(): void {
+    if (this.#pending.length > 0) this.#keeper.abandon(this.#pending);
+    this.#pending = [];
+  }
+
+  #findOpenBlocks(): Outcome {
+    const want = this.#want;
+    const { chosen } = this.#keeper;
+    const count =
+      'blocks' in want
+        ? want.blocks.filter((block) => !includes(chosen, block)).length
+        : want.pools.length;
+    if (chosen.length + count > maxPins)
+      return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
+    return 'blocks' in want
+      ? this.#findExactly(want.blocks)
+      : this.#findInPools(want.pools, want.skipsFull);
+  }
+
+  #findExactly(blocks: readonly Piece[]): Outcome {
+    const keeper = this.#keeper;
+    const { state, env } = keeper.ports;
+    const isAvailable = (block: Piece): boolean =>
+      !includes(keeper.chosen, block) &&
+      state.blocks.get(blockKey(block.pool, block.prefix))?.phase === 'open';
+    const missing = blocks.filter(
+      (block) => !includes(keeper.stored, block) && !isAvailable(block),
+    );
+    if (missing.length === 0) return ok(blocks);
+    for (const block of missing) {
+      const holder = findRangeHolder(keeper, block);
+      if (holder === undefined) continue;
+      const name = env.replica.members.get(holder)?.name || holder;
+      return refuse(
+        'taken',
+        `${block.prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or remove() that peer if it is destroyed.`,
+      );
+    }
+    if (this.#isAskDue()) for (const block of missing) keeper.requestBlock(block);
+    return undefined;
+  }
+
+  #findInPools(wanted: readonly Pool[], skipsFull: boolean): Outcome {
+    const { state, dispatch } = this.#keeper.ports;
+    const pools = wanted.map((pool) => state.pools.get(pool.name) ?? pool);
+    const blocks = pools.flatMap((pool) => findChoosableBlock(state, pool) ?? []);
+    const missing = pools.filter(({ name }) => !blocks.some(({ pool }) => pool === name));
+    const full = missing.filter((pool) => this.#isFull(pool));
+    const hasSubstitute = (pool: Pool): boolean =>
+      pools.some((other) => familyOf(other) === familyOf(pool) && !full.includes(other));
+    const lacking = full.find((pool) => !(skipsFull && hasSubstitute(pool)));
+    if (lacking !== undefined) return refuseNoSpace(lacking);
+    if (missing.length === full.length) return ok(blocks);
+    if (!this.#isAskDue()) return undefined;
+    for (const pool of missing)
+      dispatch({ type: 'wanted', pool: pool.name, excluded: unchoosableBlocks(state, pool) });
+    return undefined;
+  }
+
+  #isAskDue(): boolean {
+    const { nowMs } = this.#keeper.ports.env;
+    if (nowMs - this.#askedAtMs < RangeAttempt.repeatMs) return false;
+    this.#askedAtMs = nowMs;
+    return true;
+  }
+
+  /** True if the pool has no block to choose, or all its owners have answered during this request that they can spare none. */
+  #isFull(pool: Pool): boolean {
+    const { state, env } = this.#keeper.ports;
+    if (usableBlocks(bookPool(pool)).length === 0) return true;
+    const sinceWallMs = (env.wallMs ?? 0) - (env.nowMs - this.#startedAtMs);
+    return [...internalState(state).searches.values()].some(({ pool: name, shortage }) => {
+      if (name !== pool.name || shortage === undefined) return false;
+      return ['full', 'stranded'].includes(shortage.kind) && shortage.checkedWallMs >= sinceWallMs;
+    });
+  }
+}
+
+function includes(blocks: readonly Piece[], { prefix }: Piece): boolean {
+  return blocks.some((each) => each.prefix === prefix);
+}
+
+function familyOf({ prefix }: Pool): number {
+  return prefixOf(prefix).family;
+}
+
+function refuseNoSpace({ name, prefix, blockLength }: Pool): Result<never> {
+  return refuse(
+    'no-space',
+    `Pool ${name} (${prefix}) has no free /${blockLength}. Widen it or add a pool with setPool() on a running peer.`,
+  );
+}

@@ -1,0 +1,57 @@
+/**
+ * Decides when this node announces a feature level above 5, and the fields that need one: its tunnel key and its value.
+ *
+ * A level cannot be withdrawn, so a node that announces one must never run an older release again. It therefore waits
+ * until a feature of that level is used: the node that uses it announces the level first, and the others follow it. A
+ * field is announced only when all have, because older releases reject it.
+ */
+import {
+  encryptionLevel,
+  featureLevel,
+  highestLevel,
+  rangesLevel,
+} from '@hedgerow/core/internal/levels';
+import { membersBelowLevel } from '../admission/levels.ts';
+import type { Parts } from '../runtime/parts.ts';
+
+type Dependencies = Pick<Parts, 'env' | 'log' | 'ranges' | 'shell' | 'state' | 'tunnel'>;
+
+/** What a node may announce. */
+interface LevelAnnouncement {
+  readonly level: number;
+  readonly tunnelKey?: string;
+  readonly value?: string;
+}
+
+/** Returns the level and fields to announce now. Before it returns a level above 5, it closes the database to older releases. */
+export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement {
+  const level = wantedLevel(parts);
+  if (level === featureLevel) return { level };
+  const marked = parts.state.store.markLevel(level);
+  if (!marked.ok) {
+    parts.log.warn({}, `cannot prepare for feature level ${level}: ${marked.error.message}`);
+    return { level: featureLevel };
+  }
+  const [tunnelKey, value] = [parts.tunnel?.key, parts.ranges?.value];
+  return {
+    level,
+    ...(tunnelKey && allSupport(parts, encryptionLevel) && { tunnelKey }),
+    ...(value && allSupport(parts, rangesLevel) && { value }),
+  };
+}
+
+/** The highest level that this node, the replicated set or another member needs. */
+function wantedLevel({ env, ranges, tunnel }: Dependencies): number {
+  const { levels, members } = env.replica;
+  let level = Math.max(featureLevel, levels?.needed ?? 0);
+  if (tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
+  if (ranges?.needsLevel) level = Math.max(level, rangesLevel);
+  for (const member of members.keys()) level = Math.max(level, levels?.of(member) ?? 0);
+  return Math.min(level, highestLevel);
+}
+
+function allSupport({ env, shell: { state } }: Dependencies, level: number): boolean {
+  if ((env.replica.levels?.needed ?? 0) >= level) return true;
+  // Before it has booted, a node may not know all members.
+  return state.booted && membersBelowLevel(env, state.member, level).length === 0;
+}

@@ -1,0 +1,33 @@
+/** The order in which `allocate` tries addresses. It is lazy, because a range may have 2^64 of them. */
+import { type Address, compareAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import {
+  autoAllocatableSpans,
+  type Span,
+  spanOf,
+  withoutSpans,
+} from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+
+/** Yields the addresses after the cursor, and then all from the start, so that a released address is not reused at once. */
+export function* addressesFromCursor(
+  pool: Pool,
+  ranges: readonly Prefix[],
+  cursorText = '',
+): Iterable<Address> {
+  const spans = ranges.toSorted(compareAddress).flatMap((range) => spansOfRange(pool, range));
+  const cursor = parseAddress(cursorText);
+  const afterCursor = cursor.ok
+    ? withoutSpans(spans, [{ family: cursor.value.family, first: 0n, last: cursor.value.value }])
+    : [];
+  for (const { family, first, last } of [...afterCursor, ...spans])
+    for (let value = first; value <= last; value++) yield { family, value };
+}
+
+/** The addresses that are allocated unasked. A `static` area that holds a whole range only keeps it from automatic choice. */
+function spansOfRange(pool: Pool, range: Prefix): readonly Span[] {
+  const layout = bookPool(pool);
+  const { statics = [], ranges: _, ...unrestricted } = layout;
+  const isStatic = withoutSpans([spanOf(range)], statics).length === 0;
+  return autoAllocatableSpans(isStatic ? unrestricted : layout, range);
+}

@@ -1,0 +1,113 @@
+/** What a peer does between the start of its agent and the return of `openRanges`. */
+import { ok, type Result } from '@hedgerow/core';
+import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
+import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/offline';
+import type { RangesOptions } from '../../contract/ranges.ts';
+import { waitForGuardians } from '../untilGuarded.ts';
+import { Allocations } from './allocations.ts';
+import { requestRangesLevel } from './level.ts';
+import { type Peer, type WaitOptions, waitFor } from './peer.ts';
+import { requestRanges } from './request.ts';
+
+/** The opening waits this many milliseconds for the peer's ranges. */
+const openTimeoutMs = 60_000;
+/** A peer without ranges tries the others for this many milliseconds, as the reducer does for one with ranges. */
+const aloneDelayMs = 5_000;
+
+/** Waits until the program may use the peer's ranges, and gets the first ones. */
+export async function prepareRanges(
+  peer: Peer,
+  { ranges: cidrs, signal }: Pick<RangesOptions, 'ranges' | 'signal'>,
+): Promise<Result<Allocations>> {
+  const { agent, ranges } = peer;
+  const allocations = Allocations.open(ranges.node.state.store);
+  if (!allocations.ok) return allocations;
+  const wait = { waitMs: openTimeoutMs, signal };
+  const isFirstStart = ranges.isNew;
+  if (!isFirstStart) afterSettlement(peer, () => reportRestore(peer, allocations.value));
+  const started = await waitUntilStarted(peer, wait);
+  if (!started.ok) return started;
+  const published = await publishValue(peer, signal);
+  if (!published.ok) return published;
+  if (ranges.isNew) {
+    const requested = await requestRanges(peer, wait, cidrs);
+    if (!requested.ok) return requested;
+  }
+  if (isFirstStart) await waitForGuardians(agent, signal);
+  warnOfMissingRanges(peer, cidrs ?? []);
+  return allocations;
+}
+
+/** Waits until the peer has settled. One that has run before also opens if it reaches no quorum. */
+async function waitUntilStarted(peer: Peer, wait: WaitOptions): Promise<Result<void>> {
+  const { ranges } = peer;
+  const { state } = ranges.node.shell;
+  const aloneAtMs = performance.now() + aloneDelayMs;
+  const mayOpen = (): boolean => !ranges.isNew && ranges.areUsable(ranges.stored);
+  const isAlone = (): boolean =>
+    state.offline?.hasOpenedPins === true ||
+    (lacksPeersToConfirm(state) && performance.now() >= aloneAtMs);
+  const started = await waitFor(peer, wait, () => {
+    const hasSettled = ranges.settlement !== undefined && ranges.areUsable(ranges.stored);
+    return hasSettled || (isAlone() && mayOpen()) ? ok(undefined) : undefined;
+  });
+  return !started.ok && started.error.code === 'not-ready' && mayOpen() ? ok(undefined) : started;
+}
+
+/** Runs `action` once the peer has settled. That is after `openRanges` has returned if the peer started alone. */
+function afterSettlement({ ranges }: Peer, action: () => void): void {
+  ranges.waiters.add(function check(): void {
+    if (ranges.settlement === undefined) return;
+    ranges.waiters.delete(check);
+    action();
+  });
+}
+
+/** Drops the allocations in ranges that the peer no longer has, and warns if its state directory may lack others. */
+function reportRestore({ agent, ranges }: Peer, allocations: Allocations): void {
+  allocations.keepWithin(ranges.stored);
+  const { gained = [], lost = [] } = ranges.settlement ?? {};
+  const hasMissedStart = agent.status().alarms.some(({ cause }) => cause === 'unknown-start');
+  if (!ranges.node.isCopied && !hasMissedStart && gained.length + lost.length === 0) return;
+  const prefixesOf = (blocks: readonly Piece[]): string =>
+    blocks.map(({ prefix }) => prefix).join(', ');
+  const sentences = [
+    "openRanges: this peer's state directory may be outdated, as after a restore from a backup.",
+    gained.length > 0 && `It lacked ${prefixesOf(gained)}, which the peer still has.`,
+    lost.length > 0 && `It listed ${prefixesOf(lost)}, which the peer no longer has.`,
+    'Only that directory knows the names of allocate(). Before you allocate, record those that allocations() lacks with allocate(name, { address }).',
+  ];
+  process.emitWarning(sentences.filter(Boolean).join(' '), { code: 'HEDGEROW_RESTORED' });
+}
+
+/** Warns if the value must wait for other peers. Otherwise a first start announces it before it has a range. */
+async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promise<Result<void>> {
+  const { agent, ranges } = peer;
+  if (ranges.value === undefined) return ok(undefined);
+  const obstacle = await requestRangesLevel(peer, signal);
+  if (!obstacle.ok) return obstacle;
+  if (obstacle.value !== undefined) {
+    process.emitWarning(
+      `openRanges: the others do not see this peer's \`value\` yet, because ${obstacle.value}. The peer then publishes it by itself.`,
+      { code: 'HEDGEROW_VALUE' },
+    );
+    return ok(undefined);
+  }
+  const { replica } = ranges.node.env;
+  const mayContinue = (): boolean =>
+    !ranges.isNew || replica.members.get(agent.member)?.value === ranges.value;
+  const wait = { waitMs: openTimeoutMs, signal };
+  return waitFor(peer, wait, () => (mayContinue() ? ok(undefined) : undefined));
+}
+
+function warnOfMissingRanges({ ranges }: Peer, cidrs: readonly string[]): void {
+  for (const cidr of cidrs) {
+    const parsed = parsePrefix(cidr);
+    if (parsed.ok && ranges.stored.some(({ prefix }) => prefix === formatPrefix(parsed.value)))
+      continue;
+    process.emitWarning(
+      `openRanges: \`ranges\` applies only to a first start, and this peer does not have ${cidr}. To get it, call requestRange({ cidr: '${cidr}' }).`,
+      { code: 'HEDGEROW_RANGES' },
+    );
+  }
+}

@@ -1,0 +1,96 @@
+// A peer of `openRanges` whose state directory is restored has the ranges that it had last, and no others.
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { must, type Ranges } from '@hedgerow/node-agent';
+import { expect, it } from 'vitest';
+import { freePort } from '../support/freePort.ts';
+import { listed, own, patiently, useRangePeers } from '../support/rangePeers.ts';
+
+const { dirOf, open, found, add, warned } = useRangePeers();
+const eightRanges = 'pods=10.244.0.0/21,block=24';
+
+/** Each takes a backup of a running peer, and returns the function that restores it. */
+const backups = {
+  copy(name: string) {
+    cpSync(dirOf(name), dirOf('backup'), { recursive: true });
+    return () => {
+      rmSync(dirOf(name), { recursive: true });
+      cpSync(dirOf('backup'), dirOf(name), { recursive: true });
+    };
+  },
+  /** As with a reverted disk, the database keeps its inode, and the peer cannot tell. */
+  snapshot(name: string) {
+    const path = join(dirOf(name), 'hedgerow.db');
+    const [database, log] = [readFileSync(path), readFileSync(`${path}-wal`)];
+    return () => {
+      writeFileSync(path, database);
+      writeFileSync(`${path}-wal`, log);
+    };
+  },
+};
+
+async function takeAll(peer: Ranges) {
+  for (;;) {
+    const requested = await peer.requestRange(patiently);
+    if (!requested.ok) return expect(requested.error.code).toBe('no-space');
+  }
+}
+
+it.each([
+  ['copy', ['c']],
+  ['snapshot', ['c']],
+  ['copy', []],
+] as const)(
+  'after the restore of a %s beside the peers a and %j, a peer has the range that it got since, and not the one that it returned',
+  async (kind, others) => {
+    const a = await found(eightRanges);
+    const b = await add('b', a);
+    for (const name of others) await add(name, a);
+    const [returned = ''] = own(b);
+    must(await b.allocate('web'));
+    const restore = backups[kind]('b');
+    const later = must(await b.requestRange(patiently)).map(({ cidr }) => cidr);
+    must(await b.release('web'));
+    must(await b.returnRange(returned));
+    await expect.poll(() => listed(a)).not.toContain(returned);
+    await expect.poll(() => listed(a)).toContain(later[0]);
+    await b.close();
+    restore();
+
+    const restored = await open('b');
+    expect(own(restored)).toEqual(later);
+    expect(must(restored.allocations())).toEqual([]);
+    await expect
+      .poll(() => warned('HEDGEROW_RESTORED'))
+      .toEqual([expect.stringMatching(`lacked ${later}.*listed ${returned}`)]);
+    await takeAll(a);
+    expect(own(a)).toContain(returned);
+    expect(own(a)).not.toContain(later[0]);
+    await restored.close();
+    expect(own(await open('b'))).toEqual(later);
+  },
+);
+
+it('ranges that were returned just before a stop, or while the peer was alone, stay returned, also in a database of 0.6.0', async () => {
+  const fixed = { listen: [`/ip4/127.0.0.1/tcp/${await freePort()}`] };
+  const a = await open('a', { create: true, pools: [eightRanges], ...fixed });
+  const [b, c] = [await add('b', a), await add('c', a)];
+  for (const _ of [1, 2, 3]) must(await b.requestRange(patiently));
+  const [first = '', second = '', third = '', kept = ''] = own(b);
+  for (const cidr of [first, second]) must(await b.returnRange(cidr));
+  await Promise.all([b, a, c].map((peer) => peer.close()));
+  const alone = await open('b');
+  must(await alone.returnRange(third));
+  await alone.close();
+  const database = new DatabaseSync(join(dirOf('b'), 'hedgerow.db'));
+  expect(database.prepare("DELETE FROM notes WHERE name = 'ranges sequence'").run().changes).toBe(
+    1,
+  );
+  database.close();
+
+  const [again] = await Promise.all([open('b'), open('a', fixed), open('c')]);
+  must(await again.requestRange({ ...patiently, cidr: kept }));
+  expect(own(again)).toEqual([kept]);
+  expect(warned('HEDGEROW_RESTORED')).toEqual([]);
+});
