@@ -109,7 +109,7 @@ export const pins: readonly Mutant[] = [
     'unpinnedOpened',
     'a node that has pins opens its other offline blocks too',
     'cluster/supply/offlineUse.ts',
-    'pinned === undefined || pinned.some((each) => isSameBlock(each, block))',
+    'pinned === undefined || listsBlock(pinned, block)',
     'true',
   ),
   situationMutant(

@@ -6,7 +6,7 @@
  */
 import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
 import type { Env, Input, Piece } from '../cluster/contract/index.ts';
-import { estateOf, type NodeState } from '../cluster/state/index.ts';
+import { estateOf, listsBlock, type NodeState } from '../cluster/state/index.ts';
 import { confirmedStatement, usableChosenBlocks } from '../cluster/supply/index.ts';
 import { containing } from '../estate/index.ts';
 import type { PinStatement } from '../membership/pins.ts';
@@ -76,7 +76,10 @@ export class RangeKeeper {
 
   /** True if all these blocks are pinned, and this start has no reason to doubt them. */
   areUsable(blocks: readonly Piece[]): boolean {
-    return without(blocks, usableChosenBlocks(this.ports.state, this.ports.env)).length === 0;
+    const { state, env } = this.ports;
+    const { pinned } = state.offline?.stored ?? {};
+    if (!blocks.every((block) => listsBlock(pinned, block))) return false;
+    return without(blocks, usableChosenBlocks(state, env)).length === 0;
   }
 
   /**
@@ -143,7 +146,7 @@ export class RangeKeeper {
     // A register without guardians is restored with its disk, so it has a later range in its reserve.
     const mayReopen = (block: Piece): boolean =>
       this.#useOf(block) === 'reserve' &&
-      blocks.some(({ prefix }) => prefix === block.prefix) &&
+      listsBlock(blocks, block) &&
       this.ports.state.pools.get(block.pool)?.disabled !== true;
     return ranges.filter((block) => this.#useOf(block) === 'committed' || mayReopen(block));
   }
@@ -170,10 +173,9 @@ export class RangeKeeper {
 }
 
 function without(blocks: readonly Piece[], others: readonly Piece[]): readonly Piece[] {
-  const prefixes = new Set(others.map(({ prefix }) => prefix));
-  return blocks.filter(({ prefix }) => !prefixes.has(prefix));
+  return blocks.filter((block) => !listsBlock(others, block));
 }
 
 function common(blocks: readonly Piece[], others: readonly Piece[]): readonly Piece[] {
-  return without(blocks, without(blocks, others));
+  return blocks.filter((block) => listsBlock(others, block));
 }

@@ -6,6 +6,7 @@
  */
 import { compareAddress, prefixOf } from '../address/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
+import { listsBlock } from '../cluster/state/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Replica } from '../replica/types.ts';
 import type { RangeKeeper } from './keeper.ts';
@@ -21,8 +22,9 @@ export function listRanges(keeper: RangeKeeper): readonly ListedRange[] {
   const found = new Map<string, ListedRange>();
   for (const { member, blocks } of env.replica.pins?.inForce() ?? []) {
     if (member === state.member) continue;
-    for (const block of blocks)
-      if (isBlockOf(env.replica, member, block)) found.set(block.prefix, { ...block, member });
+    for (const { pool, prefix } of blocks)
+      if (isBlockOf(env.replica, member, { pool, prefix }))
+        found.set(prefix, { pool, prefix, member });
   }
   for (const block of keeper.usable) found.set(block.prefix, { ...block, member: state.member });
   return [...found.values()].sort((a, b) => compareAddress(prefixOf(a.prefix), prefixOf(b.prefix)));
@@ -33,7 +35,7 @@ export function findRangeHolder({ ports }: RangeKeeper, block: Piece): MemberId 
   const { replica } = ports.env;
   return replica.pins
     ?.inForce()
-    .filter(({ blocks }) => blocks.some(({ prefix }) => prefix === block.prefix))
+    .filter(({ blocks }) => listsBlock(blocks, block))
     .map(({ member }) => member)
     .filter((member) => member !== ports.state.member)
     .find((member) => isBlockOf(replica, member, block) || replica.registers.isGone(member));

@@ -7,7 +7,7 @@ import { prefixOf } from '../address/index.ts';
 import { usableBlocks } from '../book/automatic.ts';
 import { bookPool } from '../book/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
-import { blockKey, internalState } from '../cluster/state/index.ts';
+import { blockKey, internalState, listsBlock } from '../cluster/state/index.ts';
 import { findChoosableBlock, unchoosableBlocks } from '../cluster/supply/index.ts';
 import { maxPins } from '../membership/pins.ts';
 import type { Pool } from '../pool/types.ts';
@@ -51,14 +51,14 @@ export class RangeAttempt {
       const found = this.#findOpenBlocks();
       if (found === undefined || !found.ok) return found;
       this.#found = found.value;
-      this.#pending = found.value.filter((block) => !includes(keeper.stored, block));
+      this.#pending = found.value.filter((block) => !listsBlock(keeper.stored, block));
       keeper.choose(this.#pending);
     }
     if (!keeper.areUsable(this.#pending)) return undefined;
     const stored = keeper.confirm(this.#pending);
     if (!stored.ok) return stored;
     this.#pending = [];
-    return ok(this.#found.filter((block) => includes(keeper.stored, block)));
+    return ok(this.#found.filter((block) => listsBlock(keeper.stored, block)));
   }
 
   /** Ends the request, whatever its outcome. Blocks that have not become ranges can return to the pool. */
@@ -72,7 +72,7 @@ export class RangeAttempt {
     const { chosen } = this.#keeper;
     const count =
       'blocks' in want
-        ? want.blocks.filter((block) => !includes(chosen, block)).length
+        ? want.blocks.filter((block) => !listsBlock(chosen, block)).length
         : want.pools.length;
     if (chosen.length + count > maxPins)
       return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
@@ -85,10 +85,10 @@ export class RangeAttempt {
     const keeper = this.#keeper;
     const { state, env } = keeper.ports;
     const isAvailable = (block: Piece): boolean =>
-      !includes(keeper.chosen, block) &&
+      !listsBlock(keeper.chosen, block) &&
       state.blocks.get(blockKey(block.pool, block.prefix))?.phase === 'open';
     const missing = blocks.filter(
-      (block) => !includes(keeper.stored, block) && !isAvailable(block),
+      (block) => !listsBlock(keeper.stored, block) && !isAvailable(block),
     );
     if (missing.length === 0) return ok(blocks);
     for (const block of missing) {
@@ -138,10 +138,6 @@ export class RangeAttempt {
       return ['full', 'stranded'].includes(shortage.kind) && shortage.checkedWallMs >= sinceWallMs;
     });
   }
-}
-
-function includes(blocks: readonly Piece[], { prefix }: Piece): boolean {
-  return blocks.some((each) => each.prefix === prefix);
 }
 
 function familyOf({ prefix }: Pool): number {

@@ -5,6 +5,7 @@
  * Never: change another module's slice.
  */
 
+export { listsBlock } from './blockLists.ts';
 export type {
   AddressRequest,
   Census,

@@ -14,6 +14,7 @@ import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
 import { completeTuning, type Piece, type Tuning } from '../contract/index.ts';
+import { listsBlock } from './blockLists.ts';
 import { initialCensusState } from './cases.ts';
 import { initialCloneDetection } from './copies.ts';
 import type { OwnRegister, PoolDemand } from './parts.ts';
@@ -341,7 +342,10 @@ export function recordedOfflineBlocks({ offline }: Pick<NodeState, 'offline'>): 
  */
 export function isOfflineBlock(state: NodeState, pool: string, prefix: Cidr): boolean {
   if (state.offline === undefined) return false;
-  return recordedOfflineBlocks(state).some((each) => each.pool === pool && each.prefix === prefix);
+  const { stored, writing } = state.offline;
+  return (
+    listsBlock(stored?.blocks, { pool, prefix }) || listsBlock(writing?.blocks, { pool, prefix })
+  );
 }
 
 /** Key of a block in `state.blocks`. */

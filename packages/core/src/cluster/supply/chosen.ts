@@ -14,6 +14,7 @@ import type { Env, Piece } from '../contract/index.ts';
 import {
   type BlockPhase,
   blockKey,
+  listsBlock,
   type NodeState,
   sliceOf,
   type Turn,
@@ -50,10 +51,13 @@ export function unchoosableBlocks(state: NodeState, pool: Pool): readonly Cidr[]
 
 /** An open block of the pool that the program can add to its choice now, if there is one. */
 export function findChoosableBlock(state: NodeState, pool: Pool): Piece | undefined {
+  const unchosen = [...state.blocks.values()].filter(
+    (each) =>
+      each.pool === pool.name && each.phase === 'open' && !listsBlock(state.offline?.chosen, each),
+  );
+  if (unchosen.length === 0) return undefined;
   const ineligible = unchoosableBlocks(state, pool).map(prefixOf);
-  const block = [...state.blocks.values()]
-    .filter((each) => each.pool === pool.name && each.phase === 'open')
-    .find(({ prefix }) => hasUsableAddress(pool, prefix, ineligible));
+  const block = unchosen.find(({ prefix }) => hasUsableAddress(pool, prefix, ineligible));
   return block && { pool: block.pool, prefix: block.prefix };
 }
 

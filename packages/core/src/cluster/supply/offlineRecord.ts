@@ -9,6 +9,7 @@
 
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
+import { getOrCompute } from '../../memoized.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   hasDurableAddress,
@@ -27,6 +28,7 @@ import {
   estateOf,
   isOfflineBlock,
   isOutsideZone,
+  listsBlock,
   mayOpenBlocks,
   type NodeState,
   type OfflineState,
@@ -185,8 +187,7 @@ function mustStoreOfflineRecord(
 function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
-  const holdings = estate.holdings.filter(({ use }) => use === 'committed');
-  const owned = usableEstate(turn, 'own', { ...estate, holdings });
+  const owned = usableEstate(turn, 'own', { ...estate, holdings: openHoldings(estate.holdings) });
   if (state.offline?.chosen)
     return state.offline.chosen.filter(
       (block) => isOpenInEstate(owned, block) && mayBeOfflineBlock(turn, block),
@@ -258,7 +259,15 @@ function isYielded({ state, env }: Turn, { pool, prefix }: Piece): boolean {
 
 /** True if the estate lists this block as open. */
 export function isOpenInEstate({ holdings }: Estate, block: Piece): boolean {
-  return holdings.some((each) => each.use === 'committed' && isSameBlock(each, block));
+  return listsBlock(openHoldings(holdings), block);
+}
+
+const openHoldingsCache = new WeakMap<Estate['holdings'], Estate['holdings']>();
+
+function openHoldings(holdings: Estate['holdings']): Estate['holdings'] {
+  return getOrCompute(openHoldingsCache, holdings, (all) =>
+    all.filter(({ use }) => use === 'committed'),
+  );
 }
 
 /** True while the pool has too few blocks that are, or can become, offline blocks. */
@@ -274,6 +283,6 @@ export function lacksOfflineBlocks(state: NodeState, { name }: Pool): boolean {
 }
 
 /** True if both name the same block. */
-export function isSameBlock(one: Piece, other: Piece | undefined): boolean {
+function isSameBlock(one: Piece, other: Piece | undefined): boolean {
   return one.pool === other?.pool && one.prefix === other.prefix;
 }

@@ -21,11 +21,12 @@ import {
   estateOf,
   isOutsideZone,
   isSetOutdated,
+  listsBlock,
   type NodeState,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOpenInEstate, isSameBlock } from './offlineRecord.ts';
+import { isOpenInEstate } from './offlineRecord.ts';
 
 /**
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
@@ -73,7 +74,7 @@ export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): re
   if (stored === undefined || count === 0 || state.isLeaving) return [];
   const owned = usableEstate({ state, env }, 'own');
   const blocks = stored.blocks.filter((block) => isOpenInEstate(owned, block));
-  if (chosen) return blocks.filter((block) => chosen.some((each) => isSameBlock(each, block)));
+  if (chosen) return blocks.filter((block) => listsBlock(chosen, block));
   const servedPools = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
   return servedPools.flatMap((name) => {
     const poolBlocks = blocks.filter(({ pool }) => pool === name);
@@ -93,9 +94,7 @@ export function pinnedBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): rea
   const { pinned } = stored ?? {};
   if (!pins || pinned === undefined) return [];
   if (state.isInDoubt || isIsolated(state) || isUnconfirmedCopy(state)) return [];
-  return offlineBlocksOf(state, env).filter((block) =>
-    pinned.some((each) => isSameBlock(each, block)),
-  );
+  return offlineBlocksOf(state, env).filter((block) => listsBlock(pinned, block));
 }
 
 /** Opens the offline blocks, and decides until when plugins may use them. */
@@ -159,7 +158,7 @@ function openOfflineBlocks(turn: Turn): boolean {
   const { state, env } = turn;
   const { pinned } = state.offline?.stored ?? {};
   const blocks = offlineBlocksOf(state, env).filter(
-    (block) => pinned === undefined || pinned.some((each) => isSameBlock(each, block)),
+    (block) => pinned === undefined || listsBlock(pinned, block),
   );
   const keys = new Set(blocks.map(({ pool, prefix }) => blockKey(pool, prefix)));
   const foundBlockKeys = (): readonly string[] =>

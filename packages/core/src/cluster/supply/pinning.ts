@@ -14,9 +14,9 @@ import { isReachable, mayBeReachable, type NodeContext } from '../members/index.
 import { guardiansOf, storesRegisterAlone } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
-  blockKey,
   internalState,
   isLargeCluster,
+  listsBlock,
   mayOpenBlocks,
   type NodeState,
   send,
@@ -27,10 +27,10 @@ import { isEntryPending, queueIntent } from '../writes/index.ts';
 
 /** The first pause between two rounds of the poll. It doubles up to one heartbeat. Milliseconds. */
 const firstPollPauseMs = 250;
+/** How long the poll of a program's statement waits for its gossip. Milliseconds. */
+const gossipHeadStartMs = 15;
 /** How many members one round asks in a large cluster, where each needs a new connection. */
 const maxConcurrentPolls = 16;
-
-const keyOf = ({ pool, prefix }: Piece): string => blockKey(pool, prefix);
 
 /** The members that could become an heir. That includes one that has not announced itself, because it may have synced. */
 function possibleHeirs({ env }: NodeContext): readonly MemberId[] {
@@ -60,19 +60,15 @@ function blocksToPin({ state, env }: NodeContext): readonly Piece[] {
   const { stored, writing, pins, chosen, awaitsChoice } = state.offline ?? {};
   const published = env.replica.pins?.of(state.member)?.blocks ?? [];
   if (awaitsChoice && !state.isLeaving) return published;
-  const chosenKeys = new Set(chosen?.map(keyOf));
-  const all = [
-    ...(stored?.pinned ?? []),
-    ...(writing?.pinned ?? []),
-    ...published.filter((block) => chosenKeys.has(keyOf(block))),
-    ...(pins ? (stored?.blocks ?? []) : []),
-  ];
-  return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, maxPins);
+  const all = new Map<string, Piece>();
+  const keptBlocks = published.filter((block) => listsBlock(chosen, block));
+  for (const blocks of [stored?.pinned, writing?.pinned, keptBlocks, pins ? stored?.blocks : []])
+    for (const block of blocks ?? []) all.set(block.prefix, block);
+  return [...all.values()].slice(0, maxPins);
 }
 
-function isSubset(subset: readonly Piece[], all: readonly Piece[]): boolean {
-  const keys = new Set(all.map(keyOf));
-  return subset.every((block) => keys.has(keyOf(block)));
+function isSubset(subset: readonly Piece[], all: readonly Piece[] | undefined): boolean {
+  return subset.every((block) => listsBlock(all, block));
 }
 
 function isPublishingPins(state: NodeState): boolean {
@@ -93,7 +89,8 @@ export function advancePinning(turn: Turn): void {
   const awaitsChoice = state.offline?.awaitsChoice === true;
   // A program's first statement is empty. It gives the poll something to ask about, and never outranks a later one.
   const lacksStatement = awaitsChoice && latest === undefined;
-  if (lacksStatement || !isSubset(publishedPins, blocks) || !isSubset(blocks, publishedPins)) {
+  const isCurrent = blocks.length === publishedPins.length && isSubset(blocks, publishedPins);
+  if (lacksStatement || !isCurrent) {
     if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;
     queueIntent(turn, {
       kind: 'publish',
@@ -102,8 +99,10 @@ export function advancePinning(turn: Turn): void {
     return;
   }
   if (latest === undefined) return;
-  if (!awaitsChoice && isSubset(publishedPins, state.offline?.stored?.pinned ?? [])) return;
+  if (!awaitsChoice && isSubset(publishedPins, state.offline?.stored?.pinned)) return;
   const { id } = latest;
+  // A poll that overtakes the gossip of its statement gets no reply, and a program waits for this one.
+  const delayMs = state.offline?.chosen ? gossipHeadStartMs : 0;
   slice.pinPoll =
     previousPoll?.id === id
       ? previousPoll
@@ -111,7 +110,7 @@ export function advancePinning(turn: Turn): void {
           id,
           storedBy: new Set(),
           isComplete: false,
-          askAtMs: env.nowMs,
+          askAtMs: env.nowMs + delayMs,
           pauseMs: firstPollPauseMs,
         };
   pollPinsIfDue(turn);
@@ -209,8 +208,6 @@ export function pinnableBlocks({ state, env }: Turn, blocks: readonly Piece[]): 
   const publishedPins = state.pinPoll?.isComplete
     ? env.replica.pins?.of(state.member)?.blocks
     : undefined;
-  const keys = new Set(
-    [...(state.offline.stored?.pinned ?? []), ...(publishedPins ?? [])].map(keyOf),
-  );
-  return blocks.filter((block) => keys.has(keyOf(block)));
+  const { pinned } = state.offline.stored ?? {};
+  return blocks.filter((block) => listsBlock(pinned, block) || listsBlock(publishedPins, block));
 }
