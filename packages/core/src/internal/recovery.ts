@@ -23,3 +23,4 @@ export {
   minMembersForGuardians,
   storesRegisterAlone,
 } from '../cluster/register/index.ts';
+export { lostMemberNamed, type NameHolder, resolveMemberName } from '../membership/memberNames.ts';

@@ -151,18 +151,19 @@ describe('forget', () => {
     expect(asked).toEqual(['about birch']);
   });
 
-  test.each([true, false])(
-    'with --now mentions a former member of the same name (successor connected: %s)',
-    async (connected) => {
+  test.each(['', ' --now', ' --unsafe'])(
+    'forget%s does not take an unreachable member for a departed one of the same name',
+    async (flag) => {
+      const birch = { name: 'birch', role: 'operator', connected: false, isGone: false } as const;
       const members: readonly MemberReport[] = [
-        { member: '12D3old', name: 'birch', role: 'operator', connected: false, isGone: true },
-        { member: '12D3b', name: 'birch', role: 'operator', connected, isGone: false },
+        { ...birch, member: '12D3old', isGone: true },
+        { ...birch, member: '12D3b' },
       ];
-      const asked = await serve({ forgets: [ok(plan)], more: { members: () => members } });
-      const { code, err } = await hedgerow('forget birch --now', 'no');
-      expect(err).toMatch(/former member also had the name birch.*`hedgerow forget 12D3old --now`/);
-      expect(err).not.toContain('hedgerow leave');
-      expect({ code, asked }).toEqual({ code: 1, asked: connected ? [] : ['about birch'] });
+      const forgets = [refuse('ambiguous', 'Specify the id.'), ok(plan)];
+      const asked = await serve({ forgets, more: { members: () => members } });
+      const { code, err } = await hedgerow(`forget birch --yes${flag}`);
+      expect(code).not.toBe(0);
+      expect({ err, asked }).toEqual({ err: 'hedgerow: Specify the id.', asked: ['about birch'] });
     },
   );
 

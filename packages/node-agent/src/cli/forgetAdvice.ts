@@ -4,7 +4,8 @@
  */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { forgetRefusalText, refusal, reusedNameAdvice } from '@hedgerow/core/internal/diagnostics';
+import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
+import { lostMemberNamed } from '@hedgerow/core/internal/recovery';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
@@ -36,8 +37,8 @@ export async function forceForgetKeyPath(caller: CallerContext): Promise<string 
 }
 
 /**
- * Finds the member to forget by its name or id. If several members share the name, as after a machine was replaced, the
- * name selects the only current member that is not connected.
+ * Finds the member to forget by its name or id. If several current members share the name, as after a machine was
+ * replaced, the name selects the only one that is not connected.
  */
 export async function findMemberToForget(
   runDir: string,
@@ -47,30 +48,10 @@ export async function findMemberToForget(
   if (found.ok || found.error.code !== 'ambiguous') return found;
   const members = await callAgent(runDir, 'GET /v1/members');
   if (!members.ok) return found;
-  const [lost, ...more] = members.value.filter(
-    ({ name, connected, isGone }) => name === text && !connected && !isGone,
+  const lost = lostMemberNamed(text, members.value, (id) =>
+    members.value.some(({ member, connected }) => member === id && !connected),
   );
-  if (lost === undefined || more.length > 0) return found;
-  return callAgent(runDir, 'GET /v1/forget', { member: lost.member });
-}
-
-/**
- * Checks a name given with `--now`, which may be meant for a former member whose successor has the same name. It
- * refuses if the successor is connected, and otherwise prints a note.
- */
-export async function checkReusedName(
-  { config, io }: CommandContext,
-  name: string,
-): Promise<Result<void>> {
-  const members = await callAgent(config.run, 'GET /v1/members');
-  const sameName = members.ok ? members.value.filter((each) => each.name === name) : [];
-  const former = sameName.filter(({ isGone }) => isGone).map(({ member }) => member);
-  const current = sameName.filter(({ isGone }) => !isGone);
-  if (former.length === 0 || current.length === 0) return ok(undefined);
-  if (current.every(({ connected }) => connected))
-    return refusal('connected', 'successor', { member: name, former });
-  io.err(reusedNameAdvice(name, former));
-  return ok(undefined);
+  return lost === undefined ? found : callAgent(runDir, 'GET /v1/forget', { member: lost });
 }
 
 /** Refuses a plain `forget` that has no quorum. The message gives the force-forget command to run instead. */

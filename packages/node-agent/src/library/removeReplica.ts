@@ -1,6 +1,7 @@
 /** Removes a replica by whichever of `leave` and `forget` applies, and waits for the outcome. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { lostMemberNamed, resolveMemberName } from '@hedgerow/core/internal/recovery';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';
@@ -78,8 +79,9 @@ async function removeLostReplicas(
 export function findLostReplica(agent: Agent, replica: string): Result<ForgetReport> {
   const found = agent.aboutForget(replica);
   if (found.ok || found.error.code !== 'ambiguous') return found;
-  const [lost, ...others] = unreachableIdsByName(agent, replica);
-  if (lost !== undefined && others.length === 0) return agent.aboutForget(lost);
+  const unreachable = unreachableIdsByName(agent, replica);
+  const lost = lostMemberNamed(replica, agent.members(), (id) => unreachable.includes(id));
+  if (lost !== undefined) return agent.aboutForget(lost);
   return refuseAmbiguous(agent, replica, found.error.message);
 }
 
@@ -91,7 +93,9 @@ function unreachableIdsByName(agent: Agent, name: string): readonly string[] {
 }
 
 function refuseAmbiguous(agent: Agent, name: string, message: string): Result<never> {
-  const ids = unreachableIdsByName(agent, name).join(', ');
+  // Do not point to an unreachable replacement: the caller may be repeating the removal of its predecessor.
+  const isReused = resolveMemberName(name, agent.members()).kind === 'reused';
+  const ids = isReused ? '' : unreachableIdsByName(agent, name).join(', ');
   return refuse('ambiguous', ids === '' ? message : `${message} Unreachable: ${ids}.`);
 }
 

@@ -60,15 +60,26 @@ describe('findMember', () => {
     });
   });
 
+  it('gives the ids of the members that announce a rewritten name, and selects none', () => {
+    expect(findMember(known({ ...three, Kt: '--' }), '東京')).toMatchObject({
+      error: { code: 'unknown-member', message: expect.stringMatching(/as "--".*: Kt\./) },
+    });
+  });
+
   it("refuses this node's own name or id", () => {
     expect(found('alder')).toBe('self');
     expect(found('Ks')).toBe('self');
   });
 
-  it('prefers a current member to a departed one with the same name', () => {
+  it('refuses a name that several members have or had', () => {
     const twice = { Kself: 'alder', Ka: 'birch', Kb: 'birch' };
     expect(found('birch', known(twice))).toBe('ambiguous');
-    expect(found('birch', known(twice, ['Ka']))).toBe('Kb');
+    expect(found('birch', known(twice, ['Ka']))).toBe('ambiguous');
+    expect(findMember(known(twice, ['Ka']), 'birch')).toMatchObject({
+      error: { message: expect.stringMatching(/removed had this name \(Ka\).* now \(Kb\)/) },
+    });
+    expect(found('Kb', known(twice, ['Ka']))).toBe('Kb');
+    expect(found('alder', known({ Kself: 'alder', Ka: 'alder' }, ['Ka']))).toBe('ambiguous');
     expect(found('birch', known(twice, ['Ka', 'Kb']))).toBe('ambiguous');
     expect(found('birch', known({ Kself: 'alder', Ka: 'birch' }, ['Ka']))).toBe('Ka');
   });

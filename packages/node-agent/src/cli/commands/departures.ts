@@ -20,7 +20,6 @@ import {
   checkForgetPreview,
   checkOperator,
   checkQuorum,
-  checkReusedName,
   findMemberToForget,
   forceForgetKeyPath,
   keyLostAdvice,
@@ -276,10 +275,6 @@ async function fetchForgetPlans(
 ): Promise<Result<ForgetReports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
-    const nameCheck = context.command.opts<Flags>().now
-      ? await checkReusedName(context, text)
-      : ok(undefined);
-    if (!nameCheck.ok) return nameCheck;
     const found = await findMemberToForget(context.config.run, text);
     if (!found.ok) return found;
     const plan = await waitForContactExpiry(context, found.value);
