@@ -20,3 +20,11 @@ it.each(sample(seeds, 25))(
     expect(chosenBlocks.chosenUnderFaults(testing, seed)).toBe(undefined);
   },
 );
+
+it.each(sample(seeds, 25))('a node leaves while one of five is off, with seed %i', (seed) => {
+  expect(chosenBlocks.leaveWhileOneIsOff(testing, seed)).toBe(undefined);
+});
+
+it.each(sample(seeds, 33))('a leave costs no node a range under the faults of seed %i', (seed) => {
+  expect(chosenBlocks.leaveUnderFaults(testing, seed)).toBe(undefined);
+});

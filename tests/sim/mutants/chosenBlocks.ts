@@ -78,8 +78,8 @@ class RangeClient {
   }
 }
 
-function setUp(sim: Simulator, seed: number) {
-  const cluster = startCluster(sim, seed, 5, { featureLevels: [5], pools: [pool], tuning });
+function setUp(sim: Simulator, seed: number, size = 5) {
+  const cluster = startCluster(sim, seed, size, { featureLevels: [5], pools: [pool], tuning });
   const programs = cluster.nodes.map((node) => new RangeClient(node));
   wait(cluster, minute);
   return { cluster, programs, last: programs[4] as RangeClient };
@@ -130,6 +130,50 @@ function chosenWhileOneIsOff(sim: Simulator): string | undefined {
   return findProblem(cluster, programs);
 }
 
+/** A node leaves while another is off, long before the reclaim delay. The other one then returns. */
+function leaveWhileOneIsOff(sim: Simulator, seed = 7): string | undefined {
+  const { cluster, programs, last } = setUp(sim, seed);
+  if (!programs.every((program) => program.request())) return 'a connected node got no range';
+  cutOff(cluster, [last.node]);
+  const leaver = programs[seed % 4] as RangeClient;
+  leaver.keep([]);
+  leaver.node.take({ type: 'leave' });
+  wait(cluster, minute);
+  if (leaver.node.state?.hasLeft === false) return 'a node did not leave while one of five was off';
+  if (leaver.node.isUp) sim.bury(leaver.node, 'die');
+  const staying = programs.filter((program) => program !== leaver);
+  if (!staying.every((program) => program === last || program.request()))
+    return 'a node got no range after the leave';
+  cluster.links.mendAll();
+  wait(cluster, minute);
+  return last.request() ? findProblem(cluster, staying) : 'the node that was off got no range';
+}
+
+/** A node leaves while another is off, and the others reboot and lose links meanwhile. The leave must finish afterwards. */
+function leaveUnderFaults(sim: Simulator, seed = 7): string | undefined {
+  const { cluster, programs, last } = setUp(sim, seed, 5 + (seed % 5));
+  if (!programs.every((program) => program.request())) return 'a connected node got no range';
+  const random = new Random(seed, 1);
+  const pick = <T>(list: readonly T[]) => list[Math.floor(random.next() * list.length)] as T;
+  const [leaver, ...staying] = programs as [RangeClient, ...RangeClient[]];
+  cutOff(cluster, [last.node]);
+  leaver.keep([]);
+  leaver.node.take({ type: 'leave' });
+  const faults = [
+    () => pick(staying).reboot(),
+    () => cutOff(cluster, [pick(cluster.nodes)]),
+    () => cluster.links.mendAll(),
+  ];
+  for (let step = 0; step < 6; step += 1) {
+    wait(cluster, random.next() * 1_000);
+    pick(faults)();
+  }
+  cluster.links.mendAll();
+  wait(cluster, 5 * minute);
+  if (leaver.node.state?.hasLeft === false) return 'the leave did not finish';
+  return last.request() ? findProblem(cluster, staying) : 'the node that was off got no range';
+}
+
 /** Programs request and return ranges at random, through reboots, partitions and the reclaim of silent nodes' reserve. */
 function chosenUnderFaults(sim: Simulator, seed = 7): string | undefined {
   const { cluster, programs } = setUp(sim, seed);
@@ -154,4 +198,10 @@ function chosenUnderFaults(sim: Simulator, seed = 7): string | undefined {
   return undefined;
 }
 
-export const chosenBlocks = { chosenWhileCutOff, chosenWhileOneIsOff, chosenUnderFaults };
+export const chosenBlocks = {
+  chosenWhileCutOff,
+  chosenWhileOneIsOff,
+  chosenUnderFaults,
+  leaveWhileOneIsOff,
+  leaveUnderFaults,
+};

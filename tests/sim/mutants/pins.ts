@@ -25,6 +25,22 @@ export const pins: readonly Mutant[] = [
     'false',
   ),
   situationMutant(
+    'leaveWhileOneIsOff',
+    'leaveKeepsAbsentGuardian',
+    'a peer keeps an unreachable guardian, and so cannot replace one that has left',
+    'cluster/register/guardianChoice.ts',
+    'isLeaveWaiting ? seemsAlive(turn, member) : !isLongUnreachable(turn, member)',
+    '!isLongUnreachable(turn, member)',
+  ),
+  situationMutant(
+    'leaveWhileOneIsOff',
+    'leaveAwaitsAbsentOwner',
+    'a leaving peer does not move the register of an unreachable one',
+    'cluster/recovery/duringLeave.ts',
+    'return planGuardianReplacement(turn, owner, set);',
+    'return undefined;',
+  ),
+  situationMutant(
     'chosenUnderFaults',
     'rangeLosesMark',
     'a chosen block loses its mark although the program keeps it',

@@ -21,6 +21,7 @@ export {
   recordForgetConfirmation,
 } from './confirmations.ts';
 export { recoverDuringDrain } from './duringDrain.ts';
+export { handOverGuardedRegisters } from './duringLeave.ts';
 export { forgetProblem, guardiansInContact } from './forgetProblems.ts';
 export { onForwardedResult, sendForwardedRequests } from './forwardedRequests.ts';
 export { advanceRecoveries, onRecoveryAnswer } from './rounds.ts';

@@ -6,7 +6,8 @@
  * 2. This node takes all space of an owner that an operator forgets, the reserve of a silent one, or the requested
  *   reserve blocks of an unreachable one.
  * 3. Records that the owner wrote but may not have published are published.
- * 4. Transfers to this node are accepted here, and then dropped from the outbox.
+ * 4. Transfers to this node are accepted here, and then dropped from the outbox. A leaving peer of `openRanges` then
+ *   moves the register to other guardians.
  * 5. The owner's grants to other silent members are completed or taken back.
  * 6. Guardians that are themselves departed or silent are replaced.
  * 7. The register of a deleted owner without an open block is sealed.
@@ -33,6 +34,7 @@ import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
 import { reclaimRequestedBlocks } from './blockReclaim.ts';
 import { maxBackoffMs, type RecoveryCaseStep } from './cases.ts';
 import { mayReclaimFromDeletedMember, maySealDeletedMember } from './duringDrain.ts';
+import { planHandOver } from './duringLeave.ts';
 import {
   awaitedGuardians,
   forgetRefusal,
@@ -65,6 +67,8 @@ export function nextRecoveryCaseStep(
   if (reclaimOrPublishStep !== undefined) return reclaimOrPublishStep;
   const collectStep = collectOwnTransfers(turn, read);
   if (collectStep?.kind === 'write') return collectStep;
+  const successors = planHandOver(turn, recovery.owner, recovery.proposing.proposer.set);
+  if (successors !== undefined) return { kind: 'move', members: successors };
   const attachVotes = (record: SignedRecord): SignedRecord => withCertificate(read, record);
   const settleGrantsToOthers = (): RecoveryCaseStep | undefined => {
     const settleStep = settleGrants(turn, value, attachVotes);

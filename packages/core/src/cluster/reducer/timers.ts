@@ -27,6 +27,7 @@ import {
   advanceRecoveries,
   checkGuardedRegisters,
   dropRetiredMembersState,
+  handOverGuardedRegisters,
   sendForwardedRequests,
   settleGrantsWhileLeaving,
 } from '../recovery/index.ts';
@@ -77,6 +78,7 @@ export function runRegisterTimers(turn: Turn): void {
     reportBlocksInUse(turn);
   }
   settleGrantsWhileLeaving(turn);
+  handOverGuardedRegisters(turn);
   advanceRecoveries(turn);
   sendForwardedRequests(turn);
   endExpiredHoldDowns(turn);

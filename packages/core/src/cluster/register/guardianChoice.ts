@@ -30,6 +30,7 @@ import {
 import { dialExpiryHeartbeats, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { chooseDrainGuardians } from './drainGuardians.ts';
 import {
+  hasLeavingRangeGuardian,
   isDepartedOrLongAbsent,
   isLongUnreachable,
   isUnreachable,
@@ -80,6 +81,9 @@ export function wantedGuardians(
     !isConnectedOnly &&
     (isWorthDialling(turn, member) ||
       (isOwnerUnguarded && silentMs(turn, member) < connectTimeoutMs));
+  const isLeaveWaiting = hasLeavingRangeGuardian(turn, current);
+  const mayStay = (member: MemberId): boolean =>
+    isLeaveWaiting ? seemsAlive(turn, member) : !isLongUnreachable(turn, member);
   const candidates: Candidate[] = [];
   for (const member of isOwn ? sampleMembers(turn, alwaysSampledMembers) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
@@ -87,8 +91,7 @@ export function wantedGuardians(
     const isCurrent = current.some((each) => each.member === member);
     if (!isCurrent && awaitsOperator(state, member)) continue;
     const isAvailable =
-      isReachable(state, member) ||
-      (isCurrent ? !isLongUnreachable(turn, member) : mayConnect(member));
+      isReachable(state, member) || (isCurrent ? mayStay(member) : mayConnect(member));
     const candidate = isAvailable && !lost.includes(member) ? candidateOf(turn, member) : undefined;
     if (candidate) candidates.push(candidate);
   }
@@ -342,7 +345,8 @@ export function planGuardianReplacement(
 ): readonly Guardian[] | undefined {
   const isLost = ({ member }: Guardian): boolean =>
     member !== turn.state.member && isDepartedOrLongAbsent(turn, member);
-  if (!set.members.some(isLost) && !mayChangeGuardiansForDrain(turn, owner, set)) return undefined;
+  const hasLostGuardian = set.members.some(isLost) || hasLeavingRangeGuardian(turn, set.members);
+  if (!hasLostGuardian && !mayChangeGuardiansForDrain(turn, owner, set)) return undefined;
   const members = wantedGuardians(turn, owner, set.members);
   const minCount = hasActiveDrainOrder(turn.state) ? 1 : minMembersForGuardians;
   if (members.length < minCount || sameSet({ ...set, members }, set)) return undefined;

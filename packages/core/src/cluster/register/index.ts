@@ -43,6 +43,7 @@ export {
   onSuspended,
   recoverFromIsolation,
 } from './isolated.ts';
+export { hasLeavingRangeGuardian } from './lostGuardians.ts';
 export { nonVotersIn } from './nonVoting.ts';
 export {
   closeOwnRegister,

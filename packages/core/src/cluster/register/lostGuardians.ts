@@ -8,7 +8,13 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
-import { awaitsOperator, isUnreachableFor, redialMs, unreachableMs } from '../members/index.ts';
+import {
+  awaitsOperator,
+  isReachable,
+  isUnreachableFor,
+  redialMs,
+  unreachableMs,
+} from '../members/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 
 /** True for a member that this node has failed to reach for three heartbeats, or whose votes wait for an operator. */
@@ -29,6 +35,20 @@ export function isDepartedOrLongAbsent(turn: Turn, member: MemberId): boolean {
   const { registers, admissions } = turn.env.replica;
   return (
     registers.isGone(member) || !admissions.isAdmitted(member) || isLongUnreachable(turn, member)
+  );
+}
+
+/**
+ * True among peers of `openRanges` if one of these guardians has left, and runs only until it is replaced. Unreachable
+ * guardians are then replaced with it, because every guardian of the next epoch must enlist.
+ */
+export function hasLeavingRangeGuardian(
+  { state, env }: Turn,
+  guardians: readonly Guardian[],
+): boolean {
+  if (state.offline?.chosen === undefined) return false;
+  return guardians.some(
+    ({ member }) => env.replica.registers.isGone(member) && isReachable(state, member),
   );
 }
 

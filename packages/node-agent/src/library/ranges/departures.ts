@@ -1,6 +1,9 @@
 /** Ends a membership: this peer leaves, or it removes others that were destroyed. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { minMembersForGuardians } from '@hedgerow/core/internal/recovery';
 import type { Agent } from '../../contract/agent.ts';
+import type { RemovalReport } from '../../contract/departures.ts';
+import type { MemberReport } from '../../contract/members.ts';
 import type { RangeRemoval } from '../../contract/ranges.ts';
 import { nameOrId } from '../../support/text.ts';
 import { refuseAborted, withKeyAdvice } from '../errors.ts';
@@ -101,7 +104,7 @@ export async function leaveCluster(
   const { agent } = peer;
   if (signal?.aborted) return refuseAborted();
   if (agent.leaving().state === 'no') {
-    const precheck = await checkOthersRunning(agent);
+    const precheck = await checkOthersKeepQuorum(agent);
     if (!precheck.ok) return precheck;
     const unusedCheck = checkUnused();
     if (!unusedCheck.ok) return unusedCheck;
@@ -117,19 +120,48 @@ export async function leaveCluster(
   });
 }
 
-/** A leave cannot be undone, and the peers that stay might have no quorum afterwards if one of them is down. */
-async function checkOthersRunning(agent: Agent): Promise<Result<void>> {
+/** A leave cannot be undone, so it must not begin if the peers that stay would have no quorum without this one. */
+async function checkOthersKeepQuorum(agent: Agent): Promise<Result<void>> {
+  const nodes = await agent.nodes();
   const started = agent.members().filter(({ isGone, name }) => !isGone && name !== '');
   if (started.length < 2)
     return refuse(
       'alone',
       'This is the last peer. To end the cluster, close it and delete its state directory.',
     );
-  const down = (await agent.nodes()).filter(({ state }) => state === 'silent');
+  const down = started.filter(({ member }) =>
+    nodes.some((each) => each.member === member && each.state === 'silent'),
+  );
   if (down.length === 0) return ok(undefined);
+  const plan = agent.planRemoval();
+  if (!plan.ok) return plan;
+  if (canHandOver(agent.member, started, down, plan.value)) return ok(undefined);
   return refuse(
     'cannot-remove',
-    `A peer cannot leave while others are unreachable: ${down.map(nameOrId).join(', ')}. Start or remove those first. Nothing was changed.`,
+    `The other peers would have no quorum without this one, because these are unreachable: ${down.map(nameOrId).join(', ')}. Start or remove those first. Nothing was changed.`,
+  );
+}
+
+/**
+ * True if a running peer can take this one's space, and the registers that need this one can move to running guardians.
+ * Each move needs a quorum of the current guardians, among which this peer still votes.
+ */
+function canHandOver(
+  self: string,
+  started: readonly MemberReport[],
+  down: readonly MemberReport[],
+  { withoutQuorum }: RemovalReport,
+): boolean {
+  const running = started.filter((each) => !down.includes(each)).map(({ member }) => member);
+  const guarded = started.filter(({ guardians }) => guardians?.members.includes(self));
+  const stayingCount = running.length - 1;
+  if (stayingCount < (guarded.length > 0 ? minMembersForGuardians : 1)) return false;
+  if (withoutQuorum.includes(self)) return false;
+  // The plan judges only the registers of running peers.
+  return guarded.every(({ member, guardians: { members = [], quorum = 0 } = {} }) =>
+    running.includes(member)
+      ? !withoutQuorum.includes(member)
+      : members.filter((each) => running.includes(each)).length >= quorum,
   );
 }
 
