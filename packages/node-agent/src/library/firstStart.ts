@@ -68,5 +68,11 @@ export async function joinInvited(
 function withInviteAdvice<T>(joined: Result<T>): Result<T> {
   if (joined.ok) return joined;
   const { code, message } = joined.error;
-  return refuse(code, message.replaceAll(newTokenAdvice, 'Call invite() on a running replica.'));
+  const reworded = message
+    .replaceAll(newTokenAdvice, 'Call invite() on a running replica.')
+    .replace(
+      /If the hosts in the token are permanently off, [^.]*\./,
+      'If the hosts in the invitation are off, set `peers` to the address of one that runs, or call invite() on it.',
+    );
+  return refuse(code, reworded);
 }

@@ -10,14 +10,23 @@ import { existsSync } from 'node:fs';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { encodeEntry, signAdmission } from '@hedgerow/core/entries';
 import type { Agent } from '../contract/agent.ts';
+import { withMemberId } from '../host/machine/announcement.ts';
 import { type AgentKey, loadAuthorityKey, signerOf, writeKey } from '../identity/keys/index.ts';
-import { decodeToken, maxTokenTtlMs, voucherBytes, voucherFor } from '../identity/token/index.ts';
+import {
+  decodeToken,
+  maxTokenTtlMs,
+  tokenText,
+  voucherBytes,
+  voucherFor,
+} from '../identity/token/index.ts';
 import { authorityKeyPath } from '../store/index.ts';
 
 /** A replica's state directory, and the encoded genesis that it stores. */
 export interface Membership {
   readonly stateDir: string;
   readonly genesis: Uint8Array;
+  /** The configured addresses of other replicas, from `peers` and `replicas`. */
+  readonly peers: readonly string[];
 }
 
 /** A parsed invitation. A plain join token has no `voucher`. */
@@ -42,9 +51,29 @@ export function createInvitation(
   const key = becomeOperator(agent, membership);
   if (!key.ok) return key;
   const token = agent.createToken(options);
-  if (!token.ok || key.value === undefined) return token;
-  const voucher = voucherFor(key.value, must(decodeToken(token.value)).invitation.id);
-  return ok(`${token.value}.${Buffer.from(voucher).toString('base64url')}`);
+  if (!token.ok) return token;
+  const decoded = must(decodeToken(token.value));
+  const dial = [...new Set([...decoded.dial, ...furtherAddresses(agent, membership)])];
+  const text = tokenText({ ...decoded, dial });
+  if (!text.ok || key.value === undefined) return text;
+  const voucher = voucherFor(key.value, decoded.invitation.id);
+  return ok(`${text.value}.${Buffer.from(voucher).toString('base64url')}`);
+}
+
+/** An invitation names at most this many other members, and as many configured addresses. */
+const maxFurtherAddresses = 6;
+
+/**
+ * Where a new replica can join while this one is off. A token names only connected sponsors, but a member that is off
+ * now, or has only just joined, may be the one that runs then.
+ */
+function furtherAddresses(agent: Agent, { peers }: Membership): readonly string[] {
+  const ofMembers = agent
+    .members()
+    .filter(({ member, isGone }) => member !== agent.member && !isGone)
+    .toSorted((a, b) => Number(b.connected) - Number(a.connected))
+    .flatMap(({ member, dial: [first] = [] }) => (first ? withMemberId(first, member) : []));
+  return [...ofMembers.slice(0, maxFurtherAddresses), ...peers.slice(0, maxFurtherAddresses)];
 }
 
 /** Parses an invitation or a join token. Codes: `token-...`. */

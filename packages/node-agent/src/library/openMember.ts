@@ -1,11 +1,13 @@
 /** Founds, joins or reopens a replica of `openIpam` or a peer of `openRanges`, whichever its state directory needs. */
 import { type Result, refuse } from '@hedgerow/core';
-import { isOpenedByOpenRanges } from '../agent/runtime/ownRanges.ts';
+import { isOpenedByOpenRanges, rangesOf } from '../agent/runtime/ownRanges.ts';
 import { withPortSharing } from '../agent/runtime/portSharing.ts';
-import type { Agent } from '../contract/agent.ts';
+import type { Agent, AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
+import { nodeName } from '../host/machine/announcement.ts';
 import { checkCanListInterfaces } from '../host/machine/host.ts';
 import { checkStateDirUnused } from '../store/index.ts';
+import { catchUp } from './catchUp.ts';
 import { refuseAborted } from './errors.ts';
 import { joinOrFoundCluster } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
@@ -34,6 +36,7 @@ export async function openMember(
   const running = await withStartLock(settings.agent.stateDir, () => start(settings, options));
   if (!running.ok) return running;
   const { agent, membership } = running.value;
+  if (isOpenedByOpenRanges(settings.agent) && !rangesOf(agent).isNew) await catchUp(agent, options);
   if (options.signal?.aborted) {
     await agent.stop();
     return refuseAborted();
@@ -41,6 +44,7 @@ export async function openMember(
   // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
   becomeOperator(agent, membership);
   warnOfNeedlessCreate(agent, settings, options);
+  warnOfRewrittenName(settings.agent);
   return running;
 }
 
@@ -77,7 +81,7 @@ async function startNewMember(
     return ready;
   }
   await waitForGuardians(agent, options.signal);
-  if (options.name) warnOfDuplicateName(agent, options.name);
+  if (options.name) warnOfDuplicateName(agent, nodeName(options.name));
   return started;
 }
 
@@ -104,6 +108,16 @@ function warnOfNeedlessCreate(
   process.emitWarning(
     `${openFunction}: this ${noun} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
     { code: 'HEDGEROW_CREATE' },
+  );
+}
+
+function warnOfRewrittenName(options: AgentOptions): void {
+  const { name } = options;
+  if (!name || nodeName(name) === name) return;
+  const { openFunction, noun } = libraryWordingFor(options);
+  process.emitWarning(
+    `${openFunction}: the others know this ${noun} as "${nodeName(name)}", not as ${JSON.stringify(name)}, and remove() does not find it by the latter. Choose a \`name\` of at most 253 printable ASCII characters, without spaces.`,
+    { code: 'HEDGEROW_NAME' },
   );
 }
 

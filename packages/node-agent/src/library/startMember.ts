@@ -72,5 +72,5 @@ function loadMembership(
       'cannot-join',
       `${stateDir} belongs to a cluster of openIpam, whose pools have no ranges. Found a cluster with \`create\` in another \`stateDir\`.`,
     );
-  return ok({ stateDir, genesis });
+  return ok({ stateDir, genesis, peers: options.peers ?? [] });
 }

@@ -10,7 +10,7 @@ import { withKeyAdvice } from '../errors.ts';
 import { createInvitation } from '../invitation.ts';
 import { lostMajorityAdvice, movedVolumeAdvice, needsAloneOption } from '../quorumAdvice.ts';
 import type { RunningMember } from '../startMember.ts';
-import { type Answer, type ClusterAnswer, questionShape } from './messages.ts';
+import { type Answer, type Offer, questionShape } from './messages.ts';
 import type { LocalReplica } from './self.ts';
 
 /** Each invitation is a row in the database, so a replica reuses one for this many milliseconds. */
@@ -21,11 +21,13 @@ export function pollService(self: LocalReplica): PollService {
   const { start, entries, notes, keys, options } = self;
   const invite = createInviter(self);
   function answer(question: unknown): Answer {
-    const { member, entry = '', wantsInvitation } = questionShape.parse(question);
+    const { member, entry = '', wantsInvitation, offer } = questionShape.parse(question);
     const { running } = self;
     const ownFields = { start, volume: self.member, entries };
-    if (running === undefined)
+    if (running === undefined) {
+      if (offer !== undefined) self.offer = { ...self.offer, ...offer };
       return { ...ownFields, isEmpty: hasNeverHeldMember(options.stateDir) };
+    }
     const { agent } = running;
     if (isLeavingOrRemoved(agent)) return { ...ownFields, isEmpty: false };
     if (entries.includes(entry)) recordEntryHolders(self, agent, [member]);
@@ -78,9 +80,8 @@ function hasQuorum(agent: Agent, options: AgentOptions): boolean {
   return sharedNames?.state === 'serving';
 }
 
-function createInviter({
-  options,
-}: LocalReplica): (running: RunningMember) => Pick<ClusterAnswer, 'invitation' | 'obstacle'> {
+/** Creates the function that invites a replica, if the cluster has a quorum. */
+export function createInviter({ options }: LocalReplica): (running: RunningMember) => Offer {
   let last: Result<string> | undefined;
   let createdAtMs = 0;
   return ({ agent, membership }) => {

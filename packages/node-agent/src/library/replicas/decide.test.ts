@@ -107,3 +107,33 @@ it.each([
   expect(unanimousMembers(pollOf('old', {}), 'old')).toHaveLength(3);
   expect(unanimousMembers(pollOf('old', change), 'old')).toBeUndefined();
 });
+
+/** A poll of three listed replicas, in which the asker `unlisted` does not find itself. */
+function pollWith(network: string | undefined, isFounding = false) {
+  const answer = (start: string): Answer => {
+    const { cluster, ...rest } = answerOf({ start, network });
+    return { ...rest, cluster: cluster && { ...cluster, isFounding } };
+  };
+  return new Map(entries.map((entry) => [entry, ok(answer(entry))]));
+}
+
+it.each([
+  ['are empty', pollWith(undefined), 'wait'],
+  ['are founding', pollWith('new', true), 'wait'],
+  ['have a cluster', pollWith('old'), 'join'],
+])(
+  'an unlisted peer never founds, and an unlisted replica waits, while the listed ones %s',
+  (_, poll, type) => {
+    expect(chooseFoundOrJoin(poll, 'unlisted', { mayBeUnlisted: true }).type).toBe(type);
+    expect(chooseFoundOrJoin(poll, 'unlisted').type).toBe('wait');
+  },
+);
+
+it.each([
+  [{ awaitsOffers: true }, 'wait'],
+  [{ offer: {} }, 'wait'],
+  [{ offer: { obstacle: 'No quorum.' } }, 'wait'],
+  [{ offer: { invitation: 'old' } }, 'join'],
+])('empty listed peers found no cluster with %j', (facts, type) => {
+  expect(chooseFoundOrJoin(pollWith(undefined), 'a:1', facts).type).toBe(type);
+});

@@ -1,7 +1,7 @@
 /** Decides what follows from a poll. `docs/explanation/protocol/replica-list.md` says why these rules are safe. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
-import type { Answer, ClusterAnswer, PollResults } from './messages.ts';
+import type { Answer, ClusterAnswer, Offer, PollResults } from './messages.ts';
 
 /** The next step of a replica that is no member. */
 export type FoundOrJoinChoice =
@@ -19,17 +19,35 @@ export function clusterAnswers(poll: PollResults): readonly ClusterAnswer[] {
   return [...poll.values()].flatMap((answer) => (answer.ok && answer.value.cluster) || []);
 }
 
+/** What a peer of `openRanges` knows besides the poll. */
+export interface PeerFacts {
+  /** True if the peer may conclude that the list lacks it. */
+  readonly mayBeUnlisted?: boolean;
+  /** True until the unlisted peers of an existing cluster have had time to poll this one. */
+  readonly awaitsOffers?: boolean;
+  readonly offer?: Offer | undefined;
+}
+
 /** Chooses between founding, joining and waiting, for the process with this id. */
-export function chooseFoundOrJoin(poll: PollResults, startId: string): FoundOrJoinChoice {
-  const wait = (why: string): FoundOrJoinChoice => ({ type: 'wait', why });
-  if (listEntryOfProcess(poll, startId) === undefined)
+export function chooseFoundOrJoin(
+  poll: PollResults,
+  startId: string,
+  { mayBeUnlisted = false, awaitsOffers = false, offer }: PeerFacts = {},
+): FoundOrJoinChoice {
+  const isListed = listEntryOfProcess(poll, startId) !== undefined;
+  if (!isListed && !mayBeUnlisted)
     return wait(`No entry of \`replicas\` leads to this replica. ${describeFailures(poll)}`.trim());
   const clusters = clusterAnswers(poll);
   if (new Set(clusters.map(({ network }) => network)).size > 1)
     return wait('The listed replicas belong to different clusters. Stop those of the wrong one.');
+  if (!isListed) return chooseAsUnlisted(poll);
   for (const { invitation, isFounding } of clusters)
     if (invitation !== undefined) return { type: 'join', invitation, isFounding };
   if (clusters[0]?.obstacle) return wait(clusters[0].obstacle);
+  if (offer?.invitation !== undefined)
+    return { type: 'join', invitation: offer.invitation, isFounding: false };
+  if (offer !== undefined)
+    return wait(`A peer that \`replicas\` lacks has a cluster. ${offer.obstacle ?? ''}`.trim());
   const answers = unanimousAnswers(poll);
   if (!answers.ok) return wait(answers.error.message);
   if (!answers.value.every(({ isEmpty }) => isEmpty))
@@ -37,7 +55,23 @@ export function chooseFoundOrJoin(poll: PollResults, startId: string): FoundOrJo
   // Choose by key, not by entry: with stale DNS records, two replicas can both find themselves at the first entry.
   const founder = answers.value.reduce((a, b) => (a.volume < b.volume ? a : b));
   if (founder.start !== startId) return wait('Another replica is founding the cluster.');
+  if (awaitsOffers) return wait('All are empty, but an unlisted peer may still have a cluster.');
   return { type: 'found' };
+}
+
+/** An unlisted peer never founds. Nor does it join during a founding, which would count it as a listed one. */
+function chooseAsUnlisted(poll: PollResults): FoundOrJoinChoice {
+  const founded = clusterAnswers(poll).filter(({ isFounding }) => !isFounding);
+  for (const { invitation } of founded)
+    if (invitation !== undefined) return { type: 'join', invitation, isFounding: false };
+  return wait(
+    founded[0]?.obstacle ??
+      `No entry of \`replicas\` leads to this peer, so it joins once a listed peer has a cluster. ${describeFailures(poll)}`.trim(),
+  );
+}
+
+function wait(why: string): FoundOrJoinChoice {
+  return { type: 'wait', why };
 }
 
 /** The member at each entry, if all entries are held by members of this cluster that have the same list. */

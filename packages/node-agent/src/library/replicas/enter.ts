@@ -1,5 +1,6 @@
-/** Makes a listed replica a member: it founds the cluster, or joins through any other replica. */
+/** Makes a replica a member: it founds the cluster, or joins through any listed replica. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { isOpenedByOpenRanges } from '../../agent/runtime/ownRanges.ts';
 import { type InitOptions, initCluster } from '../../agent/setup/initCluster.ts';
 import { authorityKeyPath, prepareKey } from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
@@ -8,34 +9,50 @@ import { listenForPolls } from '../../transport/replicaPoll.ts';
 import { joinInvited } from '../firstStart.ts';
 import { parseInvitation } from '../invitation.ts';
 import { pollService } from './answer.ts';
-import { chooseFoundOrJoin, clusterAnswers } from './decide.ts';
+import { chooseFoundOrJoin, clusterAnswers, type PeerFacts } from './decide.ts';
 import { addressOf } from './list.ts';
+import type { PollResults } from './messages.ts';
 import { pollReplicas } from './poll.ts';
 import { startOnOwnPort } from './ports.ts';
 import type { LocalReplica } from './self.ts';
 import { retryUntilDone } from './waiting.ts';
+
+type ReleasePort = () => Promise<void>;
+
+/** A peer of `openRanges` listens for this many milliseconds before it founds, so that unlisted peers can object. */
+const foundingDelayMs = 5_000;
+/** An entry that does not resolve may be this peer's own. It waits this many milliseconds before it joins as unlisted. */
+const ownEntryTimeoutMs = 10_000;
 
 /** Waits until the state directory has a member. Returns the function that frees the port for the agent. */
 export async function enterCluster(
   self: LocalReplica,
   initOptions: InitOptions,
   signal: AbortSignal,
-): Promise<Result<() => Promise<void>>> {
+): Promise<Result<ReleasePort>> {
   const key = prepareKey(initOptions.stateDir);
   if (!key.ok) return key;
   const reset = discardInterruptedAttempt(self);
   if (!reset.ok) return reset;
   self.member = key.value.member;
-  const listenResult = await retryUntilDone(self, signal, async () => {
+  const startedAtMs = performance.now();
+  const listenResult = await retryUntilDone<ReleasePort | undefined>(self, signal, async () => {
     const bound = await startOnOwnPort(self, (listen) => listenForPolls(listen, pollService(self)));
-    return !bound.ok && bound.error.code === 'not-listed' ? bound.error.message : bound;
+    if (bound.ok || bound.error.code !== 'not-listed') return bound;
+    if (!isOpenedByOpenRanges(self.options)) return bound.error.message;
+    // An unlisted peer needs no port to join.
+    const joined = await tryFoundOrJoin(self, initOptions, signal, startedAtMs);
+    return typeof joined === 'string' || !joined.ok ? joined : ok(undefined);
   });
   if (!listenResult.ok) return listenResult;
+  const releasePort = listenResult.value;
+  if (releasePort === undefined) return ok(async () => {});
+  const listeningSinceMs = performance.now();
   const foundOrJoinResult = await retryUntilDone(self, signal, () =>
-    tryFoundOrJoin(self, initOptions, signal),
+    tryFoundOrJoin(self, initOptions, signal, listeningSinceMs),
   );
-  if (foundOrJoinResult.ok) return listenResult;
-  await listenResult.value();
+  if (foundOrJoinResult.ok) return ok(releasePort);
+  await releasePort();
   return foundOrJoinResult;
 }
 
@@ -50,15 +67,34 @@ function discardInterruptedAttempt({ notes, options }: LocalReplica): Result<voi
   return notes.update({ entry: undefined });
 }
 
+/** The list of `openIpam` names every replica, so only a peer of `openRanges` has such facts. */
+function peerFacts(
+  { options, offer }: LocalReplica,
+  poll: PollResults,
+  sinceMs: number,
+): PeerFacts {
+  if (!isOpenedByOpenRanges(options)) return {};
+  const waitedMs = performance.now() - sinceMs;
+  const doAllResolve = [...poll.values()].every(
+    (answer) => answer.ok || answer.error.code !== 'unreachable',
+  );
+  return {
+    mayBeUnlisted: doAllResolve || waitedMs >= ownEntryTimeoutMs,
+    awaitsOffers: waitedMs < foundingDelayMs,
+    offer,
+  };
+}
+
 async function tryFoundOrJoin(
   self: LocalReplica,
   initOptions: InitOptions,
   signal: AbortSignal,
+  sinceMs: number,
 ): Promise<Result<unknown> | string> {
   const { notes, entries, start, log } = self;
   const announcedEntry = notes.value.entry;
   const poll = await pollReplicas(self, signal, { wantsInvitation: true });
-  const step = chooseFoundOrJoin(poll, start);
+  const step = chooseFoundOrJoin(poll, start, peerFacts(self, poll, sinceMs));
   if (step.type === 'wait') return step.why;
   // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
   if (announcedEntry !== notes.value.entry) return 'This replica has just found its entry.';

@@ -44,7 +44,10 @@ export function replicaListOf(options: IpamOptions): Result<ReplicaList | undefi
 
 function parseEntries(replicas: readonly string[]): Result<readonly string[]> {
   if (replicas.length === 0 || replicas.length > maxEntries)
-    return refuse('bad-option', `\`replicas\` must list 1 to ${maxEntries} replicas.`);
+    return refuse(
+      'bad-option',
+      `\`replicas\` must list 1 to ${maxEntries} replicas. With openRanges, list a few peers: all others join through them.`,
+    );
   const entries: string[] = [];
   for (const text of replicas.map((each) => each.trim())) {
     const url = entryPattern.test(text) ? URL.parse(`tcp://${text.toLowerCase()}`) : null;

@@ -7,6 +7,14 @@ export interface PollQuestion {
   readonly member: string;
   readonly entry?: string | undefined;
   readonly wantsInvitation: boolean;
+  /** Present if the asker is an unlisted peer that has a cluster. Releases up to 0.6.0 ignore it. */
+  readonly offer?: Offer | undefined;
+}
+
+/** An invitation, or else why a member admits no replica. Both are absent until a replica needs them. */
+export interface Offer {
+  readonly invitation?: string | undefined;
+  readonly obstacle?: string | undefined;
 }
 
 /** What runs at an entry. */
@@ -22,26 +30,26 @@ export interface Answer {
 }
 
 /** What a member tells of its cluster. */
-export interface ClusterAnswer {
+export interface ClusterAnswer extends Offer {
   readonly network: string;
   readonly member: string;
   readonly isFounding: boolean;
   readonly holders: readonly string[];
   /** True if the asking member has left or was forgotten. */
   readonly isAskerGone: boolean;
-  /** If one was requested: an invitation, or else why this member admits no replica. */
-  readonly invitation?: string | undefined;
-  readonly obstacle?: string | undefined;
 }
 
 /** The outcome at each entry, in the order of the list. */
 export type PollResults = ReadonlyMap<string, Result<Answer>>;
+
+const offerShape = z.object({ invitation: z.string().optional(), obstacle: z.string().optional() });
 
 /** Validates a question. */
 export const questionShape: z.ZodType<PollQuestion> = z.object({
   member: z.string().max(64),
   entry: z.string().optional(),
   wantsInvitation: z.boolean(),
+  offer: offerShape.optional(),
 });
 
 /** Validates an answer. */
@@ -57,8 +65,7 @@ export const answerShape: z.ZodType<Answer> = z.object({
       isFounding: z.boolean(),
       holders: z.array(z.string()),
       isAskerGone: z.boolean(),
-      invitation: z.string().optional(),
-      obstacle: z.string().optional(),
+      ...offerShape.shape,
     })
     .optional(),
 });

@@ -9,8 +9,10 @@ import { archiveMember, findStoredMember } from '../../agent/setup/rejoin.ts';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
+import { defaultListen } from '../../transport/agentAddress.ts';
 import { preloadLibp2p } from '../../transport/index.ts';
 import { withServers } from '../createAgent.ts';
+import { refusePeerRemoved } from '../errors.ts';
 import type { Settings } from '../options.ts';
 import { lostMajorityAdvice } from '../quorumAdvice.ts';
 import { type RunningMember, startMember } from '../startMember.ts';
@@ -23,6 +25,7 @@ import { pollReplicas } from './poll.ts';
 import { replacementEntries, startOnOwnPort } from './ports.ts';
 import { startReconciling } from './reconcileList.ts';
 import { createLocalReplica, type LocalReplica } from './self.ts';
+import { startOffering } from './unlisted.ts';
 import { retryUntilDone } from './waiting.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
@@ -64,7 +67,7 @@ async function tryOpenReplica(
   self.running = started.value;
   // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
   const agent = isOpenedByOpenRanges(self.options)
-    ? started.value.agent
+    ? startOffering(self, started.value)
     : startReconciling(self, started.value);
   const mustWait = isNew || self.notes.value.isFounding;
   const ready = mustWait
@@ -75,7 +78,8 @@ async function tryOpenReplica(
     await agent.stop();
     return ready;
   }
-  if (mustWait) await waitForGuardians(agent, signal);
+  // `openRanges` waits for guardians once the peer has its ranges.
+  if (mustWait && !isOpenedByOpenRanges(self.options)) await waitForGuardians(agent, signal);
   const served = await withServers(agent, settings.agent);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
@@ -95,7 +99,9 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
   }
   if (end === 'revoked')
     return refuse('left', 'This replica was revoked. To join as a new one, erase its `stateDir`.');
-  if (!(await isInReplicaList(self)))
+  const isListed = await isInReplicaList(self);
+  if (!isListed && isOpenedByOpenRanges(self.options)) return refusePeerRemoved();
+  if (!isListed)
     return refuse(
       'left',
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
@@ -117,7 +123,7 @@ async function start(
 ): Promise<Result<RunningMember>> {
   const { entries } = self;
   const { api: _, http: __, ...options } = self.options;
-  const started = await startOnOwnPort(self, (listen, entry) => {
+  const startAt = (listen: readonly string[], entry?: string): Promise<Result<RunningMember>> => {
     const otherAddresses = entries.filter((each) => each !== entry).map(addressOf);
     const entryOptions = entry && {
       name: options.name || entry,
@@ -130,9 +136,11 @@ async function start(
       peers: [...otherAddresses, ...(options.peers ?? [])],
     };
     return startMember(withPortSharing(agentOptions, { release, polls: pollService(self) }));
-  });
+  };
+  const started = await startOnOwnPort(self, startAt);
   await release?.();
-  return started;
+  const isUnlisted = !started.ok && started.error.code === 'not-listed';
+  return isUnlisted && isOpenedByOpenRanges(options) ? startAt(defaultListen) : started;
 }
 
 /** Succeeds once this replica votes, and the founding of its cluster is complete. Otherwise says what is missing. */

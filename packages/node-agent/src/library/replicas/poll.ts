@@ -18,9 +18,9 @@ const failureMessages: Readonly<Record<string, string>> = {
 export async function pollReplicas(
   self: LocalReplica,
   signal: AbortSignal,
-  { wantsInvitation = false }: Partial<PollQuestion> = {},
+  { wantsInvitation = false, offer }: Partial<PollQuestion> = {},
 ): Promise<PollResults> {
-  const question = { member: self.member, entry: self.notes.value.entry, wantsInvitation };
+  const question = { member: self.member, entry: self.notes.value.entry, wantsInvitation, offer };
   const queries = self.entries.map(
     async (entry) => [entry, await queryEntry(self, entry, question, signal)] as const,
   );

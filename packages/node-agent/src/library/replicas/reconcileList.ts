@@ -8,6 +8,7 @@ import { becomeOperator } from '../invitation.ts';
 import { removeReplica } from '../removeReplica.ts';
 import type { RunningMember } from '../startMember.ts';
 import { isLeavingOrRemoved, recordEntryHolders } from './answer.ts';
+import { withLoop } from './background.ts';
 import { clusterAnswers, unanimousMembers } from './decide.ts';
 import type { ClusterAnswer } from './messages.ts';
 import { pollReplicas } from './poll.ts';
@@ -20,13 +21,7 @@ const leaveTimeoutMs = 30_000;
 
 /** Starts following the list. Returns the agent, whose `stop` now ends that too. */
 export function startReconciling(self: LocalReplica, running: RunningMember): Agent {
-  const stopping = new AbortController();
-  const loop = reconcileLoop(self, running, stopping.signal);
-  async function stop(): Promise<void> {
-    stopping.abort();
-    await Promise.all([running.agent.stop(), loop]);
-  }
-  return { ...running.agent, stop, [Symbol.asyncDispose]: stop };
+  return withLoop(running.agent, (signal) => reconcileLoop(self, running, signal));
 }
 
 async function reconcileLoop(

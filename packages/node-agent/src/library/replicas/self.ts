@@ -6,6 +6,7 @@ import { type Log, silentLog } from '../../contract/log.ts';
 import type { PollKeys } from '../../transport/types.ts';
 import type { RunningMember } from '../startMember.ts';
 import type { ReplicaList } from './list.ts';
+import type { Offer } from './messages.ts';
 import { openReplicaNotes, type ReplicaNotes } from './notes.ts';
 
 /** What the steps of a listed replica share. */
@@ -20,6 +21,8 @@ export interface LocalReplica {
   /** The replica's member id, or the one with which it will join. */
   member: string;
   running?: RunningMember;
+  /** What an unlisted peer has told this replica while it had no agent. It proves that a cluster exists. */
+  offer?: Offer;
 }
 
 /** Reads the replica's notes, and derives its keys. Code: `state-io`. */

@@ -1,0 +1,53 @@
+/**
+ * Lets a reopened peer of `openRanges` update its list before the program reads it. The peers that it remembers may all
+ * have been replaced. Its own ranges never depend on this wait.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { internalState } from '@hedgerow/core/internal/state';
+import { rangesOf } from '../agent/runtime/ownRanges.ts';
+import type { Agent } from '../contract/agent.ts';
+import type { IpamOptions } from '../contract/ipam.ts';
+import { formatList, nameOrId } from '../support/text.ts';
+
+/** The longest wait for the first message of another peer, in milliseconds. */
+const contactTimeoutMs = 5_000;
+/** The longest wait for the entries that this peer has missed, in milliseconds. */
+const syncTimeoutMs = 15_000;
+const pollIntervalMs = 25;
+const maxPeersInWarning = 8;
+
+/** Returns once the peer has synchronized with another one. Warns if it reaches none. */
+export async function catchUp(agent: Agent, { join, signal }: IpamOptions): Promise<void> {
+  const { shell, env } = rangesOf(agent).node;
+  const others = agent
+    .members()
+    .filter(({ member, name, isGone }) => member !== agent.member && name !== '' && !isGone);
+  if ((others.length === 0 && !join) || agent.leaving().state !== 'no') return;
+
+  async function waitUntil(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
+    const deadline = performance.now() + timeoutMs;
+    while (!isDone() && !shell.state.quarantined && !signal?.aborted) {
+      if (performance.now() >= deadline) return false;
+      await sleep(pollIntervalMs);
+    }
+    return true;
+  }
+  const hasContact = (): boolean =>
+    [...shell.state.peers.values()].some(({ lastHeardMs }) => lastHeardMs !== undefined);
+  function isSynchronized(): boolean {
+    const { diffFrom, checkpoints } = internalState(shell.state);
+    if (checkpoints?.download !== undefined || checkpoints?.jobs.length) return false;
+    return diffFrom === undefined || diffFrom.isWhole || env.nowMs >= diffFrom.untilMs;
+  }
+
+  if (await waitUntil(hasContact, contactTimeoutMs)) await waitUntil(isSynchronized, syncTimeoutMs);
+  else if (others.length > 0) warnOfOutdatedList(others.map(nameOrId));
+}
+
+function warnOfOutdatedList(names: readonly string[]): void {
+  const peers = names.length > maxPeersInWarning ? `${names.length} peers` : formatList(names);
+  process.emitWarning(
+    `openRanges: this peer cannot reach ${peers}, so list() may be outdated. It keeps trying. If they were replaced, open it again with \`join\` set to a new result of invite(), or with the current \`replicas\` and \`secret\`.`,
+    { code: 'HEDGEROW_ALONE' },
+  );
+}
