@@ -61,7 +61,8 @@ it('a hung replica can be removed, and replaced under the same name', { timeout 
   must(await b.remove('c'));
   const c = await open('c', { join, stateDir: `${home}/new` });
   expect(must(await c.lookup('laptop'))).toEqual([laptop]);
-  must(await b.remove('c'));
+  expect(await b.remove('c')).toMatchObject({ error: { code: 'ambiguous' } });
+  must(await b.remove(c.id));
   expect(b.agent.status().sharedNames?.voters.toSorted()).toEqual([a.id, b.id].sort());
 });
 
