@@ -17,7 +17,6 @@ export {
   type Remedy,
   recoveryActions,
   recoveryStep,
-  reusedNameAdvice,
 } from './recoverySteps.ts';
 export { type RefusalArguments, refusals } from './refusals.ts';
 export {
