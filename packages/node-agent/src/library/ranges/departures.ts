@@ -1,4 +1,5 @@
 /** Ends a membership: this peer leaves, or it removes others that were destroyed. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { minMembersForGuardians } from '@hedgerow/core/internal/recovery';
 import type { Agent } from '../../contract/agent.ts';
@@ -104,6 +105,8 @@ export async function leaveCluster(
   const { agent } = peer;
   if (signal?.aborted) return refuseAborted();
   if (agent.leaving().state === 'no') {
+    const answered = await waitUntilConnectedAnswer(peer, signal);
+    if (!answered.ok) return answered;
     const precheck = await checkOthersKeepQuorum(agent);
     if (!precheck.ok) return precheck;
     const unusedCheck = checkUnused();
@@ -118,6 +121,37 @@ export async function leaveCluster(
     const openCheck = checkPeerOpen(peer);
     return openCheck.ok ? ok(waiting[0]?.message ?? 'it is leaving.') : openCheck;
   });
+}
+
+/** After a power cut, a connection seems open for less than this many milliseconds. */
+const answerTimeoutMs = 240_000;
+const askIntervalMs = 250;
+
+/**
+ * Waits until each connected peer has answered or disconnected. One that has just lost power would count towards the
+ * quorums, and could be granted space that it never accepts.
+ */
+async function waitUntilConnectedAnswer(
+  peer: Peer,
+  signal: AbortSignal | undefined,
+): Promise<Result<void>> {
+  const deadline = performance.now() + answerTimeoutMs;
+  const answered = new Set<string>();
+  for (;;) {
+    const connected = (await peer.agent.nodes()).filter(({ state }) => state === 'connected');
+    for (const { member, told } of connected) if (told !== undefined) answered.add(member);
+    const mute = connected.filter(({ member }) => !answered.has(member));
+    const openCheck = checkPeerOpen(peer);
+    if (!openCheck.ok) return openCheck;
+    if (signal?.aborted) return refuseAborted();
+    if (mute.length === 0) return ok(undefined);
+    if (performance.now() > deadline)
+      return refuse(
+        'not-ready',
+        `These peers are connected, but do not answer: ${mute.map(nameOrId).join(', ')}. Restart or stop them, and repeat the call. Nothing was changed.`,
+      );
+    await sleep(askIntervalMs);
+  }
 }
 
 /** A leave cannot be undone, so it must not begin if the peers that stay would have no quorum without this one. */
