@@ -15,14 +15,14 @@ import { dirname, join } from 'node:path';
 import { Failure } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
 import type { Target } from '../targets.ts';
-import { commonLicences, type DebianFiles, debianFiles, runtimePackages } from './debianFiles.ts';
+import { commonLicences, type DebianFiles, debianFiles } from './debianFiles.ts';
 import type { Component } from './parts.ts';
 
 /** Programs: where Debian has them, and where they are here. */
 const programs: Readonly<Record<string, string>> = {
-  'bin/dash': 'bin/dash',
-  'bin/ip': 'usr/bin/ip',
-  'sbin/bridge': 'usr/bin/bridge',
+  'usr/bin/dash': 'bin/dash',
+  'usr/bin/ip': 'usr/bin/ip',
+  'usr/sbin/bridge': 'usr/bin/bridge',
   'usr/bin/wg': 'usr/bin/wg',
   'usr/sbin/nft': 'usr/bin/nft',
   'usr/sbin/xtables-legacy-multi': 'usr/bin/xtables-legacy-multi',
@@ -40,7 +40,7 @@ export async function installBaseSystem(
   root: string,
   target: Target,
 ): Promise<readonly Component[]> {
-  const debian = await debianFiles(target);
+  const debian = await debianFiles(target, 'image');
   const installFile = (from: string, to: string, mode: number): void => {
     mkdirSync(dirname(join(root, to)), { recursive: true });
     copyFileSync(from, join(root, to));
@@ -55,7 +55,7 @@ export async function installBaseSystem(
   for (const [name, path] of librariesOf([node, ...executables, ...extensions], debian, target))
     installFile(path, `lib/${target.triplet}/${name}`, 0o755);
   installFile(
-    join(debian.root, 'lib', target.triplet, loaderName(target)),
+    join(debian.root, 'usr/lib', target.triplet, loaderName(target)),
     target.loader.slice(1),
     0o755,
   );
@@ -63,14 +63,13 @@ export async function installBaseSystem(
     mkdirSync(join(root, folder), { recursive: true });
   // Runtimes name network namespaces by the older path.
   symlinkSync('../run', join(root, 'var', 'run'));
-  const parts = debian.parts.filter(({ name }) => !runtimePackages.includes(name));
-  for (const { name, licences } of parts)
+  for (const { name, licences } of debian.parts)
     for (const licenceFile of licences)
       installFile(licenceFile, `usr/share/doc/${name}/copyright`, 0o644);
   const licenceDir = await commonLicences(target);
   for (const name of readdirSync(licenceDir))
     installFile(join(licenceDir, name), `usr/share/common-licenses/${name}`, 0o644);
-  return parts;
+  return debian.parts;
 }
 
 /**
@@ -125,9 +124,8 @@ function librariesOf(
     const output = execFileSync('readelf', ['--dynamic', '--wide', file], { encoding: 'utf8' });
     for (const [, name = ''] of output.matchAll(/\(NEEDED\).*\[(.+)\]/g)) {
       if (found.has(name) || bundledLibraries.has(name)) continue;
-      const candidates = ['lib', 'usr/lib'].map((folder) => join(root, folder, triplet, name));
-      const path = candidates.find((candidate) => existsSync(candidate));
-      if (path === undefined) throw new Failure(`${file} needs ${name}, which no package provides`);
+      const path = join(root, 'usr/lib', triplet, name);
+      if (!existsSync(path)) throw new Failure(`${file} needs ${name}, which no package provides`);
       found.set(name, path);
       queue.push(path);
     }

@@ -13,7 +13,7 @@ import type { Target } from '../targets.ts';
 import type { Component } from './parts.ts';
 
 /** Packages whose files Node needs beside a C library. */
-export const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
+const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
 
 /** Packages of the image. The libraries after `iproute2`, `nftables` and `iptables` are what those are linked with. */
 const imagePackages: readonly string[] = [
@@ -24,9 +24,12 @@ const imagePackages: readonly string[] = [
   'libbpf1',
   'libbsd0',
   'libcap2',
-  'libelf1',
+  'libelf1t64',
   'libmd0',
   'libmnl0',
+  'libpcre2-8-0',
+  'libselinux1',
+  'libzstd1',
   'zlib1g',
   'nftables',
   'libedit2',
@@ -53,11 +56,10 @@ interface PackageSet {
 
 /** What is kept together. */
 const packageSets = {
-  system: {
-    suite: 'bookworm',
-    packages: [...runtimePackages, ...imagePackages],
-    licences: 'gcc-12-base',
-  },
+  // These run with the host's C library, so an older release suits more hosts.
+  runtime: { suite: 'bookworm', packages: runtimePackages, licences: 'gcc-12-base' },
+  // The nft of bookworm crashes on a node where nft 1.1.2 or later has written a named set.
+  image: { suite: 'trixie', packages: imagePackages },
   // The first release whose plugins know CNI 1.1.0. They run on hosts, with a C library of 2.34 or later.
   plugins: { suite: 'forky', packages: ['containernetworking-plugins'] },
   texts: { suite: 'bookworm', packages: ['base-files'] },
@@ -79,7 +81,7 @@ export interface DebianFiles {
 /** Fetches and unpacks them, unless that was done before. Throws a Failure that says why not. */
 export async function debianFiles(
   { debian }: Target,
-  name: keyof typeof packageSets = 'system',
+  name: keyof typeof packageSets,
 ): Promise<DebianFiles> {
   const packageSet: PackageSet = packageSets[name];
   const hash = createHash('sha256').update(packageSet.packages.join()).digest('hex').slice(0, 8);

@@ -18,7 +18,7 @@ import { exampleConfiguration } from '../commands/configuration.ts';
 import { manualPages } from '../commands/manual.ts';
 import { readCommands } from '../commands/tree.ts';
 import type { Target } from '../targets.ts';
-import { commonLicences, debianFiles, runtimePackages } from './debianFiles.ts';
+import { commonLicences, debianFiles } from './debianFiles.ts';
 import { installDocs } from './docs.ts';
 import {
   bundledPackages,
@@ -43,11 +43,9 @@ export async function writePayload(
   release: ReleaseInfo,
 ): Promise<readonly Component[]> {
   const node = await fetchNode('linux', target.arch, 'Check the network with `npm ping`.');
-  const debian = await debianFiles(target);
+  const debian = await debianFiles(target, 'runtime');
   const gpl = join(await commonLicences(target), 'GPL-3');
-  const runtime = debian.parts
-    .filter(({ name }) => runtimePackages.includes(name))
-    .map((part) => ({ ...part, licences: [...part.licences, gpl] }));
+  const runtime = debian.parts.map((part) => ({ ...part, licences: [...part.licences, gpl] }));
   const parts = [
     nodeComponent(node),
     ...(await pluginComponents()),
