@@ -120,6 +120,23 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     ).toContain(a.host.address);
   });
 
+  test('a cordoned host keeps its tunnel addresses without a container, also across a restart', async () => {
+    const { member, tunnel } = await statusOf(c);
+    const owned = async () => {
+      const order = { draining: [], cordoned: [member], deleted: [] };
+      return (await a.agent.ask<DrainReport>('/v1/drains', order)).draining[0]?.owned;
+    };
+    await pc.remove();
+    await until('c has only its open blocks', async () => (await owned()) === 128);
+    await restart(c, 'vxlan');
+    await until('c knows of its cordon', async () =>
+      (await c.node.cli('status')).stdout.includes('cordoned'),
+    );
+    expect((await statusOf(c)).tunnel?.addresses).toEqual(tunnel?.addresses);
+    expect(await owned()).toBe(128);
+    pc = await startPod(cluster, c);
+  });
+
   test('a drained host releases the blocks of its tunnel addresses when its last container ends, and still reaches others', async () => {
     const { member, tunnel } = await statusOf(c);
     const order = (draining: readonly string[]) =>
@@ -134,12 +151,14 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     for (const to of [pa, pb]) await untilReached(c.host, to);
     for (const each of [a, c])
       await expect.poll(() => statusOf(each)).toMatchObject({ alarms: [], waiting: [] });
-    await order([]);
+    // Its machine stays after all, and is merely cordoned.
+    await a.agent.ask('/v1/drains', { draining: [], cordoned: [member], deleted: [] });
     await until(
       'the tunnel has pool addresses again',
       async () => (await statusOf(c)).tunnel?.addresses.length === 2,
     );
     await untilReached(c.host, pa);
+    await order([]);
     await until(
       'a routes only to pools',
       async () => !/^2[45]\d\./m.test(await shellIn(a.host, 'ip route show proto 104')),

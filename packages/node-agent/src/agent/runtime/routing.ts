@@ -49,7 +49,7 @@ import type { Transport } from '../../transport/index.ts';
 import { clusterKernelInputs } from './kernelInputs.ts';
 import type { Routes, StoredNode, Tunnel } from './parts.ts';
 import { TunnelTracker } from './tunnel.ts';
-import { releaseTunnelAddresses, tunnelAddresses, usedWhileDraining } from './tunnelAddresses.ts';
+import { releaseTunnelAddresses, tunnelAddresses, usedBeforeRemoval } from './tunnelAddresses.ts';
 import { Underlay } from './underlay.ts';
 import { cloneEvidenceOf, WireguardSessions } from './wireguardSessions.ts';
 
@@ -293,7 +293,7 @@ export function createRouteRefresher({
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
     const cloneEvidence = cloneEvidenceOf(shell.state);
-    const drainInputs = [internalState(shell.state).drains?.listed, usedWhileDraining(shell)];
+    const drainInputs = [internalState(shell.state).drains?.listed, usedBeforeRemoval(shell)];
     const currentInputs = [
       register.value.estate.holdings,
       booted,

@@ -6,7 +6,7 @@ import { isIP } from 'node:net';
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { defaultRunDir, listAttachment, runPlace, undoClaim } from '@hedgerow/core/claims';
-import { isDraining } from '@hedgerow/core/internal/drains';
+import { isCordoned, isDraining } from '@hedgerow/core/internal/drains';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
@@ -45,15 +45,18 @@ function usablePools({ pools, options, shell: { state } }: Dependencies): readon
   );
 }
 
-/** While this node drains, the number of addresses that are in use on it, including the tunnel's. Otherwise undefined. */
-export function usedWhileDraining({ state }: Dependencies['shell']): number | undefined {
-  if (!isDraining(state)) return undefined;
+/**
+ * While this node drains for its removal, the number of addresses that are in use on it, including the tunnel's.
+ * Otherwise undefined. A mere cordon does not count, because a change of the tunnel's address cuts the host's connections.
+ */
+export function usedBeforeRemoval({ state }: Dependencies['shell']): number | undefined {
+  if (!isDraining(state) || isCordoned(state)) return undefined;
   return [...state.blocks.values()].reduce((sum, { used }) => sum + used, 0);
 }
 
 /**
  * Returns the pool addresses that the tunnel device should have now. It allocates missing ones, but does not wait for
- * space. A draining node allocates none, and keeps those that it has only until its last container has ended.
+ * space. A node that drains for its removal allocates none, and keeps those that it has only until its last container has ended.
  */
 export async function tunnelAddresses(
   node: Dependencies,
@@ -70,7 +73,7 @@ export async function tunnelAddresses(
   const addresses = held
     .filter((each) => isOwned(each) && pools.some(({ name }) => name === each.pool))
     .map(({ address }) => address);
-  const usedAddressCount = usedWhileDraining(node.shell);
+  const usedAddressCount = usedBeforeRemoval(node.shell);
   if (usedAddressCount !== undefined)
     return { addresses: usedAddressCount > held.length ? addresses : [], isComplete: true };
   const isServed = ({ prefix }: Pool): boolean =>

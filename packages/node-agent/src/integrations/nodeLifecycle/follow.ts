@@ -17,6 +17,7 @@ import {
 import { hasReadyManager, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
 import { createDrainLog, type DrainLog } from './drainLog.ts';
 import { createPodComparison, type PodComparison, podListIntervalMs } from './duplicatePods.ts';
+import { isHandoverPending } from './handover.ts';
 import type { HealthContext } from './health.ts';
 import { findLeavingOutsiders } from './leavingOutsiders.ts';
 import { type ForgetCommand, lostMemberProblems } from './problems.ts';
@@ -311,6 +312,6 @@ async function isOwnDrainPending(state: LoopState): Promise<boolean> {
   const drains = await callAgent(state.runDir, 'GET /v1/drains');
   const ownDrain =
     drains.ok && drains.value.draining.find(({ member }) => member === status.member);
-  if (ownDrain && ownDrain.guards + ownDrain.owned > 0) return true;
+  if (ownDrain && isHandoverPending(ownDrain, status)) return true;
   return !(await hasReadyManager(state.client));
 }
