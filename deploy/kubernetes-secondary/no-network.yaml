@@ -19,9 +19,11 @@ spec:
           env:
             - { name: HEDGEROW_PRESERVE_SOURCE, $patch: delete }
             - { name: HEDGEROW_FORWARDING, $patch: delete }
+            - { name: HEDGEROW_MASQUERADE_NETWORK, $patch: delete }
           securityContext:
             capabilities: { add: [NET_ADMIN, SYS_PTRACE] }
           volumeMounts:
+            - { mountPath: /etc/hedgerow-network, $patch: delete }
             - { mountPath: /run/xtables.lock, $patch: delete }
       volumes:
         - { name: xtables-lock, $patch: delete }

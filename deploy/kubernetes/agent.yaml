@@ -99,6 +99,8 @@ spec:
             - { name: HEDGEROW_PRESERVE_SOURCE, value: "on" }
             # Pod traffic passes a FORWARD policy of DROP.
             - { name: HEDGEROW_FORWARDING, value: "accept" }
+            # If the network has ipMasq, running pods reach the outside again after a reload of the firewall.
+            - { name: HEDGEROW_MASQUERADE_NETWORK, value: /etc/hedgerow-network/05-hedgerow.conflist }
           resources:
             requests:
               cpu: 250m
@@ -129,6 +131,7 @@ spec:
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
             - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
+            - { name: network, mountPath: /etc/hedgerow-network, readOnly: true }
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
             # The code cache, for restarts. The agent creates its own directory there, because any user can write to an emptyDir.
             - { name: cache, mountPath: /var/cache }

@@ -102,6 +102,10 @@ spec:
             # Pod traffic passes a FORWARD policy of DROP.
             - { name: HEDGEROW_FORWARDING, value: {{ dig "forwarding" "accept" .Values.config | quote }} }
             {{- end }}
+            {{- if $primary }}
+            # If the network has ipMasq, running pods reach the outside again after a reload of the firewall.
+            - { name: HEDGEROW_MASQUERADE_NETWORK, value: /etc/hedgerow-network/05-hedgerow.conflist }
+            {{- end }}
           {{- if .Values.podMonitor.enabled }}
           ports:
             - { name: metrics, containerPort: 9470 }
@@ -130,6 +134,9 @@ spec:
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
             - {{ include "hedgerow.netns" . }}
+            {{- if $primary }}
+            - { name: network, mountPath: /etc/hedgerow-network, readOnly: true }
+            {{- end }}
             {{- if $machineId }}
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
             {{- end }}

@@ -21,6 +21,7 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
     'export-table',
     'preserve-source',
     'forwarding',
+    'masquerade-network',
     'dns',
     'probe-addresses',
   ],

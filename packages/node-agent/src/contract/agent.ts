@@ -63,6 +63,11 @@ export interface AgentOptions {
    */
   readonly forwarding?: 'on' | 'accept' | 'off';
   /**
+   * The path of a CNI network file. With `forwarding: accept`, the agent masquerades that network's pools if it has
+   * `ipMasq`, so that running containers reach the outside again after a reload of the firewall.
+   */
+  readonly masqueradeNetwork?: string;
+  /**
    * With `on`, the agent exchanges the DNS names of containers with other members, and adds iptables rules that divert
    * queries for `hedgerow.internal` to `hedgerow dns`. With `off`, it removes those rules. By default, containers have
    * no DNS names.

@@ -32,6 +32,7 @@ import {
   type Route,
   type RouteProblem,
   readBridgeRestrictions,
+  readMasqueradedPools,
   realKernel,
   repairedParts,
   routeModeOf,
@@ -99,6 +100,7 @@ class RouteManager implements Routes {
   readonly #loop: KernelLoop;
   readonly #underlay: Underlay;
   readonly #sessions: WireguardSessions | undefined;
+  readonly #masqueradedPools: readonly string[] | undefined;
   #probeRoutes: readonly Route[] = [];
   #lacksTunnelAddress = false;
   #hasExpiredPeers = false;
@@ -113,6 +115,10 @@ class RouteManager implements Routes {
       network,
       state: { key },
     } = deps;
+    const masqueraded = options.masqueradeNetwork
+      ? readMasqueradedPools(options.masqueradeNetwork)
+      : undefined;
+    this.#masqueradedPools = masqueraded?.ok ? masqueraded.value : undefined;
     const { encrypts, hasTunnel } = routeModeOf(options);
     const tunnelKeyPair = encrypts ? tunnelKeyOf(key, network) : undefined;
     const port = options.tunnelPort ?? defaultTunnelPort;
@@ -237,6 +243,7 @@ class RouteManager implements Routes {
       // The level that the cluster needs stays when the property is unset.
       hasUsedIsolation: (deps.env.replica.levels?.needed ?? 0) >= levelOfPool({ isolated: true }),
       script: scriptState(options.stateDir),
+      masqueradedPools: this.#masqueradedPools,
       lacksIpv6: options.dns === 'on' && !existsSync('/proc/net/if_inet6'),
     });
   }

@@ -36,6 +36,7 @@ type AgentKeyWithDefault =
 type AgentKeyWithoutDefault =
   | 'preserveSource'
   | 'forwarding'
+  | 'masqueradeNetwork'
   | 'dns'
   | 'probeAddresses'
   | 'holdDownProbe'
@@ -277,6 +278,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     otherwise: 'leave the firewall alone',
     field: 'forwarding',
     agent: 'forwarding',
+  },
+  {
+    key: 'masquerade-network',
+    ...types.singleValueType('file', z.string()),
+    help: 'with forwarding accept: masquerade the pools of this CNI network file if it has ipMasq, also after a reload of the firewall',
+    field: 'masqueradeNetwork',
+    agent: 'masqueradeNetwork',
   },
   {
     key: 'dns',

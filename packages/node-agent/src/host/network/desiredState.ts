@@ -7,6 +7,7 @@ import { withEncryption } from './firewall/encryption.ts';
 import { desiredForwarding } from './firewall/forwarding.ts';
 import { containerBridges, withIsolation } from './firewall/isolation.ts';
 import { masqueradeTable } from './firewall/masquerade.ts';
+import { withPodMasquerading } from './firewall/podNetwork.ts';
 import { preserveSourceTables } from './firewall/preserveSources.ts';
 import { mssClampRules } from './firewall/segmentClamp.ts';
 import { withTransitRules } from './firewall/transit.ts';
@@ -41,7 +42,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
   };
   const stateWithTransit = withTransitRules(withStandInRules(state, inputs), inputs);
   const isolatedState = withIsolation(withRulesBetweenPools(stateWithTransit, inputs), inputs);
-  return withEncryption(withDns(isolatedState, inputs), inputs);
+  return withPodMasquerading(withEncryption(withDns(isolatedState, inputs), inputs), inputs);
 }
 
 /**

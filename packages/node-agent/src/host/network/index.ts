@@ -2,6 +2,7 @@ export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { readBridgeRestrictions, watchBridgeRestrictions } from './firewall/closedBridges.ts';
 export { dnsPort, dnsRules, unloadableDnsRulePattern } from './firewall/dnsRules.ts';
 export { AgentEnabledForwarding } from './firewall/ownForwarding.ts';
+export { readMasqueradedPools } from './firewall/podNetwork.ts';
 export { awaitingDockerMessage } from './firewall/sysctls.ts';
 export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.ts';
 export { type KernelAccess, realKernel } from './kernel/access.ts';

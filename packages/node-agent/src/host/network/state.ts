@@ -35,6 +35,8 @@ export interface Firewall {
   readonly scriptRules: 'replace' | 'keep' | 'await';
   /** If this is set, leftover rules are also removed in an address family that has no pool. */
   readonly coversBothFamilies?: true;
+  /** If this is set, the chain in the nat table can differ although the filter table is right. */
+  readonly watchesNat?: true;
 }
 
 /** The part of the desired kernel state that the route mode decides. The tunnel's peers follow from `routes`. */
@@ -150,6 +152,8 @@ export interface KernelInputs {
   /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */
   readonly probeRoutes: readonly Route[];
   readonly script: ScriptState;
+  /** The pools, by name or prefix, that the CNI network of the option `masqueradeNetwork` masquerades. */
+  readonly masqueradedPools?: readonly string[] | undefined;
   /** The address families that the host would not forward without the agent. */
   readonly ownForwarding?: readonly (4 | 6)[];
   /** The names of all bridges, including those without an address. */

@@ -54,7 +54,7 @@ function withShownComment({ handle, printed, text, hasExtension }: NftListedRule
 }
 
 /** Returns a chain's rules as iptables lists them, or undefined if it cannot. */
-async function listWithIptables(
+export async function listWithIptables(
   { kernel, program }: Backend,
   table: string,
   chain: string,

@@ -10,14 +10,14 @@ import { placeOfScriptRule } from '../upScript.ts';
 import { type Backend, backendsInUse, defaultBackend } from './backends.ts';
 import { type OwnChain, ownChains, tableNames } from './chains.ts';
 import { type Change, tableChanges } from './changes.ts';
-import type { ListedTables } from './listing.ts';
-import { listMixedTables } from './mixed.ts';
+import type { ListedRule, ListedTables } from './listing.ts';
+import { listMixedTables, listWithIptables } from './mixed.ts';
 import { nftTableName } from './native.ts';
 import { olderRuleClassifier } from './olderRules.ts';
 import { needsNft, parseIptablesSave } from './saved.ts';
 
 /** What one address family should have. */
-interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules'> {
+interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules' | 'watchesNat'> {
   readonly chains: readonly OwnChain[];
   /** True if the family has neither rules nor pools, so that the kernel need not support it. */
   readonly isUnused: boolean;
@@ -31,7 +31,7 @@ interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules'> {
 export async function planFirewall(
   kernel: KernelAccess,
   { network, pools }: Cluster,
-  { rules, scriptRules, coversBothFamilies }: Firewall,
+  { rules, scriptRules, coversBothFamilies, watchesNat }: Firewall,
   family: 4 | 6,
 ): Promise<readonly Repair[]> {
   const wanted = rules.filter((rule) => rule.family === family);
@@ -41,6 +41,7 @@ export async function planFirewall(
     network,
     pools,
     scriptRules,
+    ...(watchesNat && { watchesNat }),
     isUnused,
     chains: ownChains(network, wanted),
   };
@@ -61,14 +62,28 @@ async function planBackend(
   backend: Backend,
   goal: DesiredChains,
 ): Promise<readonly Repair[] | undefined> {
-  const nonEmptyChains = goal.chains.filter(({ rules }) => rules.length > 0);
+  const nonEmptyChains = goal.chains.filter(
+    ({ table, rules }) => rules.length > 0 && !(goal.watchesNat && table === 'nat'),
+  );
   // kube-proxy's nat table can be huge and changes often. With only the rules of `forwarding: accept`, skip it while
-  // the filter table is right: every other setting leaves its traces there too.
+  // the filter table is right: every other setting leaves its traces there too, or has `watchesNat`.
   if (nonEmptyChains.length === 1 && nonEmptyChains[0]?.parent === 'FORWARD') {
     const repairs = await planTables(backend, goal, 'filter');
-    if (repairs === undefined || repairs.length === 0) return repairs;
+    if (repairs === undefined) return undefined;
+    if (repairs.length === 0 && (!goal.watchesNat || (await isNatIntact(backend, goal)))) return [];
   }
   return planTables(backend, goal);
+}
+
+/** Compares only the agent's chain in the nat table and the jump to it, without reading the rest of that table. */
+async function isNatIntact(backend: Backend, goal: DesiredChains): Promise<boolean> {
+  const own = goal.chains.filter(({ table }) => table === 'nat');
+  const listed = new Map<string, readonly ListedRule[]>();
+  for (const chain of own.flatMap(({ name, parent }) => [name, parent])) {
+    const rules = await listWithIptables(backend, 'nat', chain);
+    if (rules !== undefined) listed.set(chain, rules);
+  }
+  return tableChanges({ ...goal, listed, own, olderPlace: () => undefined }).length === 0;
 }
 
 /** Compares all tables, or only `onlyTable`. Resolves to undefined if the backend is not installed. */

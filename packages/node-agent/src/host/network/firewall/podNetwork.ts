@@ -1,0 +1,79 @@
+/**
+ * Masquerades the pools of a CNI network that has `ipMasq`. The network's plugin writes its rule only when a pod starts, so a
+ * reload of the firewall would cut running pods off from the outside. The network file alone decides, so both always agree.
+ */
+import { readFileSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../../../support/addresses.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
+import type { FirewallRule } from './iptables/chains.ts';
+
+interface Plugin {
+  readonly ipMasq?: unknown;
+  readonly ipam?: Readonly<Record<string, unknown>>;
+}
+
+/** Returns the pools that a CNI network file masquerades, each as a name or a prefix. Code: `bad-option`. */
+export function readMasqueradedPools(file: string): Result<readonly string[]> {
+  try {
+    const network = JSON.parse(readFileSync(file, 'utf8'));
+    const plugins: readonly Plugin[] = network.plugins ?? [network];
+    return ok(
+      plugins.flatMap(({ ipMasq, ipam }) =>
+        ipMasq === true && ipam?.['type'] === 'hedgerow-ipam' ? poolsOf(ipam) : [],
+      ),
+    );
+  } catch (error) {
+    return refuse(
+      'bad-option',
+      `masquerade-network must name a CNI network file, but ${file} cannot be read as one: ${(error as Error).message}`,
+    );
+  }
+}
+
+function poolsOf(ipam: NonNullable<Plugin['ipam']>): readonly string[] {
+  const { pools, subnet, ranges, poolsByNamespace, allowedPools, fallbackPools } = ipam;
+  const usual = pools ?? (subnet || ranges ? [subnet, ranges] : 'default');
+  return stringsIn([usual, poolsByNamespace, allowedPools, fallbackPools]);
+}
+
+function stringsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return Object.values(value ?? {}).flatMap(stringsIn);
+}
+
+/** Adds the network's masquerading to the rules of `forwarding: accept`. With `on`, every routed pool has its own. */
+export function withPodMasquerading(state: KernelState, inputs: KernelInputs): KernelState {
+  const { firewall } = state;
+  const { options, pools, masqueradedPools } = inputs;
+  if (!firewall || options.forwarding !== 'accept' || masqueradedPools === undefined) return state;
+  const rules = pools
+    .filter((pool) => masqueradedPools.some((each) => selects(each, pool)))
+    .flatMap((pool) => masqueradeRules(pool, pools));
+  return {
+    ...state,
+    firewall: { ...firewall, rules: [...firewall.rules, ...rules], watchesNat: true },
+  };
+}
+
+function selects(nameOrPrefix: string, { name, prefix }: Pool): boolean {
+  const parsed = parsePrefix(nameOrPrefix);
+  return parsed.ok ? overlaps(parsed.value, prefixOf(prefix)) : nameOrPrefix === name;
+}
+
+/**
+ * Traffic between routed pools returns, so that later rules still decide it. Unlike `forwarding: on`, IPv6 uses no mark:
+ * after a downgrade, release 0.6.0 leaves these rules in place, but would remove the table that acts on the mark.
+ */
+function masqueradeRules(pool: Pool, pools: readonly Pool[]): readonly FirewallRule[] {
+  const { prefix } = pool;
+  const family = familyOf(prefix);
+  const routed = pools.filter((each) => each.routes !== 'none' && familyOf(each.prefix) === family);
+  const peers = routed.includes(pool) ? routed.filter((each) => each !== pool) : [];
+  return [
+    ...peers.map((peer) => `-s ${prefix} -d ${peer.prefix} -j RETURN`),
+    `-s ${prefix} ! -d ${prefix} -m addrtype --dst-type UNICAST -j MASQUERADE`,
+  ].map((text) => ({ family, chain: 'nat', text }));
+}
