@@ -226,7 +226,15 @@ export const waitingExamples: Examples<WaitingArguments> = {
     machine: [{ detail }],
   },
   route: { ...routes, encryption: [{ detail: 'birch has announced no WireGuard key' }] },
-  'route-refused': { ...routes, all: [{ detail }] },
+  'route-refused': {
+    ...routes,
+    all: [{ detail }],
+    'no-filter': [
+      { detail, tunnel: 'open' },
+      { detail, tunnel: 'closed' },
+      { detail, tunnel: 'outdated' },
+    ],
+  },
   forwarding: { off: [{ setting: 'net.ipv4.ip_forward' }] },
 };
 

@@ -7,6 +7,7 @@ import { checkMembersCanEncrypt } from '../../packages/node-agent/src/cli/comman
 import { createCleanup } from '../support/cleanup.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
+import { shellIn } from '../support/subnets.ts';
 import { thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { leftovers, type Member, type Pod, restart, startPod, statusOf } from './routedCluster.ts';
@@ -108,6 +109,40 @@ async function changePools(site: Site, a: Member, b: Member, pa: Pod): Promise<v
   expect(await site.sawPayload(), 'a migration without the device').toBe(false);
 }
 
+/** Makes the member's nft crash, removes its filter, and waits for the outage. */
+async function breakFilter(member: Member, consequence: string): Promise<void> {
+  await runOn(member.host, 'touch /run/wireguard/nft-crashes');
+  await shellIn(member.host, 'nft flush ruleset');
+  const outage = await until('the agent reports the missing filter', async () =>
+    (await statusOf(member)).waiting.find(
+      ({ cause, message }) => cause === 'no-filter' && message.includes(consequence),
+    ),
+  );
+  expect(outage).toMatchObject({ code: 'route-refused' });
+  expect(outage.message).toContain('nft: crashed with SIGSEGV');
+}
+
+/** Leaves `from` without a filter, while another program's routes lead the traffic for `to` to the router. */
+async function loseFilter(site: Site, member: Member, from: Pod, to: Pod): Promise<void> {
+  await breakFilter(member, 'is dropped');
+  const strayRoute = (verb: string) =>
+    `ip route ${verb} ${to.addresses[0]} via $(ip route show default | cut -d' ' -f3)`;
+  await runOn(member.host, strayRoute('add'));
+  await restart(member, 'wireguard');
+  for (const sender of [from, member.host])
+    expect(await canDeliver(sender, to.addresses)).toBe(false);
+  expect(await canDeliver(to, from.addresses)).toBe(false);
+  expect(await canDeliver(member.host, from.addresses)).toBe(true);
+  expect(await site.sawPayload(), 'no filter').toBe(false);
+
+  await runOn(member.host, `${strayRoute('delete')}; rm /run/wireguard/nft-crashes`);
+  await untilDelivered(from, to);
+  expect(await runOn(member.host, 'ip rule; ip -6 rule')).not.toContain('4711');
+  await until('the outage ends', async () =>
+    (await statusOf(member)).waiting.every(({ cause }) => cause !== 'no-filter'),
+  );
+}
+
 /** Starts a copy of a member beside it. Any handshake of the copy would take the original's traffic. */
 async function startCopy(site: Site, original: Member): Promise<void> {
   const host = await site.addHost('copy');
@@ -135,9 +170,10 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900
       'revocation',
     ]);
     expect((await a.node.cli('status')).stdout).toContain('UDP port 4710, not encrypted');
+    await breakFilter(a, 'any machine');
   });
 
-  test('cannot read the payload of wireguard, even during a hold-down probe, without the tunnel device or during down', async () => {
+  test('cannot read the payload of wireguard, even during a hold-down probe, without the tunnel device or its filter, or during down', async () => {
     const { site, readable, a, b, c, pa, pb, pc } = await runFaults('wireguard');
     expect(readable).toEqual([]);
     const device = `${(await statusOf(a)).tunnel?.device}w`;
@@ -180,6 +216,7 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900
 
     await runOn(b.host, 'rm /run/wireguard/no-module');
     await untilDelivered(pb, pa);
+    await loseFilter(site, b, pb, pa);
     await startCopy(site, b);
 
     // A client keeps sending to a removed container, while that container's host goes down.

@@ -1,6 +1,7 @@
 // Hosts for the encrypted tunnel, as network namespaces behind a router that records every packet.
 // On a kernel without WireGuard, their `ip` starts wireguard-go in its place.
 // With the file /run/wireguard/no-module, it fails like a kernel that lacks the module.
+// With the file /run/wireguard/nft-crashes, their `nft` crashes.
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -31,6 +32,12 @@ PATH=\${PATH#*:}
 [ "$*" = "link add $3 type wireguard" ] || exec ip "$@"
 [ ! -e /run/wireguard/no-module ] || { echo 'Error: Unknown device type.' >&2; exit 2; }
 ip "$@" 2>/dev/null || exec setsid wireguard-go "$3" </dev/null >/dev/null 2>&1
+`;
+
+const fragileNft = `#!/bin/sh
+PATH=\${PATH#*:}
+[ ! -e /run/wireguard/nft-crashes ] || { ulimit -c 0; kill -SEGV $$; }
+exec nft "$@"
 `;
 
 // All hosts give their device the same name, so each needs its own folder for wireguard-go's socket.
@@ -117,6 +124,7 @@ export class Site {
     for (const path of ['/run/wireguard', `${folder}/sockets`, `${folder}/bin`])
       mkdirSync(path, { recursive: true });
     writeFileSync(`${folder}/bin/ip`, ipWithWireguard, { mode: 0o755 });
+    writeFileSync(`${folder}/bin/nft`, fragileNft, { mode: 0o755 });
     this.#newBootId(host);
     await shellIn(host, `${enableForwarding} net.ipv6.conf.default.accept_dad=0`);
     // wireguard-go ends with its device.

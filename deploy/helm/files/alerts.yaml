@@ -320,11 +320,11 @@ groups:
           severity: warning
           code: route-refused
         annotations:
-          summary: "{{ $labels.instance }}: This host rejects routes."
+          summary: "{{ $labels.instance }}: This host rejects routes or the tunnel's filter."
           description: |-
-            Containers on this host cannot reach the containers in that prefix, and /readyz returns 503.
+            Containers on this host cannot reach the containers in that prefix, or the tunnel lacks its protection. /readyz returns 503.
             1. Run `hedgerow doctor` to list the routes and the reasons.
-            2. Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.
+            2. Remove the conflicting route, or run the agent with CAP_NET_ADMIN, and with iproute2 and nftables installed.
           runbook: docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing
       - alert: HedgerowSlowDisk
         expr: increase(hedgerow_disk_sync_duration_seconds_count[10m]) - ignoring (le) increase(hedgerow_disk_sync_duration_seconds_bucket{le=~"1|1[.]0"}[10m]) > 2.5

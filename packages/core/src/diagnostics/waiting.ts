@@ -173,9 +173,18 @@ export interface WaitingArguments {
     machine: Detail;
   };
   route: RouteArguments & { encryption: Detail };
-  'route-refused': RouteArguments & { all: Detail };
+  'route-refused': RouteArguments & {
+    all: Detail;
+    'no-filter': Detail & { readonly tunnel: keyof typeof unfilteredTunnelTexts };
+  };
   forwarding: { off: { readonly setting: string } };
 }
+
+const unfilteredTunnelTexts = {
+  open: 'any machine that reaches its port can send packets to containers',
+  closed: 'container traffic to and from other hosts is dropped rather than sent unencrypted',
+  outdated: 'it ignores hosts that join or are removed',
+};
 
 const lastMemberAdvice =
   'Only if all other hosts are permanently off and no copy of this host runs, start the agent once with `alone`; otherwise that can duplicate addresses';
@@ -693,19 +702,21 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     },
   },
   'route-refused': {
-    title: 'This host rejects routes',
+    title: "This host rejects routes or the tunnel's filter",
     severity: 'warning',
     impact:
-      'Containers on this host cannot reach the containers in that prefix, and /readyz returns 503.',
+      'Containers on this host cannot reach the containers in that prefix, or the tunnel lacks its protection. /readyz returns 503.',
     steps: [
       'Run `hedgerow doctor` to list the routes and the reasons.',
-      'Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.',
+      'Remove the conflicting route, or run the agent with CAP_NET_ADMIN, and with iproute2 and nftables installed.',
     ],
     next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
     messages: {
       ...routeMessages,
       all: ({ detail }) => `routes to other hosts cannot be updated: ${detail}`,
+      'no-filter': ({ detail, tunnel }) =>
+        `the tunnel's filter cannot be written (${detail}), so ${unfilteredTunnelTexts[tunnel]}. Check that \`nft list ruleset\` works where the agent runs`,
     },
   },
   forwarding: {

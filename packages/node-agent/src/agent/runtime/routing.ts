@@ -27,6 +27,7 @@ import {
   KernelLoop,
   type KernelPartName,
   type KernelState,
+  missingFilterProblems,
   type Outcome,
   publishState,
   type Route,
@@ -253,7 +254,7 @@ class RouteManager implements Routes {
     const { options, log } = this.#deps;
     this.tunnel?.record(state, outcome);
     if (failures['WireGuard peers'] === undefined)
-      this.#sessions?.record(state.tunnel?.peers ?? []);
+      this.#sessions?.record(outcome.isTunnelClosed ? [] : (state.tunnel?.peers ?? []));
     if (failures['tunnel device'] === undefined)
       releaseTunnelAddresses(this.#deps, state.tunnel?.device.addresses);
     const trafficParts: KernelPartName[] = [
@@ -266,6 +267,7 @@ class RouteManager implements Routes {
     if (routeModeOf(options).exportsBlocks) trafficParts.push('blackholes');
     const node = { state: this.#deps.shell.state, env: this.#deps.env };
     this.problems = [
+      ...missingFilterProblems(outcome),
       ...routeProblems(state.unroutable, (member) => !seemsAlive(node, member)),
       ...trafficParts
         .flatMap((part) => failures[part] ?? [])

@@ -187,7 +187,9 @@ function waitingForRoute({
   reason: detail,
   isRefused,
   isOtherMode,
+  unfiltered,
 }: RouteProblem): Waiting {
+  if (unfiltered) return waiting('route-refused', 'no-filter', { detail, tunnel: unfiltered });
   if (isOtherMode) return waiting('route', 'encryption', { detail });
   if (prefix === '') return waiting('route-refused', 'all', { detail });
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });

@@ -51,3 +51,4 @@ export { createPresenceSockets } from './routes/presence.ts';
 export { isInFirstMigration } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
 export { tunnelDeviceName, tunnelRouteBuilder } from './tunnel/device.ts';
+export { missingFilterProblems } from './tunnel/missingFilter.ts';

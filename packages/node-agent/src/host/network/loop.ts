@@ -134,6 +134,8 @@ export class KernelLoop {
     );
     const failedParts = Object.keys(outcome.failures) as KernelPartName[];
     for (const name of failedParts) this.#verified.delete(name);
+    // A closed tunnel differs from the desired state in parts that have not failed.
+    if (outcome.isTunnelClosed) this.#verified.clear();
     this.#retries = onRound(state, outcome) || failedParts.length > 0 ? this.#retries + 1 : 0;
     if (this.#retries > 0) this.#schedule(retryDelayIncrementMs * this.#retries);
   }

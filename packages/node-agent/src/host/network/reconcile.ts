@@ -18,6 +18,7 @@ import type { KernelState } from './state.ts';
 import { wireguardDeviceName } from './tunnel/carrier.ts';
 import { planExposedDevicesDown } from './tunnel/closing.ts';
 import { planDevice, planPeerEntries, tunnelDeviceName } from './tunnel/device.ts';
+import { closedTunnelState, hasFilterInKernel } from './tunnel/missingFilter.ts';
 import { standInRanges } from './tunnel/standIn.ts';
 import { planWireguard } from './tunnel/wireguardDevice.ts';
 import { planWireguardPeers } from './tunnel/wireguardPeers.ts';
@@ -188,6 +189,10 @@ export interface Outcome {
   readonly refusedRoutes: RouteProblem[];
   /** Set if the packet filter has failed in a way that may leave the tunnel's port open. */
   lacksTunnelFilter?: true;
+  /** Set with `lacksTunnelFilter` if an earlier filter is still in force. */
+  hasEarlierFilter?: true;
+  /** Set if the encrypted tunnel was closed, because it has no filter. */
+  isTunnelClosed?: true;
 }
 
 /**
@@ -195,17 +200,18 @@ export interface Outcome {
  * Calls `onPart` after each of those parts. Never rejects.
  */
 export async function applyState(
-  state: KernelState,
+  desired: KernelState,
   kernel: KernelAccess = realKernel,
   isDue: (part: KernelPart) => boolean = () => true,
   onPart?: (name: KernelPartName) => void,
 ): Promise<Outcome> {
   const outcome: Outcome = { written: {}, failures: {}, refusedRoutes: [] };
   const { written, failures, refusedRoutes } = outcome;
+  let state = desired;
   for (const part of kernelParts) {
     // After a change to a device, check even parts that are not due, because a recreated device has no peers.
     const hasNewDevice = deviceParts.some((name) => name in written);
-    if (!isDue(part) && !hasNewDevice) continue;
+    if (!isDue(part) && !hasNewDevice && !outcome.isTunnelClosed) continue;
     const fail = (error: Error): void => {
       failures[part.name] ??= error.message;
       if (error instanceof IncompleteFilterError && error.lacksTunnelFilter)
@@ -217,9 +223,22 @@ export async function applyState(
         written[part.name] = (written[part.name] ?? 0) + changes.length - refused.length;
       }, fail);
     }
+    if (part.name === 'packet filter' && outcome.lacksTunnelFilter)
+      state = await stateWithoutFilter(kernel, state, outcome);
     onPart?.(part.name);
   }
   return outcome;
+}
+
+/** Returns the state for the remaining parts after the tunnel's filter has failed, and notes the reason in `outcome`. */
+async function stateWithoutFilter(
+  kernel: KernelAccess,
+  state: KernelState,
+  outcome: Outcome,
+): Promise<KernelState> {
+  if (await hasFilterInKernel(kernel, state)) outcome.hasEarlierFilter = true;
+  else if (state.tunnel?.device.key !== undefined) outcome.isTunnelClosed = true;
+  return outcome.isTunnelClosed ? closedTunnelState(state) : state;
 }
 
 /**
@@ -229,8 +248,9 @@ export async function applyState(
 export function repairedParts(
   before: { readonly state: KernelState; readonly outcome: Outcome },
   state: KernelState,
-  { written }: Outcome,
+  { written, isTunnelClosed }: Outcome,
 ): readonly KernelPartName[] {
+  if (isTunnelClosed !== before.outcome.isTunnelClosed) return [];
   return kernelParts
     .filter(({ name }) => written[name] && before.outcome.failures[name] === undefined)
     .filter(({ inputs }) => isDeepStrictEqual(inputs(before.state), inputs(state)))

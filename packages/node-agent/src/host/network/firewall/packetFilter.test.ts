@@ -119,6 +119,6 @@ test('a failure of nft that no rule caused, such as a lack of memory, leaves the
       ? { status: 1, stdout: '', stderr: 'Error: Could not process rule: Cannot allocate memory' }
       : run(program, args, input);
   const outcome = await applyState(stateWith({ isGone: () => true }), kernel);
-  expect(outcome.lacksTunnelFilter).toBe(true);
+  expect(outcome).toMatchObject({ lacksTunnelFilter: true, hasEarlierFilter: true });
   expect(kernel.tables).toEqual(before);
 });

@@ -35,6 +35,9 @@ export const realKernel: KernelAccess = {
     const { error, ...output } = await runProgram(program, args, { input, env, timeout: 30_000 });
     if (error === null) return { ...output, status: 0 };
     if (typeof error.code === 'number') return { ...output, status: error.code };
+    // The message of Node would only repeat the arguments.
+    if (error.signal && !error.killed)
+      return { stdout: '', stderr: `crashed with ${error.signal}`, status: 1 };
     if (error.code !== 'ENOENT') return { stdout: '', stderr: error.message, status: 1 };
     return { stdout: '', stderr: 'not installed', status: notInstalledStatus };
   },

@@ -9,6 +9,8 @@ export interface RouteProblem {
   readonly isRefused?: true;
   /** Set if only one of the two nodes encrypts its traffic. The problem then stands for all of the owner's prefixes. */
   readonly isOtherMode?: true;
+  /** Set if the tunnel's filter cannot be written, to what the tunnel does meanwhile. */
+  readonly unfiltered?: 'open' | 'closed' | 'outdated';
 }
 
 /** Changes that are written together. */

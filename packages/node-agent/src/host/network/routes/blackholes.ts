@@ -17,6 +17,9 @@ import { routeProtocol } from './kernel.ts';
 /** The routing table for blackhole routes to parts of a pool, in all route modes except `export`. */
 export const blackholeTable = 4710;
 
+/** The routing table for blackhole routes that outrank the routes of all other tables. */
+const forcedTable = 4711;
+
 const mainTable = 254;
 
 /** The metric of a blackhole route in the main table. Any other route for the same prefix should win. */
@@ -35,13 +38,15 @@ export interface Blackholes {
   readonly prefixes: readonly string[];
   /** Those of the prefixes that no network of this host overlaps, except the bridges of their own pool. */
   readonly closed?: readonly string[];
+  /** The prefixes to drop even if another route leads there. */
+  readonly forced?: readonly string[];
 }
 
 /** Plans the repair of Hedgerow's blackhole routes and policy rules inside these pools, in all routing tables. */
 export async function planBlackholes(
   kernel: KernelAccess,
   pools: readonly string[],
-  { table, prefixes, closed = [] }: Blackholes,
+  { table, prefixes, closed = [], forced = [] }: Blackholes,
 ): Promise<readonly Repair[]> {
   const repairs: Repair[] = [];
   for (const [family, bits] of [
@@ -58,7 +63,8 @@ export async function planBlackholes(
         await readShowCommandRows<RouteOrRuleRow>(kernel, `ip -${family} -N -details ${command}`)
       ).flatMap((row) => {
         const { dst = 'default', dstlen = bits } = row;
-        if (dst === 'default' || Number(row.protocol) !== routeProtocol) return [];
+        const isOwn = Number(row.protocol) === routeProtocol || Number(row.table) === forcedTable;
+        if (dst === 'default' || !isOwn) return [];
         const prefix = dst.includes('/') ? dst : `${dst}/${dstlen}`;
         return familyPools.some((pool) => isInPool(pool, prefix))
           ? lineOf(prefix, Number(row.table))
@@ -78,6 +84,11 @@ export async function planBlackholes(
         return [...routes, ruleLine(pool, mainTable), ruleLine(pool, table)];
       }),
     );
+    for (const pool of familyPools) {
+      const inPool = forced.filter((each) => isInPool(pool, each));
+      for (const prefix of inPool) wanted.add(routeLine(prefix, forcedTable));
+      if (inPool.length > 0) wanted.add(ruleLine(pool, forcedTable));
+    }
     const added = [...wanted].filter((line) => !present.has(line));
     // Delete in reverse order. Without the main table's rule, the blackholes' rule would cut off running containers.
     const stale = [...present].filter((line) => !wanted.has(line)).reverse();
@@ -98,6 +109,8 @@ function routeLine(prefix: string, table: number): string {
 
 /** Returns the `ip` command that adds a pool's policy rule, ahead of the kernel's rule for the main table (32766). */
 function ruleLine(pool: string, table: number): string {
+  // Without the protocol, release 0.6.0 ignores this rule after a downgrade. It empties the table.
+  if (table === forcedTable) return `rule add to ${pool} table ${table} priority 1`;
   const priorityArgs =
     table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
   return `rule add to ${pool} table ${table} ${priorityArgs} protocol ${routeProtocol}`;

@@ -1,0 +1,46 @@
+/**
+ * What a tunnel does while its filter cannot be written. An encrypted one is closed with routes alone, because only the
+ * filter keeps pool traffic off the uplink where another program's route leads there.
+ */
+import type { KernelAccess } from '../kernel/access.ts';
+import type { RouteProblem } from '../kernel/repair.ts';
+import type { Outcome } from '../reconcile.ts';
+import { blackholeTable } from '../routes/blackholes.ts';
+import type { KernelState } from '../state.ts';
+import { wireguardDeviceName } from './carrier.ts';
+import { tunnelDeviceName } from './device.ts';
+
+/** True if the kernel still has a filter that an earlier round wrote. False also if nft cannot tell. */
+export async function hasFilterInKernel(
+  kernel: KernelAccess,
+  { network, tunnel }: KernelState,
+): Promise<boolean> {
+  const device = tunnelDeviceName(network);
+  // The filter of an unencrypted tunnel does not protect an encrypted one.
+  const match = tunnel?.device.key === undefined ? '' : `"${wireguardDeviceName(device)}" `;
+  for (const table of [device, `${device}_dns`]) {
+    const { stdout } = await kernel.run('nft', ['list', 'table', 'inet', table]);
+    if (stdout.includes(`${match}jump tunnel_senders`)) return true;
+  }
+  return false;
+}
+
+/** Returns the state in which the encrypted tunnel has no peers, and all traffic for the space of other members is dropped. */
+export function closedTunnelState(state: KernelState): KernelState {
+  const { tunnel, routes, unroutable, blackholes } = state;
+  const forced = [...routes, ...unroutable].map(({ prefix }) => prefix);
+  return {
+    ...state,
+    ...(tunnel && { tunnel: { ...tunnel, peers: [] } }),
+    blackholes: { table: blackholeTable, prefixes: [], ...blackholes, forced },
+  };
+}
+
+/** Returns the problem of a round in which the tunnel's filter has failed. */
+export function missingFilterProblems(outcome: Outcome): readonly RouteProblem[] {
+  const { failures, lacksTunnelFilter, hasEarlierFilter, isTunnelClosed } = outcome;
+  if (!lacksTunnelFilter) return [];
+  const problem = { prefix: '', reason: failures['packet filter'] ?? '', isRefused: true } as const;
+  if (hasEarlierFilter) return [{ ...problem, unfiltered: 'outdated' }];
+  return [{ ...problem, unfiltered: isTunnelClosed ? 'closed' : 'open' }];
+}
