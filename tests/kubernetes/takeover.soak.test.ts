@@ -114,6 +114,10 @@ describe.skipIf(requires(labNeeds))('a cluster that had flannel', { timeout }, (
     await expectConnected(lab(), pods);
     for (const name of nodeNames)
       expect(await lab().node(name).sh('nft list ruleset inet')).toContain('jump tunnel_senders');
+    const doctor = page.after("because the manager's pod cannot read the firewall:");
+    await lab().eventually(
+      `${doctor.trim()} | grep "the kernel has all of the agent's routes and rules"`,
+    );
   });
 
   it.each(nodeNames)(
