@@ -29,8 +29,8 @@ export const pins: readonly Mutant[] = [
     'leaveKeepsAbsentGuardian',
     'a peer keeps an unreachable guardian, and so cannot replace one that has left',
     'cluster/register/guardianChoice.ts',
-    'isLeaveWaiting ? seemsAlive(turn, member) : !isLongUnreachable(turn, member)',
-    '!isLongUnreachable(turn, member)',
+    'hasLeavingRangeGuardian(turn, current) ? seemsAlive : isRecentlyReachable',
+    'isRecentlyReachable',
   ),
   situationMutant(
     'leaveWhileOneIsOff',

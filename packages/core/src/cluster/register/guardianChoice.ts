@@ -81,9 +81,7 @@ export function wantedGuardians(
     !isConnectedOnly &&
     (isWorthDialling(turn, member) ||
       (isOwnerUnguarded && silentMs(turn, member) < connectTimeoutMs));
-  const isLeaveWaiting = hasLeavingRangeGuardian(turn, current);
-  const mayStay = (member: MemberId): boolean =>
-    isLeaveWaiting ? seemsAlive(turn, member) : !isLongUnreachable(turn, member);
+  const mayStay = hasLeavingRangeGuardian(turn, current) ? seemsAlive : isRecentlyReachable;
   const candidates: Candidate[] = [];
   for (const member of isOwn ? sampleMembers(turn, alwaysSampledMembers) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
@@ -91,7 +89,7 @@ export function wantedGuardians(
     const isCurrent = current.some((each) => each.member === member);
     if (!isCurrent && awaitsOperator(state, member)) continue;
     const isAvailable =
-      isReachable(state, member) || (isCurrent ? mayStay(member) : mayConnect(member));
+      isReachable(state, member) || (isCurrent ? mayStay(turn, member) : mayConnect(member));
     const candidate = isAvailable && !lost.includes(member) ? candidateOf(turn, member) : undefined;
     if (candidate) candidates.push(candidate);
   }
@@ -123,6 +121,10 @@ export function wantedGuardians(
     seedForGuardianDraw(turn, owner),
     preferredGuardians,
   );
+}
+
+function isRecentlyReachable(turn: Turn, member: MemberId): boolean {
+  return !isLongUnreachable(turn, member);
 }
 
 /**
