@@ -4,7 +4,10 @@ import type { Agent } from './agent.ts';
 import type { Allocation } from './allocator.ts';
 import type { IpamOptions, IpamResult } from './ipam.ts';
 
-/** Options of `openRanges`. An empty state directory also needs `create` or `join`, or else `replicas` and `secret`. In the inherited options, a replica is a peer. */
+/**
+ * Options of `openRanges`. An empty state directory also needs `create` or `join`, or else `replicas` and `secret`. In the inherited
+ * options, a replica is a peer. One that `replicas` does not list joins through the listed ones, and never founds a cluster.
+ */
 export interface RangesOptions<Value = unknown> extends IpamOptions {
   /**
    * The pools of a new cluster, such as `pods=10.244.0.0/16,block=24`. `block` is the prefix length of a range, such as 22,
@@ -130,12 +133,14 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
   invite(options?: { readonly ttlMs?: number | undefined }): Promise<IpamResult<string>>;
   /**
    * Removes the destroyed peer with this name or id. **Other peers can get its ranges at once**, so its host must be off, and must
-   * never start with its state directory again. After `unconfirmed`, repeat the call.
+   * never start with its state directory again. After `unconfirmed`, repeat the call. It refuses with `ambiguous` if a removed peer and
+   * a current one have the name, so a repeated call spares a replacement.
    */
   remove(peer: string | readonly string[], options?: RangeRemoval): Promise<IpamResult<void>>;
   /**
    * Returns all ranges of this peer, and permanently leaves the cluster. It refuses with `held` while `allocations` lists an
-   * address. After `unconfirmed`, the leave continues: repeat the call to wait again.
+   * address, and with `cannot-remove` if the other peers would have no quorum. After `unconfirmed`, the leave continues: repeat the
+   * call to wait again.
    */
   leave(options?: { readonly signal?: AbortSignal | undefined }): Promise<IpamResult<void>>;
   /** Stops this peer. It keeps its ranges and their allocations. */
