@@ -263,7 +263,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'heir-full': [{ member: 'birch', heir: 'alder', count: 3000 }],
     'census-incomplete': [{ members }],
   },
-  connected: { forget: [{ member }], successor: [{ member, former: ['ID'] }] },
+  connected: { forget: [{ member }] },
   timeout: { forget: [{ timeout: '1m', detail }], leave: [{ timeout: '10m' }] },
   'cannot-leave': {
     'no-recipient': [{ members: ['birch'] }],

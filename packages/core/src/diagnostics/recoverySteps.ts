@@ -1,6 +1,6 @@
 /** The steps of a recovery plan: what an operator does, the exact commands, and what can go wrong. */
 import { durationText } from '../pool/index.ts';
-import { endPinsCommand, joinNames } from './phrases.ts';
+import { joinNames } from './phrases.ts';
 import { recoveryForUp, upWithTokenAdvice } from './upAdvice.ts';
 
 /** One action of an operator. Programs read this; `recoveryStep` words it for people. */
@@ -69,12 +69,6 @@ export function forgetCommand(
 ): string {
   const flags = [isForced && '--unsafe', mustWait && '--wait', needsKey && '--authority-key FILE'];
   return ['hedgerow forget', ...members, ...flags.filter(Boolean)].join(' ');
-}
-
-/** Says how to confirm the end of the departed members `formerIds`, whose name now means another member. */
-export function reusedNameAdvice(name: string, formerIds: readonly string[]): string {
-  const commands = formerIds.map((member) => `\`${endPinsCommand(member)}\``).join(' or ');
-  return `A former member also had the name ${name}. If you mean that one, and its disk will never boot again, run ${commands}.`;
 }
 
 /** The wording of each action. */

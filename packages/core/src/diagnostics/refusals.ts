@@ -3,7 +3,6 @@
  * that finds it.
  */
 import { forceForgetCommand, joinAsNewAdvice, joinNames, stillRunningMessage } from './phrases.ts';
-import { reusedNameAdvice } from './recoverySteps.ts';
 import type { Catalogue, NoArguments } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -44,7 +43,7 @@ export interface RefusalArguments {
     'heir-full': { readonly member: string; readonly heir: string; readonly count: number };
   };
   /** `former` has the ids of the departed members that had the name `member`. */
-  connected: { forget: Peer; successor: Peer & { readonly former: readonly string[] } };
+  connected: { forget: Peer };
   timeout: { forget: Timeout & Detail; leave: Timeout };
   alone: { leave: NoArguments };
   'cannot-leave': {
@@ -145,8 +144,6 @@ export const refusals: Catalogue<RefusalArguments> = {
     messages: {
       forget: ({ member }) =>
         `${member} is still connected to this host; nothing was changed. If it runs, run \`hedgerow leave\` on it. If it has just lost power, try again in a minute, when its connection has timed out.`,
-      successor: ({ member, former }) =>
-        `${member} is a current member, and is connected; nothing was changed. ${reusedNameAdvice(member, former)}`,
     },
   },
   timeout: {
