@@ -30,7 +30,7 @@ it('peers get a /22 and a /64 each, allocate in them, report on them, and learn 
     { cidr: `${address}/64`, gateway: 'fd00:244::1' },
   ]);
   expect(must(await a.allocate('web'))[1]?.address).toBe('fd00:244::2');
-  expect((await a.agent.nodes()).map(({ state }) => state)).not.toContain('silent');
+  await expect.poll(() => a.agent.askNode(c.id)).toBeDefined();
   expect(a.agent.status().warnings ?? []).not.toContainEqual(expect.stringContaining('256'));
   must(await c.leave());
   expect(must(await b.requestRange(patiently))).toHaveLength(2);

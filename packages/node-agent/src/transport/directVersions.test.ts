@@ -27,8 +27,10 @@ const upgraded = (n: number) => startPeer(n, { versions: [next, version9] });
 const released = (n: number) => startPeer(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
-it('the agent speaks protocol versions 9 to 15', () => {
-  expect(directProtocolVersions.map(({ version }) => version)).toEqual([15, 14, 13, 12, 11, 10, 9]);
+it('the agent speaks protocol versions 9 to 16', () => {
+  expect(directProtocolVersions.map(({ version }) => version)).toEqual([
+    16, 15, 14, 13, 12, 11, 10, 9,
+  ]);
 });
 
 it('protocol version 10 (0.1.2) carries no message of a later version', () => {
@@ -151,8 +153,8 @@ it.each([{ durableName: 'laptop' }, { durableNames: '' }, { keepsDurable: true }
         .filter(({ encode }) => encode(write))
         .map(({ version }) => version);
     };
-    expect(versionsOf({ kind: 'bindDurable' })).toEqual([15, 14, 13, 12, 11]);
-    expect(versionsOf({ kind: 'accept', ...field })).toEqual([15, 14, 13]);
+    expect(versionsOf({ kind: 'bindDurable' })).toEqual([16, 15, 14, 13, 12, 11]);
+    expect(versionsOf({ kind: 'accept', ...field })).toEqual([16, 15, 14, 13]);
   },
 );
 

@@ -225,18 +225,25 @@ const version14: DirectProtocolVersion = {
   decode: decodeMessage,
 };
 
-/** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
+/** The direct protocol of 0.5.0 and 0.6.0. */
 const version15: DirectProtocolVersion = {
   version: 15,
   encode: encodeMessage,
   decode: decodeMessage,
 };
 
+/**
+ * The current version, with all messages. The older encoders must remove any field that it adds to their messages. It
+ * adds none to version 15, and only shows that an agent can announce feature level 7.
+ */
+const version16: DirectProtocolVersion = { ...version15, version: 16 };
+
 /** At least one version, the newest first. */
 export type DirectProtocolVersions = readonly [DirectProtocolVersion, ...DirectProtocolVersion[]];
 
 /** The versions that this program speaks. */
 export const directProtocolVersions: DirectProtocolVersions = [
+  version16,
   version15,
   version14,
   version13,

@@ -446,7 +446,8 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
   if (pool === undefined) return { committed: 0, reserve: 0 };
   const { holdings } = estateOf(state);
   const reserve = reserveBlocks(holdings, name, pool.blockLength);
-  return { committed: isOutsideZone(state, name) ? 0 : countFreeAddresses(state, pool), reserve };
+  const committed = isOutsideZone(state, name) ? 0 : countFreeAddresses(state, pool);
+  return { committed: Math.min(committed, Number.MAX_SAFE_INTEGER), reserve };
 }
 
 /** The most addresses that one waiting code about hold-downs lists. */

@@ -84,6 +84,7 @@ export async function assembleParts(
     preSharedKeys: preSharedKeys.value,
   };
   const transport = await openTransport({ ...node, ...accessControl }, () => parts);
+  if (node.ranges) node.ranges.protocolOf = (member) => transport.versionOf(member);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
     if (!areSameNetworks(networks, parts.findings.localNetwork.networks)) tasks.host.check();

@@ -1,6 +1,7 @@
 /** The ranges of an agent that `openRanges` has started: the blocks that its program may use as it likes. */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env, Input } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import { RangeKeeper, type RangeRecord } from '@hedgerow/core/internal/ranges';
 import * as z from 'zod';
@@ -82,7 +83,9 @@ export class OwnRanges extends RangeKeeper {
   /** The JSON text that the program publishes, if any. */
   readonly value: string | undefined;
   /** True once the program needs every member to read large ranges and values. */
-  needsLevel: boolean;
+  needsLevel = false;
+  /** The version of the direct protocol in use with a peer, once the agent has a transport. */
+  protocolOf: (member: MemberId) => number | undefined = () => undefined;
   /** Why the last attempt to settle could not store its result. */
   settleFailure: Refusal | undefined;
   #isWakeQueued = false;
@@ -94,7 +97,6 @@ export class OwnRanges extends RangeKeeper {
     super({ state: shell.state, env, dispatch, store }, record);
     this.node = node;
     this.value = (node.options as MarkedOptions)[openRangesMarker]?.value;
-    this.needsLevel = this.value !== undefined;
   }
 
   /** Loads the ranges. Returns undefined for any other kind of agent. Codes: `state-damaged`, `storage-...`. */

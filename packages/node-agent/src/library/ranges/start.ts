@@ -5,7 +5,7 @@ import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/offline
 import type { RangesOptions } from '../../contract/ranges.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
 import { Allocations } from './allocations.ts';
-import { requestRangesLevel } from './level.ts';
+import { LevelRequest } from './level.ts';
 import { type Peer, type WaitOptions, waitFor } from './peer.ts';
 import { requestRanges } from './request.ts';
 
@@ -84,9 +84,11 @@ function reportRestore({ agent, ranges }: Peer, allocations: Allocations): void 
 async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promise<Result<void>> {
   const { agent, ranges } = peer;
   if (ranges.value === undefined) return ok(undefined);
-  const obstacle = await requestRangesLevel(peer, signal);
+  const request = new LevelRequest(peer);
+  const obstacle = await request.findObstacle(signal);
   if (!obstacle.ok) return obstacle;
   if (obstacle.value !== undefined) {
+    request.continueInBackground();
     process.emitWarning(
       `openRanges: the others do not see this peer's \`value\` yet, because ${obstacle.value}. The peer then publishes it by itself.`,
       { code: 'HEDGEROW_VALUE' },
