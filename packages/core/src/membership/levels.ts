@@ -39,7 +39,7 @@ export const encryptionLevel = 6;
 export const rangesLevel = 7;
 
 /** The highest feature level that this build reads. */
-export const highestLevel: number = rangesLevel;
+export const highestLevel = 7;
 
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;

@@ -21,7 +21,7 @@ export interface RangeRecord {
 }
 
 /** The node of a keeper, and its disk. */
-export interface RangePorts {
+interface RangePorts {
   readonly state: NodeState;
   readonly env: Env;
   dispatch(input: Input): void;

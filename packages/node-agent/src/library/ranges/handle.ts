@@ -34,20 +34,10 @@ const removalOptionKinds = { ...signalOptionKind, force: 'true or false?' } as c
 
 /** Creates the object that `openRanges` returns. */
 export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
-  const { agent, membership } = peer;
+  const { agent } = peer;
 
   function describeAll(blocks: Result<readonly Piece[]>): Result<readonly AddressRange[]> {
     return blocks.ok ? ok(blocks.value.map((block) => describeRange(peer, block))) : blocks;
-  }
-
-  function leave(signal: AbortSignal | undefined): Promise<Result<void>> {
-    return leaveCluster(peer, () => checkNoAllocations(allocations.list()), signal);
-  }
-
-  const closing = new AbortController();
-  function close(): Promise<void> {
-    closing.abort();
-    return agent.stop();
   }
 
   return {
@@ -70,6 +60,33 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
     release: async (name, options = {}) =>
       callChecked(peer, options, {}, () => release(allocations, name)),
     allocations: (options = {}) => callChecked(peer, options, {}, () => ok(allocations.list())),
+    ...clusterMethods(peer, allocations),
+  };
+}
+
+type ClusterMethod =
+  | 'setPool'
+  | 'invite'
+  | 'remove'
+  | 'leave'
+  | 'close'
+  | typeof Symbol.asyncDispose;
+
+/** The methods that change the cluster, or end this peer. */
+function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, ClusterMethod> {
+  const { agent, membership } = peer;
+  const closing = new AbortController();
+
+  function leave(signal: AbortSignal | undefined): Promise<Result<void>> {
+    return leaveCluster(peer, () => checkNoAllocations(allocations.list()), signal);
+  }
+
+  function close(): Promise<void> {
+    closing.abort();
+    return agent.stop();
+  }
+
+  return {
     setPool: (spec, options = {}) =>
       callCheckedAsync(peer, options, signalOptionKind, () =>
         setRangePool(
