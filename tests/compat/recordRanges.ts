@@ -3,42 +3,43 @@
 import { join } from 'node:path';
 import type * as Library from '@hedgerow/node-agent';
 import type { Cleanup } from '../support/cleanup.ts';
-import type { ReleaseBuild } from '../support/releases.ts';
+import { type ReleaseBuild, releaseLibrary } from '../support/releases.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { type RecordedPeer, recordedAddress } from './recording.ts';
+import { type PeerValue, type RecordedPeer, recordedAddress } from './recording.ts';
 import { packTree } from './storedTree.ts';
 
-const pools = ['pods=10.49.0.0/16,block=24', 'six=fd00:49::/112,block=120'];
+const pools = ['pods=10.49.0.0/16,block=24', 'six=fd00:49::/48,block=64'];
 
-/** Leaves each peer with three ranges, the addresses of two names, and a released address between those. */
+/** Leaves each peer with a value, three ranges of which one is large, the addresses of two names, and a released address between those. */
 export async function recordRanges(
-  { tree }: ReleaseBuild,
+  build: ReleaseBuild,
   cleanup: Cleanup,
 ): Promise<readonly RecordedPeer[]> {
-  const entry = join(tree, 'packages/node-agent/dist/bundle/esm/index.js');
-  const { must, openRanges }: typeof Library = await import(entry);
+  const { must, openRanges } = releaseLibrary(build);
   const home = createHome(cleanup);
-  const peers: { name: string; listen: string; peer: Library.Ranges }[] = [];
+  const peers: { name: string; listen: string; value: PeerValue; peer: Library.Ranges }[] = [];
   for (const [index, name] of ['dogwood', 'elm'].entries()) {
     // The first three addresses are those of the agents.
     const listen = recordedAddress(3 + index);
     const founder = peers[0]?.peer;
     const start = founder ? { join: must(await founder.invite()) } : { create: true, pools };
-    const options = { stateDir: join(home, name), name, listen: [listen], ...start };
+    const value = { key: `key of ${name}`, port: 51_820 + index };
+    const options = { stateDir: join(home, name), name, listen: [listen], value, ...start };
     const peer = must(await openRanges(options));
     cleanup.add(name, () => peer.close());
     must(await peer.requestRange({ pools: ['pods'], waitMs: 120_000 }));
     for (const holder of ['web', 'released', 'db']) must(await peer.allocate(holder));
     must(await peer.release('released'));
-    peers.push({ name, listen, peer });
+    peers.push({ name, listen, value, peer });
   }
-  await until('both list all ranges', () =>
-    peers.every(({ peer }) => must(peer.list()).length === 6),
+  await until('both list all ranges with their values', () =>
+    peers.every(({ peer }) => must(peer.list()).filter((range) => range.peer.value).length === 6),
   );
-  const answers = peers.map(({ name, listen, peer }) => ({
+  const answers = peers.map(({ name, listen, value, peer }) => ({
     name,
     listen,
+    value,
     own: must(peer.own()).map(({ cidr }) => cidr),
     allocations: must(peer.allocations()),
   }));

@@ -51,10 +51,15 @@ export interface RecordedReplies {
   readonly health: { readonly sample: object; readonly reply: string };
 }
 
+/** What a recorded peer publishes. */
+export type PeerValue = { readonly key: string; readonly port: number };
+
 /** A peer of `openRanges`, in a cluster of its own. */
 export interface RecordedPeer {
   readonly name: string;
   readonly listen: string;
+  /** Missing in 0.6.0. */
+  readonly value?: PeerValue;
   /** The prefixes of its ranges, oldest first. */
   readonly own: readonly string[];
   readonly allocations: readonly RangeAllocation[];

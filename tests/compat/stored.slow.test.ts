@@ -254,19 +254,21 @@ describe.each(openable)('the stored state of release $release', (recording) => {
     });
 
   if (rangePeers !== undefined)
-    it('keeps the ranges, allocations and cursors of its peers', { timeout: 400_000 }, async ({
-      onTestFinished,
-    }) => {
+    it('keeps the ranges, values, allocations and cursors of its peers', {
+      timeout: 400_000,
+    }, async ({ onTestFinished }) => {
       const own = createCleanup();
       onTestFinished(() => own.run());
       await holdRecordedAddresses(own);
       const allRanges = rangePeers.flatMap((each) => each.own).sort();
       // They start together, because each confirms the other's moved state directory.
-      const checks = rangePeers.map(async ({ name, listen, state, ...recorded }) => {
+      const checks = rangePeers.map(async ({ name, listen, value, state, ...recorded }) => {
         const stateDir = createHome(cleanup);
         unpackTree(state, stateDir);
         // `adopt` accepts the id of whichever machine runs the test.
-        const peer = must(await openRanges({ stateDir, name, listen: [listen], adopt: true }));
+        const peer = must(
+          await openRanges({ stateDir, name, listen: [listen], value, adopt: true }),
+        );
         own.add(name, () => peer.close());
         expect(must(peer.own()).map(({ cidr }) => cidr)).toEqual(recorded.own);
         expect(
@@ -274,6 +276,8 @@ describe.each(openable)('the stored state of release $release', (recording) => {
             .map(({ cidr }) => cidr)
             .sort(),
         ).toEqual(allRanges);
+        for (const { peer: listed } of must(peer.list()))
+          expect(listed.value).toEqual(rangePeers.find((each) => each.name === listed.name)?.value);
         expect(must(peer.allocations())).toEqual(expect.arrayContaining([...recorded.allocations]));
         // Without its cursor, the peer would reuse the released address, which precedes the last one.
         const last = recorded.allocations.findLast(({ pool }) => pool === 'pods')?.address ?? '';

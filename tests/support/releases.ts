@@ -2,8 +2,10 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type * as Library from '@hedgerow/node-agent';
 import { mustRun } from './run.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -61,4 +63,10 @@ export async function releaseBuild(commit: string): Promise<ReleaseBuild> {
   }
   const bin = join(tree, 'dist', 'bin');
   return { tree, hedgerow: join(bin, 'hedgerow'), hedgerowIpam: join(bin, 'hedgerow-ipam') };
+}
+
+/** Loads the release's library into this process. It has the types of this build, which may have more. */
+export function releaseLibrary({ tree }: ReleaseBuild): typeof Library {
+  // Vitest would transform a module that is imported.
+  return createRequire(import.meta.url)(join(tree, 'packages/node-agent/dist/bundle/esm/index.js'));
 }
