@@ -1,37 +1,28 @@
 // Runs examples/host-routes on five hosts, with the packed library, its default timers, and Debian's bridge and host-local plugins.
-import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { must, type Ranges } from '@hedgerow/node-agent';
+import { must } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { packLibrary } from '../../scripts/package/formats/npmPackages.ts';
-import { root } from '../../scripts/setup/paths.mjs';
-import { installInProject } from '../packages/user.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
-import {
-  canPing,
-  createLan,
-  type Host,
-  ip,
-  type Lan,
-  type Namespace,
-} from '../support/namespaces.ts';
-import { type Remote, startRemote } from '../support/remote.ts';
+import { addressOf } from '../support/cni.ts';
+import { canPing, createLan, ip, type Lan, type Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { callBridge, hostRoutesVariables, networkFor, networksOf } from './hostRoutes.ts';
+import {
+  addPlace,
+  cidrs,
+  installExample,
+  type Place,
+  type Program,
+  startExample,
+} from './installedExample.ts';
 
-type Calls = Pick<Ranges, 'own' | 'list' | 'requestRange' | 'remove' | 'invite'> &
-  Pick<Ranges['agent'], 'status'>;
-
-interface Peer {
-  readonly name: string;
-  readonly host: Host;
-  readonly folder: string;
+interface Peer extends Place {
   /** Every range that the peer has been given. */
   readonly ranges: string[];
-  program: Remote<Calls>;
+  program: Program;
 }
 
 const cleanup = createCleanup();
@@ -40,45 +31,13 @@ const live = new Map<string, Namespace>();
 let project = '';
 let lan: Lan;
 
-/** Installs the example, with one more line through which the test calls its handle. */
-async function install() {
-  const home = createHome(cleanup);
-  project = join(home, 'project');
-  await installInProject(project, ['--offline', await packLibrary(home)]);
-  copyFileSync(join(root, 'tests/support/remote.ts'), join(project, 'remote.mts'));
-  const serve = "(await import('./remote.mts')).serve({ ...ranges, status: ranges.agent.status });";
-  const example = readFileSync(join(root, 'examples/host-routes/main.ts'), 'utf8');
-  writeFileSync(join(project, 'main.mts'), example.replace('for await', `${serve}\n$&`));
-}
-
-function start(
-  { name, host, folder }: Pick<Peer, 'name' | 'host' | 'folder'>,
-  invitation = '',
-  ...args: string[]
-) {
-  const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', name];
-  const env = [
-    'env',
-    '-C',
-    folder,
-    'CNI_DIR=.',
-    'POOL=10.244.0.0/21',
-    ...(invitation ? [`JOIN=${invitation}`] : []),
-  ];
-  const command = [...host.enter, ...named, ...env, process.execPath, '../main.mts', ...args];
-  const program = startRemote<Calls>(command, join(folder, 'log'));
-  cleanup.add(name, program.kill);
-  return program;
+function start(place: Place, invitation = '', ...args: string[]) {
+  const variables = { ...hostRoutesVariables, ...(invitation ? { JOIN: invitation } : {}) };
+  return startExample(cleanup, place, variables, args);
 }
 
 async function add(number: number, sponsor?: Peer) {
-  const name = `h${number}`;
-  const place = {
-    name,
-    host: await lan.addHost(name, `192.0.2.${number}`),
-    folder: join(project, name),
-  };
-  mkdirSync(place.folder);
+  const place = await addPlace(lan, project, number);
   const program = sponsor
     ? start(place, must(await sponsor.program.call('invite')))
     : start(place, '', '--create');
@@ -87,34 +46,18 @@ async function add(number: number, sponsor?: Peer) {
   return peer;
 }
 
-const cidrs = (ranges: ReturnType<Ranges['own']>) => must(ranges).map(({ cidr }) => cidr);
-
 async function request(peer: Peer, waitMs: number) {
   const added = await peer.program.call('requestRange', { waitMs });
   if (added.ok) peer.ranges.push(...cidrs(added));
   return added.ok ? 'ok' : added.error.code;
 }
 
-function networksOf({ folder }: Peer) {
-  return globSync(join(folder, '*.conf')).map((file) => JSON.parse(readFileSync(file, 'utf8')));
-}
-
 let containers = 0;
 
 async function startContainer(peer: Peer, cidr: string) {
-  const network = await until(`${peer.name} has a network for ${cidr}`, () =>
-    networksOf(peer).find(({ ipam }) => ipam.subnet === cidr),
-  );
+  const network = await networkFor(peer, cidr);
   const container = await lan.addContainer(`c${containers++}`);
-  const answer = await callCni({
-    plugin: join(debianPluginDir, 'bridge'),
-    verb: 'ADD',
-    config: { ...network, ipam: { ...network.ipam, dataDir: join(peer.folder, 'leases') } },
-    containerId: container.name,
-    netns: container.path,
-    prefix: peer.host.enter,
-  });
-  const address = addressOf(answer);
+  const address = addressOf(await callBridge('ADD', peer, network, container));
   expect([...live.keys()]).not.toContain(address);
   live.set(address, container);
   return { container, address };
@@ -162,7 +105,7 @@ const needs = { root: true, netns: true, binaries: ['nft', 'ping', 'ptp'] } as c
 
 describe.skipIf(requires(needs))('five hosts with a range each', () => {
   beforeAll(async () => {
-    await install();
+    project = await installExample(cleanup, 'host-routes');
     lan = await createLan(cleanup);
     const founder = await add(1);
     await Promise.all([2, 3, 4, 5].map((number) => add(number, founder)));
