@@ -81,24 +81,6 @@ it('of two peers that request one range at once, one gets it and the other learn
   expect(results.map((each) => (each.ok ? 'ok' : each.error.code)).sort()).toEqual(['ok', 'taken']);
 });
 
-it('allocate records a chosen address, and refuses one that the name cannot have', async () => {
-  const a = await found(pods);
-  const db = must(await a.allocate('db', { address: '10.244.0.2' }));
-  expect(must(await a.allocate('db', { address: '10.244.0.2' }))).toEqual(db);
-  must(await a.allocate('far', { address: '10.244.0.200' }));
-  expect(must(await a.allocate('web'))[0]?.address).toBe('10.244.0.3');
-  for (const [name, address, code] of [
-    ['other', '10.244.0.2', 'taken'],
-    ['db', '10.244.0.9', 'held'],
-    ['other', '10.244.0.1', 'reserved'],
-    ['other', '10.244.0.255', 'reserved'],
-    ['other', '10.244.1.9', 'outside'],
-    ['other', '10.244.0.9/24', 'bad-request'],
-  ] as const)
-    expect(await a.allocate(name, { address })).toMatchObject(refused(code));
-  expect(must(a.allocations())).toHaveLength(3);
-});
-
 it('a value waits until every peer has confirmed the feature level, and then changes with each start', async () => {
   const a = await found(pods);
   const [b, c] = [await add('b', a), await add('c', a)];

@@ -1,34 +1,13 @@
 // A peer of `openRanges` whose state directory is restored has the ranges that it had last, and no others.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
-import { listed, own, patiently, useRangePeers } from '../support/rangePeers.ts';
+import { backUp, listed, own, patiently, useRangePeers } from '../support/rangePeers.ts';
 
 const { dirOf, open, found, add, warned } = useRangePeers();
 const eightRanges = 'pods=10.244.0.0/21,block=24';
-
-/** Each takes a backup of a running peer, and returns the function that restores it. */
-const backups = {
-  copy(name: string) {
-    cpSync(dirOf(name), dirOf('backup'), { recursive: true });
-    return () => {
-      rmSync(dirOf(name), { recursive: true });
-      cpSync(dirOf('backup'), dirOf(name), { recursive: true });
-    };
-  },
-  /** As with a reverted disk, the database keeps its inode, and the peer cannot tell. */
-  snapshot(name: string) {
-    const path = join(dirOf(name), 'hedgerow.db');
-    const [database, log] = [readFileSync(path), readFileSync(`${path}-wal`)];
-    return () => {
-      writeFileSync(path, database);
-      writeFileSync(`${path}-wal`, log);
-    };
-  },
-};
 
 async function takeAll(peer: Ranges) {
   for (;;) {
@@ -49,7 +28,7 @@ it.each([
     for (const name of others) await add(name, a);
     const [returned = ''] = own(b);
     must(await b.allocate('web'));
-    const restore = backups[kind]('b');
+    const restore = backUp[kind](dirOf('b'));
     const later = must(await b.requestRange(patiently)).map(({ cidr }) => cidr);
     must(await b.release('web'));
     must(await b.returnRange(returned));

@@ -1,5 +1,5 @@
 // Tests `openRanges` with real peers on loopback.
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { createAgent, joinCluster, must, openIpam } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
@@ -16,27 +16,6 @@ import {
 } from '../support/rangePeers.ts';
 
 const { dirOf, tryOpen, open, found, add } = useRangePeers();
-
-it.each([
-  [{ create: false }, 'state-missing'],
-  [{ blocks: 24 }, 'bad-option'],
-  [{ nodeAddresses: ['host'] }, 'bad-option'],
-  [{ pools: ['pods=10.244.0.0/16,block=15'] }, 'bad-pool'],
-  [{ pools: ['pods=10.244.0.0/16,block=20,subnet=pool'] }, 'bad-pool'],
-  [{ ranges: '10.244.1.0/24' }, 'bad-option'],
-  [{ ranges: ['10.244.1.7/24'] }, 'bad-option'],
-  [{ ranges: ['10.245.1.0/24'] }, 'outside'],
-  [{ value: 'x'.repeat(1_023) }, 'bad-value'],
-  [{ value: new Map() }, 'bad-value'],
-  [{ pools: ['pods=10.244.0.0/16,durable=only'] }, 'bad-pool'],
-  [{ pools: [`${pods},isolated=true`] }, 'bad-pool'],
-  [{ join: 'nonsense' }, 'cannot-join'],
-])('openRanges refuses %j with %s, and creates nothing', async (options: object, code) => {
-  expect(await tryOpen('a', { create: true, pools: [pods], ...options })).toMatchObject(
-    refused(code),
-  );
-  expect(existsSync(dirOf('a'))).toBe(false);
-});
 
 it('five peers each get a range in both families, even while one member is off and another has never started', async () => {
   const a = await found(pods, pods6);
@@ -98,18 +77,6 @@ it('a peer that restarts while all others are off keeps its ranges and allocatio
   expect(must(await alone.allocate('more'))[0]?.address).toBe(web[0]?.address);
   expect(await alone.requestRange({ waitMs: 200 })).toMatchObject(refused('not-ready'));
   expect(own(alone)).toEqual([first, second]);
-});
-
-it('a peer skips blocks with excluded addresses, does not reuse a released address at once, and may return every range', async () => {
-  const a = await found(`${pods},exclude=10.244.0.128/28`);
-  expect(must(a.own())).toMatchObject([{ cidr: '10.244.1.0/24', gateway: '10.244.1.1' }]);
-  for (const cidr of ['10.244.1.2/24', '10.244.1.3/24']) {
-    expect(must(await a.allocate('web'))).toMatchObject([{ cidr }]);
-    must(await a.release('web'));
-  }
-  must(await a.returnRange('10.244.1.0/24'));
-  await a.close();
-  expect(own(await open('a'))).toEqual([]);
 });
 
 it('a watcher gets existing, new, changed and ended ranges, until its peer closes', async () => {

@@ -1,4 +1,5 @@
 // Real peers of `openRanges` on loopback, in the test's process.
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must, openRanges, type Ranges, type RangesOptions } from '@hedgerow/node-agent';
 import { afterEach, beforeEach } from 'vitest';
@@ -27,6 +28,26 @@ export async function stop(peer: Ranges, witness: Ranges) {
     () => !must(witness.agent.aboutForget(peer.id)).isConnected,
   );
 }
+
+/** Each takes a backup of a running peer's state directory, and returns the function that restores it. */
+export const backUp = {
+  copy(stateDir: string) {
+    cpSync(stateDir, `${stateDir}-backup`, { recursive: true });
+    return () => {
+      rmSync(stateDir, { recursive: true });
+      cpSync(`${stateDir}-backup`, stateDir, { recursive: true });
+    };
+  },
+  /** As with a reverted disk, the database keeps its inode, and the peer cannot tell. */
+  snapshot(stateDir: string) {
+    const path = join(stateDir, 'hedgerow.db');
+    const [database, log] = [readFileSync(path), readFileSync(`${path}-wal`)];
+    return () => {
+      writeFileSync(path, database);
+      writeFileSync(`${path}-wal`, log);
+    };
+  },
+};
 
 /** Gives each test of the file a directory of its own, and closes its peers afterwards. */
 export function useRangePeers() {

@@ -1,0 +1,247 @@
+// What each method of `openRanges` promises, on a peer that is alone in its cluster.
+import { existsSync } from 'node:fs';
+import { must } from '@hedgerow/node-agent';
+import { expect, it } from 'vitest';
+import {
+  listed,
+  own,
+  patiently,
+  pods,
+  pods6,
+  refused,
+  useRangePeers,
+} from '../support/rangePeers.ts';
+
+const { dirOf, tryOpen, open, found, warned } = useRangePeers();
+
+it.each([
+  [{ create: false }, 'state-missing'],
+  [{ blocks: 24 }, 'bad-option'],
+  [{ nodeAddresses: ['host'] }, 'bad-option'],
+  [{ pools: ['pods=10.244.0.0/16,block=15'] }, 'bad-pool'],
+  [{ pools: ['pods=10.244.0.0/16,block=20,subnet=pool'] }, 'bad-pool'],
+  [{ ranges: '10.244.1.0/24' }, 'bad-option'],
+  [{ ranges: ['10.244.1.7/24'] }, 'bad-option'],
+  [{ ranges: ['10.245.1.0/24'] }, 'outside'],
+  [{ value: 'x'.repeat(1_023) }, 'bad-value'],
+  [{ value: new Map() }, 'bad-value'],
+  [{ pools: ['pods=10.244.0.0/16,durable=only'] }, 'bad-pool'],
+  [{ pools: [`${pods},isolated=true`] }, 'bad-pool'],
+  [{ join: 'nonsense' }, 'cannot-join'],
+])('openRanges refuses %j with %s, and creates nothing', async (options: object, code) => {
+  expect(await tryOpen('a', { create: true, pools: [pods], ...options })).toMatchObject(
+    refused(code),
+  );
+  expect(existsSync(dirOf('a'))).toBe(false);
+});
+
+it('a peer skips blocks with excluded addresses, does not reuse a released address at once, and may return every range', async () => {
+  const a = await found(`${pods},exclude=10.244.0.128/28`);
+  expect(must(a.own())).toMatchObject([{ cidr: '10.244.1.0/24', gateway: '10.244.1.1' }]);
+  for (const cidr of ['10.244.1.2/24', '10.244.1.3/24']) {
+    expect(must(await a.allocate('web'))).toMatchObject([{ cidr }]);
+    must(await a.release('web'));
+  }
+  must(await a.returnRange('10.244.1.0/24'));
+  await a.close();
+  expect(own(await open('a'))).toEqual([]);
+});
+
+it('allocate records a chosen address, and refuses one that the name cannot have', async () => {
+  const a = await found(pods);
+  const db = must(await a.allocate('db', { address: '10.244.0.2' }));
+  expect(must(await a.allocate('db', { address: '10.244.0.2' }))).toEqual(db);
+  must(await a.allocate('far', { address: '10.244.0.200' }));
+  expect(must(await a.allocate('web'))[0]?.address).toBe('10.244.0.3');
+  for (const [name, address, code] of [
+    ['other', '10.244.0.2', 'taken'],
+    ['db', '10.244.0.9', 'held'],
+    ['other', '10.244.0.1', 'reserved'],
+    ['other', '10.244.0.255', 'reserved'],
+    ['other', '10.244.1.9', 'outside'],
+    ['other', '10.244.0.9/24', 'bad-request'],
+  ] as const)
+    expect(await a.allocate(name, { address })).toMatchObject(refused(code));
+  expect(must(a.allocations())).toHaveLength(3);
+});
+
+it('allocations, releases and the order of addresses survive a restart', async () => {
+  const a = await found('pods=10.244.0.0/24,block=29', 'pods6=fd00:244::/48,block=64');
+  const web = must(await a.allocate('web'));
+  expect(web).toEqual([
+    {
+      name: 'web',
+      address: '10.244.0.2',
+      cidr: '10.244.0.2/29',
+      gateway: '10.244.0.1',
+      pool: 'pods',
+      range: '10.244.0.0/29',
+    },
+    {
+      name: 'web',
+      address: 'fd00:244::2',
+      cidr: 'fd00:244::2/64',
+      gateway: 'fd00:244::1',
+      pool: 'pods6',
+      range: 'fd00:244::/64',
+    },
+  ]);
+  expect(must(await a.allocate('web'))).toEqual(web);
+  const db = must(await a.allocate('db', { pools: ['pods'] }));
+  expect(must(await a.release('db'))).toEqual(db);
+  expect(must(await a.release('db'))).toEqual([]);
+  await a.close();
+  expect(a.allocations()).toMatchObject(refused('stopped'));
+  expect(await a.requestRange()).toMatchObject(refused('stopped'));
+
+  const again = await open('a');
+  expect(must(again.allocations())).toEqual(web);
+  const addresses: string[] = [];
+  for (const name of ['1', '2', '3', '4'])
+    addresses.push(must(await again.allocate(name))[0]?.address ?? '');
+  expect(addresses).toEqual(['10.244.0.4', '10.244.0.5', '10.244.0.6', '10.244.0.3']);
+  expect(await again.allocate('more')).toMatchObject(refused('no-space'));
+  expect(must(again.allocations())).toHaveLength(10);
+  expect(['HEDGEROW_RESTORED', 'HEDGEROW_RANGES', 'HEDGEROW_POOLS'].flatMap(warned)).toEqual([]);
+});
+
+it('a range is returned only while it has no allocations, and allocate uses only the ranges that it is given', async () => {
+  const a = await open('a', {
+    create: true,
+    pools: [pods, pods6],
+    ranges: ['10.244.7.0/24', '10.244.3.0/24'],
+  });
+  const [first = '', second = ''] = own(a);
+  expect([first, second]).toEqual(['10.244.7.0/24', '10.244.3.0/24']);
+  expect(must(a.list()).map(({ cidr }) => cidr)).toEqual([second, first]);
+  expect(must(await a.allocate('low'))).toMatchObject([{ range: second }]);
+  expect(must(await a.allocate('web', { ranges: [first] }))).toMatchObject([{ range: first }]);
+  must(await a.release('low'));
+  for (const [options, code] of [
+    [{ ranges: [second] }, 'held'],
+    [{ ranges: [] }, 'bad-option'],
+    [{ ranges: ['10.244.9.0/24'] }, 'outside'],
+    [{ ranges: ['nonsense'] }, 'bad-request'],
+    [{ pools: [] }, 'bad-option'],
+    [{ pools: ['other'] }, 'unknown-pool'],
+    [{ pools: ['pods6'] }, 'no-space'],
+    [{ value: 1 }, 'bad-option'],
+  ] as const)
+    expect(await a.allocate('web', options as object)).toMatchObject(refused(code));
+  for (const method of [a.allocate, a.release])
+    expect(await method('')).toMatchObject(refused('bad-name'));
+  expect(await a.returnRange(first)).toMatchObject(refused('held'));
+  expect(await a.returnRange(7 as never)).toMatchObject(refused('bad-option'));
+  must(await a.returnRange(second));
+  expect(await a.returnRange(second)).toMatchObject(refused('outside'));
+  expect(listed(a)).toEqual([first]);
+  must(await a.release('web'));
+  must(await a.returnRange(first));
+  expect(await a.allocate('web')).toMatchObject(refused('no-space'));
+});
+
+it('requestRange gives a static or chosen range only on request, and refuses a prefix that is no range', async () => {
+  const spec = `${pods},range=10.244.4.0/22,static=10.244.0.0/23,static=10.244.4.0/30,exclude=10.244.6.7`;
+  const a = await found(spec, 'old=10.9.0.0/24,block=24,static=10.9.0.0/24');
+  expect(own(a)).toEqual(['10.244.5.0/24']);
+  for (const cidr of ['10.244.1.0/24', '10.244.1.0/24', '10.244.4.0/24'])
+    expect(await a.requestRange({ ...patiently, cidr })).toMatchObject({ value: [{ cidr }] });
+  expect(own(a)).toEqual(['10.244.5.0/24', '10.244.1.0/24', '10.244.4.0/24']);
+  expect(must(await a.allocate('old'))[0]?.address).toBe('10.244.1.2');
+  expect(must(await a.allocate('new', { ranges: ['10.244.4.0/24'] }))[0]?.address).toBe(
+    '10.244.4.4',
+  );
+  for (const [options, code] of [
+    [{ cidr: '10.244.6.0/23' }, 'outside'],
+    [{ cidr: '10.245.0.0/24' }, 'outside'],
+    [{ cidr: '10.244.0.0/24', pools: ['old'] }, 'outside'],
+    [{ cidr: '10.244.6.0/24' }, 'reserved'],
+    [{ cidr: '10.244.9.0/24' }, 'reserved'],
+    [{ cidr: '10.244.9' }, 'bad-request'],
+    [{ pools: ['old'] }, 'no-space'],
+    [{ pools: ['other'] }, 'unknown-pool'],
+    [{ waitMs: -1 }, 'bad-option'],
+    [{ signal: AbortSignal.abort() }, 'aborted'],
+  ] as const)
+    expect(await a.requestRange(options)).toMatchObject(refused(code));
+});
+
+it('a request gives both families or neither, skips a full pool only beside another, and setPool makes room', async () => {
+  const a = await found('pods=10.244.0.0/24,block=24', pods6, 'far=10.7.0.0/16,zone=far');
+  const poolsOf = async (options?: object) =>
+    must(await a.requestRange({ ...patiently, ...options })).map(({ pool }) => pool);
+  expect(await a.requestRange(patiently)).toMatchObject(refused('no-space'));
+  expect(await a.requestRange({ pools: ['far', 'pods6'] })).toMatchObject(refused('outside'));
+  expect(await a.requestRange({ cidr: '10.7.0.0/26' })).toMatchObject(refused('outside'));
+  expect(own(a)).toHaveLength(2);
+  must(await a.setPool('more=10.246.0.0/16,block=22'));
+  expect((await poolsOf()).sort()).toEqual(['more', 'pods6']);
+  expect(await a.requestRange({ ...patiently, pools: ['pods', 'more'] })).toMatchObject(
+    refused('no-space'),
+  );
+  must(await a.setPool('pods=10.244.0.0/23'));
+  expect(await poolsOf({ pools: ['pods'] })).toEqual(['pods']);
+  expect(await a.setPool('pods=10.244.0.0/23,exclude+=10.244.1.9')).toMatchObject(refused('taken'));
+  expect(await a.setPool('other=10.8.0.0/16,sticky=1d')).toMatchObject(refused('bad-pool'));
+  must(await a.setPool('more=10.246.0.0/16,exclude+=10.246.200.9,disabled=true'));
+  await expect.poll(() => a.agent.pools().find(({ name }) => name === 'more')?.disabled).toBe(true);
+  expect(await a.requestRange({ pools: ['more'] })).toMatchObject(refused('no-space'));
+});
+
+it('requests that run at once get different ranges, up to the limit of 128', async () => {
+  const cidrs = Array.from({ length: 126 }, (_, at) => `10.244.${at}.0/24`);
+  const a = await open('a', { create: true, pools: [pods], ranges: cidrs });
+  const results = await Promise.all([1, 2, 3].map(() => a.requestRange(patiently)));
+  expect(results.map((each) => (each.ok ? 'ok' : each.error.code)).sort()).toEqual([
+    'limit',
+    'ok',
+    'ok',
+  ]);
+  expect(new Set(own(a)).size).toBe(128);
+  expect(await a.requestRange({ cidr: '10.244.200.0/24' })).toMatchObject(refused('limit'));
+  must(await a.requestRange({ cidr: '10.244.0.0/24' }));
+});
+
+it('a watcher gets each change once, and ends with its signal or its peer', async () => {
+  const a = await open('a', { create: true, pools: [pods], value: { port: 1 } });
+  const stop = new AbortController();
+  const [changes, other] = [must(a.watch({ signal: stop.signal })), must(a.watch())];
+  const next = async () => (await changes.next()).value;
+  const peer = { id: a.id, name: 'a', value: { port: 1 } };
+  expect(await next()).toMatchObject({ type: 'added', range: { cidr: '10.244.0.0/24', peer } });
+  const [second] = must(await a.requestRange(patiently));
+  expect(second?.toIpNum().toCidrString()).toBe(second?.cidr);
+  expect(await next()).toEqual({ type: 'added', range: second });
+  must(await a.returnRange('10.244.0.0/24'));
+  expect(await next()).toMatchObject({ type: 'removed', range: { cidr: '10.244.0.0/24' } });
+  must(await a.setPool(`${pods},gateway=none`));
+  expect(await next()).toMatchObject({ type: 'changed', range: { gateway: undefined } });
+  const last = changes.next();
+  stop.abort();
+  expect(await last).toMatchObject({ done: true });
+  await other.next();
+  const closed = other.next();
+  await a.close();
+  expect(await closed).toMatchObject({ done: true });
+});
+
+it('a later start warns of `ranges` and `pools` that have no effect', async () => {
+  await (await open('a', { create: true, pools: [pods], ranges: [] })).close();
+  const again = await open('a', { pools: [pods6], ranges: ['10.244.3.0/24'] });
+  expect(own(again)).toEqual([]);
+  await expect
+    .poll(() => warned('HEDGEROW_RANGES'))
+    .toEqual([expect.stringContaining("cidr: '10.244.3.0/24'")]);
+  await expect
+    .poll(() => warned('HEDGEROW_POOLS'))
+    .toEqual([expect.stringContaining(`setPool('${pods6}')`)]);
+});
+
+it('the last peer cannot leave or remove itself', async () => {
+  const a = await found(pods);
+  expect(await a.leave()).toMatchObject(refused('cannot-remove'));
+  expect(await a.remove('a')).toMatchObject(refused('cannot-remove'));
+  expect(await a.remove([])).toMatchObject(refused('bad-option'));
+  expect(await a.remove('other')).toMatchObject(refused('unknown-member'));
+  expect(own(a)).toHaveLength(1);
+});
