@@ -68,7 +68,7 @@ function play(nodes: number, actions: readonly Action[], excused: readonly strin
   );
   expect(violation && `${violation.invariant}: ${violation.message}`).toBe(undefined);
   expect(actions.filter(({ name }) => !cluster.coverage.faults.has(name))).toEqual([]);
-  expect([...cluster.excused.keys()].filter((key) => /^(S23|L15)/.test(key))).toEqual(excused);
+  expect([...cluster.excused.keys()].filter((key) => /^(S23: |L15$)/.test(key))).toEqual(excused);
   expect(linesWith(cluster, /confirms that device\d has 10\./).length).toBeGreaterThan(20);
   return cluster;
 }

@@ -138,7 +138,7 @@ function checkCompaction(node: Machine): string | undefined {
   const maxEntries = Math.max(checkpointThreshold + members, 4 * members);
   const entryCount = entriesAfterCut(replica);
   if (entryCount >= maxEntries && awaitsDeadVoters(node))
-    return void cluster.excuse('L11', 'a base with votes waits for dead voters');
+    return void cluster.excuse('L11', 'too many voters are dead');
   if (entryCount >= maxEntries)
     return `has ${entryCount} entries after its checkpoint; the next was due at ${maxEntries}`;
   // Each stored update has at least one entry, so the limit on entries also applies to updates.

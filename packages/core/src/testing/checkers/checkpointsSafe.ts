@@ -50,7 +50,7 @@ export function checkpointPreservesState(): Checker {
       const admittedTooLate = livingMembers(before).filter(
         (member) => !olderKeys.includes(member) && hasRetiredSponsor(before, replica, member),
       );
-      if (admittedTooLate.length > 0) cluster.excuse('S15', 'a retired node admits a new one');
+      if (admittedTooLate.length > 0) cluster.excuse('S15', 'a node admitted by a retired sponsor');
       const difference = describeDifference(before, replica, admittedTooLate);
       if (difference === 'the pools' && isRetired(replica, node.member))
         return void cluster.excuse('S15', 'a retired node drops its own log');

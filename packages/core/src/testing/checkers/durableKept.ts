@@ -12,7 +12,7 @@ import {
   namesOf,
 } from '../../estate/durable.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
-import type { Checker, Machine, World } from '../contract/index.ts';
+import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import { newEntries } from '../truth/index.ts';
 
 const invariantId = 'S21';
@@ -89,11 +89,24 @@ function isForceForgotten({ node, to = node.member }: DurableAllocation): boolea
  * safety.md allows that.
  */
 function describeConflict(allocation: DurableAllocation, user: Machine): string | undefined {
-  const { node, pool, block } = allocation;
-  const { cluster } = node;
-  if (isForceForgotten(allocation)) return undefined;
+  const { node } = allocation;
   const violation = `${addressOf(allocation)} is durable on ${node.name}, and is allocated again on ${user.name}`;
-  const isCloned = cluster.nodesOf(user.member).length > 1;
+  const limit = limitOfLoss(allocation) ?? limitOfReuse(allocation, user);
+  return limit === undefined ? violation : void node.cluster.excuse(invariantId, limit, violation);
+}
+
+/** The limit that allows a durable allocation to be lost, if any. */
+function limitOfLoss(allocation: DurableAllocation): Limit | undefined {
+  const { node, pool, block } = allocation;
+  if (isForceForgotten(allocation)) return 'space of a force-forgotten member';
+  return node.cluster.isTainted(pool, block) ? 'space that was granted twice' : undefined;
+}
+
+/** The limit that allows `user` to allocate the address of a durable allocation, if any. */
+function limitOfReuse({ block }: DurableAllocation, user: Machine): Limit | undefined {
+  const { cluster } = user;
+  if (cluster.nodesOf(user.member).length > 1) return 'a cloned node';
+  if (isRemoved(user)) return 'a forgotten node';
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
     store.startsWith(`${user.member}/`),
   );
@@ -101,10 +114,7 @@ function describeConflict(allocation: DurableAllocation, user: Machine): string 
   // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
   const isRestoredOfflineBlock =
     wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
-  if (!isCloned && !isRestoredOfflineBlock && !isRemoved(user) && !cluster.isTainted(pool, block))
-    return violation;
-  cluster.excuse(invariantId, violation);
-  return undefined;
+  return isRestoredOfflineBlock ? 'offline blocks of a restored disk' : undefined;
 }
 
 type BindingLocation = Omit<Holding, 'record' | 'use'> & { readonly to?: string };
@@ -197,12 +207,11 @@ export function durableKept(): Checker {
       if (problem) return problem;
       for (const allocation of answersOf(cluster).values()) {
         const lossDescription = trackBinding(allocation, node, after);
-        if (
-          lossDescription &&
-          !isForceForgotten(allocation) &&
-          !cluster.isTainted(allocation.pool, allocation.block)
-        )
-          return `the register of ${name} lost ${lossDescription} in ${allocation.block}`;
+        if (lossDescription === undefined) continue;
+        const violation = `the register of ${name} lost ${lossDescription} in ${allocation.block}`;
+        const limit = limitOfLoss(allocation);
+        if (limit === undefined) return violation;
+        cluster.excuse(invariantId, limit, violation);
       }
       return undefined;
     },

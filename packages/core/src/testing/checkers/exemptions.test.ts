@@ -273,7 +273,7 @@ it.each([
 ])(
   'the offline block checker (L7), on a node with a fast monotonic clock, %s',
   (_title, offline, gainMs, isExcused) => {
-    const node = { cluster: { excused: new Map() }, state: { offline } } as unknown as Machine;
+    const node = { cluster: { excuse() {} }, state: { offline } } as unknown as Machine;
     expect(isMisledByFastClock(node, 1_000, gainMs)).toBe(isExcused);
   },
 );

@@ -70,7 +70,11 @@ export function liveInOpenBlocks(): Checker {
 function violationUnlessExcused(node: Machine, violation: string): string | undefined {
   const { cluster, member } = node;
   if (!wasGivenUp(cluster, member) && !isAffectedByClone(node)) return violation;
-  cluster.excuse('S4', violation);
+  cluster.excuse(
+    'S4',
+    wasGivenUp(cluster, member) ? 'a forgotten node' : 'a cloned node',
+    violation,
+  );
   return undefined;
 }
 

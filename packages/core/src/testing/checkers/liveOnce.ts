@@ -1,6 +1,6 @@
 /** S1: no address is live on two nodes, except in two pods of one VM (S19). */
 import type { Estate, Holding } from '../../estate/types.ts';
-import type { Checker, Machine, World } from '../contract/index.ts';
+import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
 import { DetectedClones } from './detectedClones.ts';
 import { isVmPodName } from './handedOver.ts';
@@ -18,6 +18,12 @@ interface AddressUse {
   readonly isDetectedClone: boolean;
   /** True if a clone of the container's machine has closed the address's block. */
   isClosedByCopy: boolean;
+}
+
+/** The limit that allows a duplicate and, for a removed node, how its hold-down ended. */
+interface Excuse {
+  readonly limit: Limit;
+  readonly when?: string;
 }
 
 /**
@@ -78,7 +84,7 @@ export function liveOnce(): Checker {
         const violation = `${text} is live on ${other.node.name} and on ${node.name}`;
         const documentedExcuse = findDocumentedExcuse(use, other, reclaimedBlocks, pins);
         if (documentedExcuse === undefined) return violation;
-        excuseViolation(cluster, documentedExcuse, violation);
+        cluster.excuse('S1', documentedExcuse.limit, violation, documentedExcuse.when);
       }
       return undefined;
     },
@@ -88,11 +94,6 @@ export function liveOnce(): Checker {
       else usesByAddress.delete(address);
     },
   };
-}
-
-function excuseViolation(cluster: World, limit: string, violation: string): void {
-  cluster.excuse('S1', violation);
-  cluster.excused.set(`S1: ${limit}`, (cluster.excused.get(`S1: ${limit}`) ?? 0) + 1);
 }
 
 function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readonly number[] {
@@ -108,15 +109,16 @@ function findDocumentedExcuse(
   other: AddressUse,
   reclaimedBlocks: ReclaimedBlocks,
   pins: ActivePins,
-): string | undefined {
+): Excuse | undefined {
   const { node, block } = use;
   if (use.isDetectedClone || other.isDetectedClone) return undefined;
-  if (node.member === other.node.member) return 'two copies of a machine allocate from one block';
+  if (node.member === other.node.member)
+    return { limit: 'two copies of a machine allocate from one block' };
   if (use.isClosedByCopy || other.isClosedByCopy)
-    return 'one copy of a machine gave up a block that the other uses';
+    return { limit: 'one copy of a machine gave up a block that the other uses' };
   if ([node, other.node].some((each) => holdsGrantedBlock(each, node, block)))
-    return 'a Byzantine member uses addresses that it granted';
-  if (isGrantedTwice(node, block)) return 'a Byzantine member granted addresses twice';
+    return { limit: 'a Byzantine member uses addresses that it granted' };
+  if (isGrantedTwice(node, block)) return { limit: 'a Byzantine member granted addresses twice' };
   // A pin protects a node from its heirs. It cannot protect an heir from the block's forgotten former owner.
   return [other, use]
     .filter((each) => !pins.pinnedBlocks(each.node).includes(block))
@@ -131,7 +133,7 @@ function findDocumentedExcuse(
 function forgottenNodeExcuse(
   { node, block, isAfterRemoval }: AddressUse,
   reclaimedBlocks: ReclaimedBlocks,
-): string | undefined {
+): Excuse | undefined {
   const { cluster, member } = node;
   if (!isAfterRemoval && !wasGivenUp(cluster, member)) return undefined;
   const reclaimsFromMember = reclaimedBlocks
@@ -144,12 +146,11 @@ function forgottenNodeExcuse(
     : [];
   const blockReclaim =
     reclaimsFromMember[0] ?? possibleCensusReclaims.findLast(({ cause }) => cause === 'census');
-  const holdDownEndText = blockReclaim && reclaimedBlocks.holdDownEndReason(cluster, blockReclaim);
-  if (holdDownEndText === undefined) return undefined;
-  if (blockReclaim?.cause === 'census') return `a force-forgotten machine runs, ${holdDownEndText}`;
-  if (cluster.wronglyForgotten.has(member))
-    return `a running node was forgotten, ${holdDownEndText}`;
-  return `a forgotten node starts with offline blocks, ${holdDownEndText}`;
+  const when = blockReclaim && reclaimedBlocks.holdDownEndReason(cluster, blockReclaim);
+  if (when === undefined) return undefined;
+  if (blockReclaim?.cause === 'census') return { limit: 'a force-forgotten machine runs', when };
+  if (cluster.wronglyForgotten.has(member)) return { limit: 'a running node was forgotten', when };
+  return { limit: 'a forgotten node starts with offline blocks', when };
 }
 
 /** True for a block that was granted twice, unless this node has it by a record that a resolution upholds. */

@@ -13,10 +13,11 @@ export function noFencedAllocation(): Checker {
       const oldAllocator = OldAllocator.of(cluster);
       const objection = oldAllocator?.objection(address);
       if (oldAllocator === undefined || objection === undefined) return undefined;
+      const violation = `${name} allocates ${cluster.space.textOf(address)}, and ${objection}`;
       if (isSecondPodOfVm(machine, address, pod))
         return void cluster.excuse('S10', "a VM's second pod");
       if (wasGivenUp(cluster, machine.member))
-        return void cluster.excuse('S10', 'a forgotten node does not learn of the fence');
+        return void cluster.excuse('S10', 'a forgotten node', violation);
       // Ignore the machines of departed members. It is a documented limit that ending a migration does not check them.
       const nodesPastMigration = cluster.nodes.filter(
         ({ state }) => state?.fences?.get(oldAllocator.pool.name)?.state === 'ended',
@@ -26,8 +27,8 @@ export function noFencedAllocation(): Checker {
           !nodesPastMigration.some(({ replica }) => replica?.registers.isGone(node.member)),
       );
       if (oldAllocator.objection(address, members) === undefined)
-        return void cluster.excuse('S10', 'the old allocator runs on a forgotten machine');
-      return `${name} allocates ${cluster.space.textOf(address)}, and ${objection}`;
+        return void cluster.excuse('S10', 'a forgotten node', violation);
+      return violation;
     },
     settled: checkFencesLifted,
   };

@@ -28,7 +28,7 @@ export function idleTrafficBounded(): Checker {
       const { quiet: baseline, links, nodes, steps, nowMs } = cluster;
       if (baseline === undefined) return undefined;
       if (writes > maxQuietWrites * nodes.length && isForcedToRevote(cluster))
-        return void cluster.excuse('L4', 'a Byzantine member keeps opening rounds of a checkpoint');
+        return void cluster.excuse('L4', 'a Byzantine member', 'checkpoint rounds do not end');
       const durationMs = nowMs - baseline.sinceMs;
       let maxMessages = 16 * nodes.length;
       for (const node of nodes) {

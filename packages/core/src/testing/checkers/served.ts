@@ -46,7 +46,7 @@ export function spaceRequestsServed(): Checker {
 function isUnconfirmedSoleSurvivor(cluster: World, state: NodeState): boolean {
   if (!awaitsConfirmation(state)) return false;
   if (cluster.nodes.some(({ member, isUp }) => isUp && member !== state.member)) return false;
-  cluster.excuse('L2', 'no member is left to confirm a register without guardians');
+  cluster.excuse('L2', 'a starting node that no member can confirm');
   return true;
 }
 

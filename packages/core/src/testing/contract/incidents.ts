@@ -9,7 +9,10 @@ import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 export interface Incidents {
   /** The names of the events that have been attempted so far. */
   readonly tried: Set<string>;
-  /** Failures caused by documented limits, by invariant. They do not count as violations. */
+  /**
+   * How often documented limits excused a failure, as `<invariant>: <limit>` and in total as `<invariant>`. A limit that
+   * many liveness checks share has no invariant.
+   */
   readonly excused: Map<string, number>;
   /** Blocks that a Byzantine member granted twice. The invariants do not apply to them. */
   readonly tainted: Set<number>;

@@ -25,6 +25,7 @@ import type { Armed, Containers, Memory, Neglect, StartWords } from './agent.ts'
 import type { Disk } from './disk.ts';
 import type { Fates, NetFault } from './faults.ts';
 import type { Incidents } from './incidents.ts';
+import type { Limit } from './limits.ts';
 import type { RunDir } from './runDir.ts';
 import type { Quiet, Violation } from './script.ts';
 import type { Space } from './space.ts';
@@ -235,8 +236,12 @@ export interface News<Node> {
   injected(fault: string): void;
   /** Records a violation, which ends the run unless it is tolerated. For checks outside a `Checker`. */
   violated(invariant: string, message: string): void;
-  /** @internal Counts one failure that a documented limit allows. Later failures are still reported. */
-  excuse(invariant: string, what: string): void;
+  /**
+   * @internal Counts one failure that a documented limit allows. Call it only where the check would otherwise fail.
+   * `invariant` is undefined for a limit that many liveness checks share. `what` describes the failure, and `when` is
+   * appended to the limit's name.
+   */
+  excuse(invariant: string | undefined, limit: Limit, what?: string, when?: string): void;
   /** @internal An agent was killed at this point, and its last write was for this message or input. */
   crashed(point: string, cause: string): void;
   /** @internal A node is about to process an input of this type. */

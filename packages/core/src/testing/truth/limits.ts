@@ -9,7 +9,7 @@ import { isShut, overlapping } from '../../estate/index.ts';
 import type { OutboxEntry } from '../../estate/types.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { Machine, World } from '../contract/index.ts';
+import type { Limit, Machine, World } from '../contract/index.ts';
 import { isFenced } from './memberStatus.ts';
 
 /**
@@ -185,8 +185,8 @@ export function hasShutOut(cluster: World, member: string, other: string): boole
   return limitApplies && recordExcuse(cluster, barredMemberExcuse);
 }
 
-function recordExcuse({ excused }: World, limit: string): true {
-  excused.set(limit, (excused.get(limit) ?? 0) + 1);
+function recordExcuse(cluster: World, limit: Limit, invariant?: string): true {
+  cluster.excuse(invariant, limit);
   return true;
 }
 
@@ -222,5 +222,5 @@ export function isMisledByFastClock(
   const { earliestStartMs, stored } = state?.offline ?? {};
   if (earliestStartMs === undefined || stored?.pinned !== undefined) return false;
   if (startMs < earliestStartMs || startMs - gainMs >= earliestStartMs) return false;
-  return recordExcuse(cluster, 'L7: a fast monotonic clock after an unset wall clock');
+  return recordExcuse(cluster, 'a fast monotonic clock after an unset wall clock', 'L7');
 }

@@ -162,7 +162,7 @@ export class SimRegisters implements Registers<Machine> {
     const restoredSet = cluster.nodesOf(owner)[0]?.replica?.registers.givenBack(owner);
     const survivors = lostSet.members.filter(({ member }) => !cluster.givenUp.members.has(member));
     if (restoredSet?.epoch !== set.epoch || survivors.length >= quorumOf(lostSet)) return false;
-    cluster.excuse('linearizable', 'a change of guardians that only force-forgotten members knew');
+    cluster.excuse('linearizable', 'a change that only force-forgotten members knew');
     return true;
   }
 

@@ -15,6 +15,7 @@ import {
   type ClusterOptions,
   type Disk,
   type GivenUp,
+  type Limit,
   type Links,
   type Machine,
   type Quiet,
@@ -68,6 +69,8 @@ export class Cluster implements World<SimNode> {
   readonly tainted: Set<number> = new Set();
   readonly keptBack: Set<string> = new Set();
   readonly excused: Map<string, number> = new Map();
+  /** @internal The first failure that each limit excused, by its key in `excused`. */
+  readonly firstExcuses: Map<string, Violation> = new Map();
   readonly liars: Set<string> = new Set();
   readonly wronglyForgotten: Set<string> = new Set();
   readonly returned: Set<string> = new Set();
@@ -228,9 +231,22 @@ export class Cluster implements World<SimNode> {
     this.say(() => `VIOLATION of ${invariant}: ${message}`);
   }
 
-  /** @internal */ excuse(invariant: string, what: string): void {
-    this.excused.set(invariant, (this.excused.get(invariant) ?? 0) + 1);
-    this.say(() => `documented limit of ${invariant}: ${what}`);
+  /** @internal */ excuse(
+    invariant: string | undefined,
+    limit: Limit,
+    what?: string,
+    when?: string,
+  ): void {
+    const name = when === undefined ? limit : `${limit}, ${when}`;
+    const key = invariant === undefined ? name : `${invariant}: ${name}`;
+    const isFirst = !this.excused.has(key);
+    for (const each of invariant === undefined ? [key] : [invariant, key])
+      this.excused.set(each, (this.excused.get(each) ?? 0) + 1);
+    if (!isFirst && what === undefined) return;
+    const message = `${what ?? 'a check was skipped'} (documented limit: ${name})`;
+    const excuse = { invariant: invariant ?? 'liveness', message, atMs: this.nowMs };
+    if (isFirst) this.firstExcuses.set(key, excuse);
+    this.say(() => `excused under ${excuse.invariant}: ${message}`);
   }
 
   /** @internal */ claimed(node: Machine, address: number, name?: string): void {

@@ -17,7 +17,7 @@ export function checkLiveness(
     ({ node }) => !node.isGone && !node.state?.isInDoubt && !hasDeparted(cluster, node.member),
   );
   if (!canDecide(cluster, healthy)) {
-    cluster.excuse('L15', 'the name log waits for members that are neither running nor forgotten');
+    cluster.excuse('L15', 'too many voters are dead', 'the name log cannot decide');
     return undefined;
   }
   for (const replica of healthy) {

@@ -176,9 +176,9 @@ export class NameLogSafetyChecker {
     );
   }
 
-  #excuse(limit: string, message: string): void {
+  #excuse(limit: Parameters<World['excuse']>[1], message: string): void {
     this.#isExcused = true;
-    this.#cluster.excuse(`S23: ${limit}`, message);
+    this.#cluster.excuse('S23', limit, message);
   }
 }
 
