@@ -388,3 +388,28 @@ test('a force-forget names the remaining members before its confirmation', async
     /Remaining hosts: alder \(12D3a\)\.\nSTOP if a host is missing.*Type birch/s,
   );
 });
+
+test('a force-forget with --yes does not tell the operator to stop it', async () => {
+  writeKey(join(base, 'lies-elsewhere.key'), authority);
+  await serve({ forgets: [ok(plan), ok(done)] });
+  const { code, err } = await hedgerow(`forget birch --unsafe --yes ${keyFlag()}`);
+  expect(code).toBe(0);
+  expect(err).toContain('If a host is missing from that list');
+  expect(err).not.toContain('STOP');
+});
+
+test.each([
+  ['the command', { ...plan, preview: { forceWith: ['birch'], hasGuardians: false } }],
+  [
+    'the agent',
+    { ...refused, message: 'run `hedgerow forget birch --unsafe --authority-key FILE`' },
+  ],
+])('in a pod, a forget that %s refuses advises a complete kubectl command', async (_, report) => {
+  await serve({ forgets: [ok(report)] });
+  const env = { ...envIn(base), KUBERNETES_SERVICE_HOST: '10.96.0.1' };
+  const { err } = await runCommand(['forget', 'birch', '--yes'], env);
+  expect(err).toContain(
+    '`kubectl --namespace hedgerow exec deployment/hedgerow-manager -- hedgerow forget birch --unsafe --authority-key /etc/hedgerow-authority/authority.key --yes`',
+  );
+  expect(err).not.toContain('FILE');
+});

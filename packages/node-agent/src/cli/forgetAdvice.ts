@@ -67,7 +67,9 @@ export async function checkQuorum(
   const isKeyStored = (await forceForgetKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
   const why = forgetRefusalText('needs-force', { member: nameOrId(report), command });
-  if (isKeyStored || authorityKey) return notForgottenRefusal(report, why);
+  // In any pod, the advised command runs in the manager's, which has the key.
+  if (isKeyStored || authorityKey || context.io.env['KUBERNETES_SERVICE_HOST'])
+    return notForgottenRefusal(report, why);
   return refuse(
     'refused',
     `${nameOrId(report)} was not forgotten. ${keyNeededAdvice}\n${why}. Nothing was changed.\n${keyLostAdvice()}`,

@@ -30,6 +30,7 @@ import { waitBeforeRetry, waitForContactExpiry } from '../forgetWait.ts';
 import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
 import { confirm, printResult } from '../output.ts';
+import { withPodCommands } from '../podCommands.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import {
@@ -122,9 +123,9 @@ export const forget: CommandSpec = {
     const plans = await fetchForgetPlans(context, command.args);
     if (!plans.ok) return plans;
     const removals = await confirmRemovals(context, plans.value, releaseDurableOption.value);
-    if (!removals.ok) return removals;
+    if (!removals.ok) return withPodCommands(context.io.env, removals);
     const reports = await removeAll(context, removals.value, timeoutMs);
-    if (!reports.ok) return reports;
+    if (!reports.ok) return withPodCommands(context.io.env, reports);
     // Print one JSON document, even for several members.
     if (config.json)
       return printResult(
@@ -164,7 +165,8 @@ async function confirmRemovals(
     });
   }
   const affectedPlans = plans.filter(({ isGone }) => unsafe || now || !isGone);
-  if (unsafe) io.err(forceForgetPlanText(plans, now, await remainingMembersText(context, plans)));
+  if (unsafe)
+    io.err(forceForgetPlanText(plans, now, await remainingMembersText(context, plans), yes));
   else
     for (const each of affectedPlans)
       io.err(

@@ -26,11 +26,12 @@ export function forgetPlanText(
   ].join('\n');
 }
 
-/** The prompt of a force-forget. `remaining` names the members that stay. */
+/** The prompt of a force-forget. `remaining` names the members that stay. With `isConfirmed`, the operator can no longer stop it. */
 export function forceForgetPlanText(
   reports: readonly ForgetReport[],
   now: boolean,
   remaining: string,
+  isConfirmed: boolean,
 ): string {
   const isSingleMember = reports.length === 1;
   return [
@@ -43,7 +44,9 @@ export function forceForgetPlanText(
       ? []
       : ['If two of them boot and reach each other, they can use ANY of their addresses.']),
     `Remaining hosts: ${remaining}.`,
-    'STOP if a host is missing: its addresses could be duplicated too. Wait until "hedgerow member ls" lists it.',
+    isConfirmed
+      ? 'If a host is missing from that list, stop its containers now: its addresses could be duplicated too.'
+      : 'STOP if a host is missing: its addresses could be duplicated too. Wait until "hedgerow member ls" lists it.',
   ].join('\n');
 }
 
