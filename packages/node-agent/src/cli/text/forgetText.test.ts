@@ -35,7 +35,10 @@ test('the forget prompt names the host, what happens to its addresses, and the r
 });
 
 test('the forget prompt warns of duplicates if the host boots again, even if it has pinned blocks', () => {
-  for (const text of [forgetPlanText(pinned, false), forceForgetPlanText([pinned], false, 'alder')])
+  for (const text of [
+    forgetPlanText(pinned, false),
+    forceForgetPlanText([pinned], false, 'alder', false),
+  ])
     expect(text).toMatch(
       /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
     );
