@@ -121,6 +121,9 @@ describe.skipIf(requires({ release }))('peers beside 0.6.0', () => {
       warn.mock.calls.some(([warning]) => /`value`.*Upgrade cedar/.test(String(warning))),
     );
     await expectWorking(hosts);
+    // Neither attempt has closed the way back.
+    must(await alder.open(old));
+    must(await alder.open(current));
 
     must(await cedar.open(current));
     await until('birch publishes its value by itself', () =>
