@@ -146,10 +146,11 @@ export function noCheckpointFork(): Checker {
       adoptedByGeneration.set(generation, adoptions);
       adoptions.push({ id, member, name });
       // A force-forget undoes a checkpoint that only the named members took.
-      const other = adoptions.find(
-        (each) => each.id !== id && !replica?.registers.isOverridden(each.member),
-      );
-      if (other === undefined) return undefined;
+      const rivals = adoptions.filter((each) => each.id !== id);
+      if (rivals.length === 0) return undefined;
+      const other = rivals.find((each) => !replica?.registers.isOverridden(each.member));
+      if (other === undefined)
+        return void cluster.excuse('S17', 'a change that only force-forgotten members knew');
       return `${name} takes checkpoint ${id.slice(0, 8)} of generation ${generation}, and ${other.name} took ${other.id.slice(0, 8)}`;
     },
   };

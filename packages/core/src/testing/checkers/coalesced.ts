@@ -4,6 +4,7 @@ import type { Input } from '../../cluster/contract/index.ts';
 import { coalesceLevel } from '../../membership/levels.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { hasNoQuorum } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 
 /** The heartbeats that an owner gets to coalesce its space. It starts at the next one, and may need a second round. */
 const graceHeartbeats = 3;
@@ -58,7 +59,10 @@ function mustCoalesce({ state, replica, cluster, member }: Machine): boolean {
   const { holdings, guardians } = state.register.value.estate;
   if (guardians.members.length < 2 || hasNoQuorum(cluster, member)) return false;
   if (
-    holdings.some(({ pool, prefix, use }) => use === 'resting' || cluster.isTainted(pool, prefix))
+    holdings.some(
+      ({ pool, prefix, use }) =>
+        use === 'resting' || excusesDoubleGrant(cluster, 'L10', { pool, prefix }),
+    )
   )
     return false;
   return guardians.members.every(

@@ -5,7 +5,7 @@ import type { OutboxEntry } from '../../estate/index.ts';
 import { guardianSetText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
-import type { Checker, Machine, World } from '../contract/index.ts';
+import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import {
   hasNoGuardians,
   hasNoQuorum,
@@ -14,6 +14,9 @@ import {
   isLost,
   isRetiredIn,
 } from '../truth/index.ts';
+import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
+
+const undoneChange: Limit = 'a change that only force-forgotten members knew';
 
 /** Checks that the nodes' views have converged, once the cluster has had time to recover from the last fault. */
 export function convergence(): Checker {
@@ -43,7 +46,9 @@ function hasAbandonedCheckpoint(node: Machine, running: readonly Machine[]): boo
   const generationOf = ({ replica }: Machine): number => replica?.checkpoint?.generation ?? 0;
   if (!isForgotten(node)) return false;
   const remaining = running.filter((each) => !isForgotten(each));
-  return remaining.length > 0 && remaining.every((each) => generationOf(each) < generationOf(node));
+  const isAhead =
+    remaining.length > 0 && remaining.every((each) => generationOf(each) < generationOf(node));
+  return isAhead && recordExcuse(node.cluster, undoneChange, 'L1');
 }
 
 function checkSetsEqual(cluster: World): string | undefined {
@@ -62,24 +67,35 @@ function checkSetsEqual(cluster: World): string | undefined {
 
 function checkGrantsDelivered(cluster: World): string | undefined {
   for (const { member, outbox } of cluster.registers.all()) {
-    const entry = outbox.find(
-      (each) =>
-        !cluster.liars.has(each.to) &&
-        !waitsForQuarantine(cluster, outbox, each.to) &&
-        !isLost(cluster, each.to) &&
-        // Exempt a grant to a retired member, which only a census can end. The check of the recovery steps (L5) covers
-        // it.
-        !isRetiredIn(cluster, each.to) &&
-        !isBehindDoubleGrant(cluster, outbox, each),
-    );
-    if (entry === undefined || cluster.liars.has(member) || isLost(cluster, member)) continue;
-    if (isQuarantined(cluster, member)) continue;
+    if (isLost(cluster, member)) continue;
+    const entry = outbox.find((each) => {
+      if (isLost(cluster, each.to)) return false;
+      const limit = limitOfPendingGrant(cluster, member, outbox, each);
+      if (limit !== undefined) cluster.excuse('L1', limit);
+      return limit === undefined;
+    });
+    if (entry === undefined) continue;
     if (hasNoQuorum(cluster, member) || hasNoQuorum(cluster, entry.to)) continue;
     if (hasNoGuardians(cluster, entry.to)) continue;
     if (hasShutOut(cluster, entry.to, member)) continue;
     return `${member} still waits for ${entry.to} to acknowledge grant ${entry.counter} of ${entry.record.body.prefix}`;
   }
   return undefined;
+}
+
+/** The limit that lets a grant stay in the donor's outbox, if any. */
+function limitOfPendingGrant(
+  cluster: World,
+  donor: string,
+  outbox: readonly OutboxEntry[],
+  entry: OutboxEntry,
+): Limit | undefined {
+  if (cluster.liars.has(donor) || cluster.liars.has(entry.to)) return 'a Byzantine member';
+  if (isQuarantined(cluster, donor) || waitsForQuarantine(cluster, outbox, entry.to))
+    return 'a quarantined node';
+  // Only a census can end a grant to a retired member. The check of the recovery steps (L5) covers it.
+  if (isRetiredIn(cluster, entry.to)) return 'a grant to a retired member';
+  return isBehindDoubleGrant(cluster, outbox, entry) ? 'space that was granted twice' : undefined;
 }
 
 /**
@@ -109,12 +125,13 @@ function checkViewCorrect(cluster: World): string | undefined {
   for (const { member, holdings } of cluster.registers.all()) {
     for (const { pool, prefix } of holdings) {
       const piece = replica?.view.lookup(pool, prefix);
-      if (cluster.isTainted(pool, prefix)) continue;
+      if (piece?.owner === member || excusesDoubleGrant(cluster, 'L1', { pool, prefix })) continue;
       // A census reassigned this space, so the old register's holding is void.
       if (cluster.givenUp.hasAll(member, { pool, prefix })) continue;
       // A force-forget undoes the addition of a pool that only the named members knew of.
-      if (replica?.registers.isOverridden(member) && !replica.pools.current.has(pool)) continue;
-      if (piece?.owner === member || mayBeUnpublished(cluster, member, pool, prefix)) continue;
+      const isUndone = replica?.registers.isOverridden(member) && !replica.pools.current.has(pool);
+      if (isUndone && recordExcuse(cluster, undoneChange, 'L1')) continue;
+      if (mayBeUnpublished(cluster, member, pool, prefix)) continue;
       if (hasNoQuorum(cluster, member)) continue;
       return `${member} holds ${prefix}, and the view says ${piece?.owner ?? 'several owners'}`;
     }
@@ -128,7 +145,7 @@ function checkViewCorrect(cluster: World): string | undefined {
  */
 function mayBeUnpublished(cluster: World, member: string, pool: string, prefix: string): boolean {
   if (!isLost(cluster, member) && !isQuarantined(cluster, member)) return false;
-  return cluster.registers.all().some(
+  const isUnpublished = cluster.registers.all().some(
     ({ member: owner, outbox, unpublished = [] }) =>
       outbox.some(
         ({ to, record: { body } }) =>
@@ -136,6 +153,9 @@ function mayBeUnpublished(cluster: World, member: string, pool: string, prefix: 
       ) ||
       // A pool that the member has added but not yet published is also unknown to other nodes.
       (owner === member && unpublished.some(({ body }) => body.kind === 'pool')),
+  );
+  return (
+    isUnpublished && (isLost(cluster, member) || recordExcuse(cluster, 'a quarantined node', 'L1'))
   );
 }
 

@@ -10,6 +10,7 @@ import {
   isWrittenOff,
   newEntries,
 } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 import { undeliverableGrants } from './ownerCounts.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
@@ -29,8 +30,11 @@ function checkNewHoldings(
   for (const { pool, prefix } of added) {
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block);
-      if (owner === member || cluster.tainted.has(block)) continue;
-      if (cluster.liars.has(member) || cluster.liars.has(owner ?? '')) continue;
+      if (owner === member || excusesDoubleGrant(cluster, 'S8', block)) continue;
+      if (cluster.liars.has(member) || cluster.liars.has(owner ?? '')) {
+        cluster.excuse('S8', 'a Byzantine member');
+        continue;
+      }
       return `${name} accepts ${prefix}, which ${owner ?? 'nobody'} owns and did not grant to it`;
     }
   }
@@ -55,8 +59,11 @@ export function grantedByOwner(): Checker {
     const { pool, prefix } = record.body;
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block);
-      if (cluster.tainted.has(block)) continue;
-      if (cluster.liars.has(from) && owner !== from) continue;
+      if (excusesDoubleGrant(cluster, 'S8', block)) continue;
+      if (cluster.liars.has(from) && owner !== from) {
+        cluster.excuse('S8', 'a Byzantine member');
+        continue;
+      }
       if (owner !== from) return `${prefix}, which ${from} granted and ${owner ?? 'nobody'} owned`;
       // A reclaim needs no signature of the owner: its guardians decide it, and the heir signs it.
       const isAuthorized = record.body.kind === 'reclaim' || record.writer === from;
@@ -132,7 +139,10 @@ function reassignForceForgotten(
 ): void {
   if (cluster.givenUp.members.size === 0) return;
   for (const block of cluster.givenUp.blocksOf(added)) {
-    if (isWrittenOff(cluster, owners.get(block) ?? member)) owners.set(block, member);
+    const owner = owners.get(block) ?? member;
+    if (!isWrittenOff(cluster, owner)) continue;
+    if (owner !== member) cluster.excuse('S8', 'space of a force-forgotten member');
+    owners.set(block, member);
   }
 }
 
@@ -153,8 +163,10 @@ function recordPoolAdditions(
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block) ?? member;
       owners.set(block, owner);
-      if (owner === member || cluster.tainted.has(block) || isWrittenOff(cluster, owner)) continue;
-      return `${name} adds pool ${pool}, and ${owner} owns addresses of it`;
+      if (owner === member || excusesDoubleGrant(cluster, 'S8', block)) continue;
+      if (!isWrittenOff(cluster, owner))
+        return `${name} adds pool ${pool}, and ${owner} owns addresses of it`;
+      cluster.excuse('S8', 'a change that only force-forgotten members knew');
     }
   }
   return undefined;

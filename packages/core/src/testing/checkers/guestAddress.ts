@@ -2,7 +2,7 @@
 import { currentMembers, isReachable } from '../../cluster/members/index.ts';
 import { isClusterSticky } from '../../cluster/names/index.ts';
 import type { VmLookup } from '../../cluster/state/index.ts';
-import type { Checker, Machine } from '../contract/index.ts';
+import type { Checker, Limit, Machine } from '../contract/index.ts';
 import { isVmPodName } from './handedOver.ts';
 
 /** An upper bound on the duration of an ADD, in milliseconds. */
@@ -65,21 +65,21 @@ export function vmKeepsAddress(): Checker {
       const isFormerAddress = formerAddresses.has(`${name} ${address}`);
       formerAddresses.add(`${name} ${address}`);
       pods = [...pods, { node, name, pool: pool.name, address, sinceMs: nowMs }];
-      if (others.some((pod) => pod.address === address) || isWipedByzantineOrCloned(node))
-        return undefined;
+      if (others.some((pod) => pod.address === address)) return undefined;
       const recentLookups = [...conditionsByLookup].filter(
         ([{ question }, search]) =>
           search.node === node &&
           nowMs - search.sinceMs < maxAddDurationMs &&
           question.vm.endsWith(`/${name}-`),
       );
-      const missedPod = others.find(
-        (pod) => !isMissedPodExcused(pod, recentLookups, isFormerAddress),
-      );
-      return (
-        missedPod &&
-        `${name} got ${space.textOf(address)} on ${node.name}, but its guest on ${missedPod.node.name} has ${space.textOf(missedPod.address)}`
-      );
+      for (const pod of others) {
+        const violation = `${name} got ${space.textOf(address)} on ${node.name}, but its guest on ${pod.node.name} has ${space.textOf(pod.address)}`;
+        const limit = limitOfNode(node) ?? limitOfNode(pod.node);
+        if (limit === undefined && !isMissedPodExcused(pod, recentLookups, isFormerAddress))
+          return violation;
+        node.cluster.excuse('S22', limit ?? 'a VM that the lookup cannot find', violation);
+      }
+      return undefined;
     },
     freed(node, address) {
       pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
@@ -103,8 +103,11 @@ function connectedMembers({ state, replica }: Machine): readonly string[] {
   return currentMembers({ state, env: { replica } }).filter((each) => isReachable(state, each));
 }
 
-function isWipedByzantineOrCloned({ cluster, member, containers }: Machine): boolean {
-  return containers.isWiped || cluster.liars.has(member) || cluster.nodesOf(member).length > 1;
+/** The limit under which a node need not know or tell where a VM runs, if any. */
+function limitOfNode({ cluster, member, containers }: Machine): Limit | undefined {
+  if (cluster.liars.has(member)) return 'a Byzantine member';
+  if (cluster.nodesOf(member).length > 1) return 'a cloned node';
+  return containers.isWiped ? 'a VM that the lookup cannot find' : undefined;
 }
 
 function isMissedPodExcused(
@@ -113,7 +116,7 @@ function isMissedPodExcused(
   isFormerAddress: boolean,
 ): boolean {
   const isConcurrent = node.cluster.nowMs - sinceMs < maxAddDurationMs;
-  if (isConcurrent || isWipedByzantineOrCloned(node)) return true;
+  if (isConcurrent) return true;
   // Excuse the new pod if its node could not ask where the VM runs, for lack of an agent or a majority, but only if the
   // pod got an address that the VM has had before.
   if (searches.length === 0) return isFormerAddress;

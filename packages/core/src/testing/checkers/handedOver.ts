@@ -2,6 +2,7 @@
 import type { Estate } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
+import { recordExcuse } from '../truth/internal.ts';
 
 /**
  * True for the sticky name of a VM's pod. `safeHandover` checks a VM's second pod, which the general checkers of live
@@ -45,12 +46,11 @@ export function safeHandover(): Checker {
       if (!isVmPodName(name)) return undefined;
       pods = [...pods, { node, address }];
       const { cluster } = node;
-      const podsWithAddress = pods.filter(
-        (pod) => pod.address === address && !isForceForgottenOrCloned(pod.node),
-      );
-      return podsWithAddress.length > 2
-        ? `${cluster.space.textOf(address)} is in three pods`
-        : checkPods();
+      const podsWithAddress = pods.filter((pod) => pod.address === address);
+      const isTooMany =
+        podsWithAddress.length > 2 &&
+        podsWithAddress.filter((pod) => !excusesForgottenOrCloned(pod.node)).length > 2;
+      return isTooMany ? `${cluster.space.textOf(address)} is in three pods` : checkPods();
     },
     freed(node, address) {
       pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
@@ -67,8 +67,9 @@ export function safeHandover(): Checker {
   };
 }
 
-function isForceForgottenOrCloned({ cluster, member }: Machine): boolean {
-  return wasGivenUp(cluster, member) || cluster.nodesOf(member).length > 1;
+function excusesForgottenOrCloned({ cluster, member }: Machine): boolean {
+  if (wasGivenUp(cluster, member)) return recordExcuse(cluster, 'a forgotten node', 'S19');
+  return cluster.nodesOf(member).length > 1 && recordExcuse(cluster, 'a cloned node', 'S19');
 }
 
 function checkPodProtected({ node, address }: Pod): string | undefined {
@@ -86,20 +87,15 @@ function checkPodProtected({ node, address }: Pod): string | undefined {
         promisedTo?.member === member &&
         !isGrantAccepted(cluster, owner, to, counter),
     );
-  if (isForceForgottenOrCloned(node) || cluster.registers.all().some(protectsAddress))
+  if (cluster.registers.all().some(protectsAddress) || excusesForgottenOrCloned(node))
     return undefined;
   return `a VM on ${name} has ${block}, which is neither committed there nor promised to it`;
 }
 
-function isGrantAccepted(
-  { registers, liars }: World,
-  from: string,
-  to: string,
-  counter: number,
-): boolean {
+function isGrantAccepted(cluster: World, from: string, to: string, counter: number): boolean {
+  if (!cluster.registers.of(to).some((estate) => (estate.in[from] ?? 0) >= counter)) return false;
   // A Byzantine donor may have used the counter for another grant, so its earmark counts until it leaves the outbox.
-  if (liars.has(from)) return false;
-  return registers.of(to).some((estate) => (estate.in[from] ?? 0) >= counter);
+  return !(cluster.liars.has(from) && recordExcuse(cluster, 'a Byzantine member', 'S19'));
 }
 
 /**

@@ -1,7 +1,8 @@
 /** L5: an operator who follows the recovery steps of `status` restores service. This file defines service; run/operator.ts is the operator. */
 import { lacksGuardians } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { hasNoQuorum, isLost, isRetiredIn } from '../truth/index.ts';
+import { isLost, isRetiredIn } from '../truth/index.ts';
+import { excusesDoubleGrant, isQuorumLost, recordExcuse } from '../truth/internal.ts';
 
 /**
  * Describes the first problem that keeps the cluster from full service, or returns undefined. In full service, every
@@ -14,6 +15,8 @@ export function outOfService(cluster: World): string | undefined {
     const problem = serviceProblem(node) ?? checkDeadMemberSpace(node) ?? checkLeaveFinished(node);
     if (problem !== undefined) return `${node.name} ${problem}`;
   }
+  if (cluster.nodes.every(({ state }) => state === undefined || state.hasLeft))
+    cluster.excuse('L5', 'no member is left to recover');
   return undefined;
 }
 
@@ -23,7 +26,7 @@ function serviceProblem({ cluster, member, state, replica }: Machine): string | 
   if (replica.registers.isGone(member)) return undefined;
   if (!state.booted) return 'has not finished starting';
   if (state.register.doubt !== undefined) return 'has not confirmed its blocks';
-  if (hasNoQuorum(cluster, member)) return 'has no quorum';
+  if (isQuorumLost(cluster, member)) return 'has no quorum';
   if (!state.isLeaving && lacksGuardians({ state, env: { replica } })) return 'has no guardians';
   return undefined;
 }
@@ -32,9 +35,11 @@ function serviceProblem({ cluster, member, state, replica }: Machine): string | 
 function checkLeaveFinished({ cluster, member, state, replica }: Machine): string | undefined {
   if (!state?.isLeaving || state.hasLeft || !replica?.registers.isGone(member)) return undefined;
   // A Byzantine member can keep its guardians, and a double grant can keep an outbox from emptying.
-  if (cluster.liars.size > 0) return undefined;
+  if (cluster.liars.size > 0) return void cluster.excuse('L5', 'a Byzantine member');
   const isAnyStaying = cluster.nodes.some(({ isUp, isLeaving }) => isUp && !isLeaving);
-  return isAnyStaying ? 'has not finished leaving' : undefined;
+  return isAnyStaying
+    ? 'has not finished leaving'
+    : void cluster.excuse('L5', 'no member is left to recover');
 }
 
 /** Describes space that, in this node's view, belongs or is being granted to a member that has stopped permanently. */
@@ -45,8 +50,8 @@ function checkDeadMemberSpace({ cluster, member, state, replica }: Machine): str
     for (const { owner, prefix, disputed } of replica.view.pieces(pool)) {
       if (
         isLost(cluster, owner) &&
-        !disputed &&
-        !cluster.isTainted(pool, prefix) &&
+        !(disputed && recordExcuse(cluster, 'space that was granted twice', 'L5')) &&
+        !excusesDoubleGrant(cluster, 'L5', { pool, prefix }) &&
         !hasDoubleGrantInOutbox(cluster, owner)
       )
         return `lists ${prefix} as owned by ${owner}, which is off`;
@@ -54,8 +59,7 @@ function checkDeadMemberSpace({ cluster, member, state, replica }: Machine): str
   }
   const undeliverableGrant = state.register.value.estate.outbox.find(
     ({ to, record: { body } }) =>
-      (isLost(cluster, to) || isRetiredIn(cluster, to)) &&
-      !cluster.isTainted(body.pool, body.prefix),
+      (isLost(cluster, to) || isRetiredIn(cluster, to)) && !excusesDoubleGrant(cluster, 'L5', body),
   );
   return (
     undeliverableGrant &&
@@ -69,5 +73,5 @@ function checkDeadMemberSpace({ cluster, member, state, replica }: Machine): str
  */
 function hasDoubleGrantInOutbox(cluster: World, member: string): boolean {
   const outbox = cluster.registers.of(member).flatMap((estate) => estate.outbox);
-  return outbox.some(({ record: { body } }) => cluster.isTainted(body.pool, body.prefix));
+  return outbox.some(({ record: { body } }) => excusesDoubleGrant(cluster, 'L5', body));
 }

@@ -11,6 +11,7 @@ import {
   isWrittenOff,
   newEntries,
 } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 
 /** The member whose register lists a holding or a grant. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
@@ -159,6 +160,7 @@ class BlockOwnerCounts {
         ];
         for (const block of givenUp.blocksOf(pieces)) {
           if (!doublyOwned.has(block) || givenUp.has(member, block)) continue;
+          if (!isCensus) cluster.excuse('S3', 'space of a force-forgotten member');
           givenUp.take(member, block);
           this.counts[block] = (this.counts[block] ?? 0) - 1;
         }
@@ -175,7 +177,7 @@ class BlockOwnerCounts {
     ])
       markBlocksTainted(cluster, body, (block) => this.counts[block] === 0);
     for (const block of this.changedBlocks) {
-      if (this.counts[block] === 1 || cluster.tainted.has(block)) continue;
+      if (this.counts[block] === 1 || excusesDoubleGrant(cluster, 'S3', block)) continue;
       this.changedBlocks.clear();
       return `${cluster.space.prefixOf(block)} has ${this.counts[block]} owners and deliverable grants: ${describeHolders(cluster, block)}`;
     }

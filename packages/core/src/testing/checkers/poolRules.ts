@@ -16,7 +16,6 @@ export function noExcludedAllocation(): Checker {
     invariant: 'S9',
     says: 'no node gives an address newly that it knows to be excluded',
     claimed(node, address, name) {
-      if (isSecondPodOfVm(node, address, name)) return undefined;
       const { space } = node.cluster;
       const pool = knownPool(node, address);
       const prefix = pool?.exclude?.find((each) => {
@@ -24,6 +23,8 @@ export function noExcludedAllocation(): Checker {
         return address >= from && address < to;
       });
       if (prefix === undefined) return undefined;
+      if (isSecondPodOfVm(node, address, name))
+        return void node.cluster.excuse('S9', "a VM's second pod");
       return `${node.name} allocates ${space.textOf(address)}, although it knows that ${pool?.name} excludes ${prefix}`;
     },
   };
@@ -38,25 +39,29 @@ export function withinRanges(): Checker {
     invariant: 'S14',
     says: 'no node allocates automatically where it knows the pool to be disabled, static or outside its ranges',
     claimed(node, address, name) {
-      if (isSecondPodOfVm(node, address, name)) return undefined;
-      const pool = knownPool(node, address);
-      if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
-        return undefined;
-      const text = node.cluster.space.textOf(address);
-      const isInSpans = (items: readonly string[] = []): boolean =>
-        inSpans(
-          items.map((item) => must(parseSpan(item))),
-          must(parseAddress(text)),
-        );
-      const messagePrefix = `${node.name} allocates ${text}, although it knows that`;
-      if (pool.disabled === true) return `${messagePrefix} ${pool.name} is disabled`;
-      if (isInSpans(pool.static) && node.containers.isRequested?.(address)) return undefined;
-      if (isInSpans(pool.static))
-        return `${messagePrefix} it is in the static area of ${pool.name}`;
-      if (pool.range === undefined || isInSpans(pool.range)) return undefined;
-      return `${messagePrefix} ${pool.name} has only ${pool.range.join(', ')}`;
+      const violation = checkRanges(node, address);
+      if (violation === undefined || !isSecondPodOfVm(node, address, name)) return violation;
+      return void node.cluster.excuse('S14', "a VM's second pod");
     },
   };
+}
+
+function checkRanges(node: Machine, address: number): string | undefined {
+  const pool = knownPool(node, address);
+  if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
+    return undefined;
+  const text = node.cluster.space.textOf(address);
+  const isInSpans = (items: readonly string[] = []): boolean =>
+    inSpans(
+      items.map((item) => must(parseSpan(item))),
+      must(parseAddress(text)),
+    );
+  const messagePrefix = `${node.name} allocates ${text}, although it knows that`;
+  if (pool.disabled === true) return `${messagePrefix} ${pool.name} is disabled`;
+  if (isInSpans(pool.static) && node.containers.isRequested?.(address)) return undefined;
+  if (isInSpans(pool.static)) return `${messagePrefix} it is in the static area of ${pool.name}`;
+  if (pool.range === undefined || isInSpans(pool.range)) return undefined;
+  return `${messagePrefix} ${pool.name} has only ${pool.range.join(', ')}`;
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   isLost,
   isRetiredIn,
 } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 
 /** A dead member's reserve must be reclaimed within this many reclaim delays. */
 const deadlineInReclaimDelays = 3;
@@ -53,8 +54,8 @@ function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string 
   for (const { holdings, outbox } of cluster.registers.of(member)) {
     const unreclaimedHolding = holdings.find(({ use, pool, prefix }) => {
       const isInherited = cluster.givenUp.hasAll(member, { pool, prefix });
-      if (isInherited || cluster.isTainted(pool, prefix)) return false;
-      return isForgotten || use === 'reserve';
+      if (isInherited || (!isForgotten && use !== 'reserve')) return false;
+      return !excusesDoubleGrant(cluster, 'L3', { pool, prefix });
     });
     if (unreclaimedHolding !== undefined && (isForgotten || !hearsTooFew(cluster))) {
       return `${name} is gone${isForgotten ? ' and forgotten' : ''} and still owns ${unreclaimedHolding.prefix} (${unreclaimedHolding.use})`;
@@ -117,6 +118,6 @@ function isGrantStuck(cluster: World, outbox: readonly OutboxEntry[], entry: Out
   );
   return grantsUpToEntry.some(
     ({ record: { body } }) =>
-      cluster.isTainted(body.pool, body.prefix) || followsUntold(cluster, body),
+      excusesDoubleGrant(cluster, 'L3', body) || followsUntold(cluster, body),
   );
 }

@@ -2,6 +2,7 @@
 import type { RecordStatus } from '../../ownership/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, isNamedInCensus } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 
 interface AcceptedGrant {
   readonly version: number;
@@ -26,15 +27,18 @@ export function risingVersions(): Checker {
         const { from, to } = cluster.space.range(pool, prefix);
         for (let block = from; block < to; block += 1) {
           const previousGrant = latestGrants.get(block);
-          if (previousGrant?.record === record || cluster.tainted.has(block)) continue;
+          if (previousGrant?.record === record || excusesDoubleGrant(cluster, 'S2', block))
+            continue;
           // Ignore an earlier grant that the members in a census could not know, such as one between force-forgotten
           // members.
           const isVoid =
             isCensus &&
             previousGrant !== undefined &&
             isUnknownToSurvivors(node, previousGrant.recipient, block);
-          if (previousGrant !== undefined && previousGrant.version >= version && !isVoid) {
-            return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${previousGrant.version}`;
+          if (previousGrant !== undefined && previousGrant.version >= version) {
+            if (!isVoid)
+              return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${previousGrant.version}`;
+            cluster.excuse('S2', 'a change that only force-forgotten members knew');
           }
           latestGrants.set(block, { version, record, recipient: member });
         }

@@ -8,6 +8,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, World } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
+import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
 /**
@@ -25,7 +26,8 @@ export function spaceRequestsServed(): Checker {
         if (state.isLeaving) continue;
         for (const pool of cluster.poolNames) {
           if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
-          if (isOutsideZone(node, pool)) continue;
+          if (isOutsideZone(node, pool) && recordExcuse(cluster, 'a pool outside the zone', 'L2'))
+            continue;
           const availableReserveText = describeAvailableReserve(cluster, pool, state);
           if (availableReserveText === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasReachedQuota(cluster, state, pool))
@@ -72,7 +74,8 @@ function checkBlocksOpened(cluster: World): string | undefined {
     if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) continue;
     for (const { pool, prefix, use } of cluster.registers.of(member)[0]?.holdings ?? []) {
       if (use !== 'committed' || state.blocks.has(blockKey(pool, prefix))) continue;
-      if (cluster.isTainted(pool, prefix) || hasNoQuorum(cluster, member)) continue;
+      if (excusesDoubleGrant(cluster, 'L2', { pool, prefix }) || hasNoQuorum(cluster, member))
+        continue;
       return `${prefix} of ${pool} is committed to ${name}, which does not open it`;
     }
   }
@@ -99,7 +102,9 @@ function describeAvailableReserve(
           !areAllAddressesSticky(state, pool, prefix) && !isFenced(requester, pool, prefix),
       )
       .find(
-        ({ prefix }) => !cluster.isTainted(pool, prefix) && !hasOrphanedAllocations(state, prefix),
+        ({ prefix }) =>
+          !hasOrphanedAllocations(state, prefix) &&
+          !excusesDoubleGrant(cluster, 'L2', { pool, prefix }),
       );
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
     if (!givesWhatIsThere(cluster, member, requester.member))

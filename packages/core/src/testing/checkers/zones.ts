@@ -5,6 +5,7 @@ import { blockKey, estateOf, internalState } from '../../cluster/state/index.ts'
 import { isChangePending } from '../../cluster/writes/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 import { isSecondPodOfVm } from './handedOver.ts';
 import { isHealthy } from './notStarved.ts';
 import { isOutsideZone } from './outsideZone.ts';
@@ -22,8 +23,9 @@ export function withinZone(): Checker {
     says: 'no node allocates, opens or requests space of a pool that it knows to exclude its zone',
     claimed(node, address, name) {
       const pool = knownPool(node, address);
-      if (!pool || !isOutsideZone(node, pool.name) || isSecondPodOfVm(node, address, name))
-        return undefined;
+      if (!pool || !isOutsideZone(node, pool.name)) return undefined;
+      if (isSecondPodOfVm(node, address, name))
+        return void node.cluster.excuse('S20', "a VM's second pod");
       return `${node.name} allocates ${node.cluster.space.textOf(address)} outside the zones of ${pool.name}`;
     },
     stepped(node) {
@@ -73,8 +75,8 @@ function checkSpaceOutsideZone(node: Machine): string | undefined {
   for (const { pool, prefix, use } of estateOf(state).holdings) {
     if (!isOutsideZone(node, pool) || use === 'resting' || !isHealthy(node)) continue;
     if (
-      cluster.isTainted(pool, prefix) ||
-      liveBlocks.some((each) => overlaps(each, prefixOf(prefix)))
+      liveBlocks.some((each) => overlaps(each, prefixOf(prefix))) ||
+      excusesDoubleGrant(cluster, 'L12', { pool, prefix })
     )
       continue;
     const recipient = cluster.nodes.find(

@@ -1,2 +1,8 @@
 /** For the other folders of the simulator. Unlike index.ts, this is not a public entry point. */
-export { hasVoidAdmission, isMisledByFastClock } from './limits.ts';
+export {
+  excusesDoubleGrant,
+  hasVoidAdmission,
+  isMisledByFastClock,
+  isQuorumLost,
+  recordExcuse,
+} from './limits.ts';

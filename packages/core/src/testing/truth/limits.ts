@@ -9,7 +9,7 @@ import { isShut, overlapping } from '../../estate/index.ts';
 import type { OutboxEntry } from '../../estate/types.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { Limit, Machine, World } from '../contract/index.ts';
+import type { Limit, Machine, Piece, World } from '../contract/index.ts';
 import { isFenced } from './memberStatus.ts';
 
 /**
@@ -17,9 +17,17 @@ import { isFenced } from './memberStatus.ts';
  * lost their copy of the register in a rollback and cannot get it again. Recovery needs `forget --unsafe`.
  */
 export function hasNoQuorum(cluster: World, member: string): boolean {
+  return (
+    isQuorumLost(cluster, member) &&
+    recordExcuse(cluster, 'a register without a quorum of voting guardians')
+  );
+}
+
+/** As `hasNoQuorum`, for a check that excuses nothing by it. */
+export function isQuorumLost(cluster: World, member: string): boolean {
   const rolledBackStores = new Set([...cluster.wentBack.values()].map(({ store }) => store));
   const byStore = machinesByStore(cluster);
-  const isStuck = cluster.registers.setsOf(member).some((set) => {
+  return cluster.registers.setsOf(member).some((set) => {
     const answeringGuardians = set.members.filter((guardian) => {
       const key = guardianKey(guardian);
       const node = byStore.get(key);
@@ -37,7 +45,6 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
     });
     return answeringGuardians.length < quorumOf(set);
   });
-  return isStuck && recordExcuse(cluster, 'a register without a quorum of voting guardians');
 }
 
 /**
@@ -185,7 +192,21 @@ export function hasShutOut(cluster: World, member: string, other: string): boole
   return limitApplies && recordExcuse(cluster, barredMemberExcuse);
 }
 
-function recordExcuse(cluster: World, limit: Limit, invariant?: string): true {
+/** True if a Byzantine member granted this block, or any address of this prefix, twice. `invariant` then skips it. */
+export function excusesDoubleGrant(
+  cluster: World,
+  invariant: string,
+  space: number | Piece,
+): boolean {
+  const isTainted =
+    typeof space === 'number'
+      ? cluster.tainted.has(space)
+      : cluster.isTainted(space.pool, space.prefix);
+  return isTainted && recordExcuse(cluster, 'space that was granted twice', invariant);
+}
+
+/** Counts one use of a limit. It returns true, so that it can end the condition under which the limit applies. */
+export function recordExcuse(cluster: World, limit: Limit, invariant?: string): true {
   cluster.excuse(invariant, limit);
   return true;
 }

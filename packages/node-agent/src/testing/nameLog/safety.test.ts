@@ -10,7 +10,12 @@ function redecide(departed: readonly string[], address: string): readonly string
   };
   const [a, b] = ['a', 'b'].map((member) => ({ member, name: member, replica }));
   const violated = (invariant: string) => violations.push(invariant);
-  const safety = new NameLogSafetyChecker({ nodes: [a, b], say() {}, violated } as never);
+  const safety = new NameLogSafetyChecker({
+    nodes: [a, b],
+    say() {},
+    excuse() {},
+    violated,
+  } as never);
   const apply = (node: unknown, index: number, voters: string[], held: string) => {
     const table = { list: () => [{ name: 'laptop', address: held }] };
     safety.observe({

@@ -89,10 +89,10 @@ export class NameLogSafetyChecker {
     const text = tableText(table);
     this.#cluster.say(() => `${node.name} has applied entry ${index} of the name log: ${text}`);
     const expected = this.#allowsCensus(index) ? { ...agreedTable, voters } : agreedTable;
-    if (tableText(expected) !== text)
-      this.reportContradiction(
-        `entry ${index} gave both [${tableText(agreedTable)}] and [${text}]`,
-      );
+    const contradiction = `entry ${index} gave both [${tableText(agreedTable)}] and [${text}]`;
+    if (tableText(expected) !== text) this.reportContradiction(contradiction);
+    else if (tableText(agreedTable) !== text)
+      this.#cluster.excuse('S23', 'half of the voters were lost', contradiction);
     this.#tables.set(index, table);
     this.#statuses.set(node, status);
     this.#highestIndex = Math.max(this.#highestIndex, index);
@@ -137,6 +137,7 @@ export class NameLogSafetyChecker {
     this.#halfLossIndex ??= this.#indexOfHalfLoss(isLost);
     if (this.#halfLossIndex === undefined)
       this.reportContradiction(`${message}, although a majority of the voters survived`);
+    else cluster.excuse('S23', 'half of the voters were lost');
   }
 
   /** The entry of a survivor that has lost half of its voters, one of them together with a member that did not vote. */

@@ -1,0 +1,21 @@
+// The exceptions that safety.md lists are the limits that the simulator's checkers count.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { limitNames } from '../../packages/core/src/testing/contract/limits.ts';
+
+const top = fileURLToPath(new URL('../../', import.meta.url));
+const read = (path: string): string => readFileSync(join(top, path), 'utf8');
+
+it('safety.md names each limit that a checker may count, once, and no other', () => {
+  const [, section = ''] =
+    /^### Exceptions$(.*?)^## /ms.exec(read('docs/explanation/safety.md')) ?? [];
+  const firstCells = section.match(/^\| (?!limit |---)[^|]+/gm) ?? [];
+  const namesByRow = firstCells.map((cell) =>
+    [...cell.matchAll(/`(.+?)`/g)].map(([, name]) => name),
+  );
+  expect(namesByRow).not.toContainEqual([]);
+  expect(namesByRow.flat().sort()).toEqual([...limitNames].sort());
+  expect(section).not.toMatch(/^- /m);
+});
