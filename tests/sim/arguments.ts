@@ -19,6 +19,7 @@ const options = {
   night: { type: 'boolean', default: false },
   'name-log': { type: 'boolean', default: false },
   'node-group': { type: 'boolean', default: false },
+  strict: { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
 } as const;
@@ -43,6 +44,8 @@ export interface Arguments {
   readonly 'node-group': boolean;
   /** How often `--node-group` replaces every node. */
   readonly rounds: number;
+  /** Fails on what a documented limit excuses. */
+  readonly strict: boolean;
   readonly trace: boolean;
   readonly help: boolean;
 }
@@ -95,6 +98,7 @@ const overridden: Readonly<Record<string, readonly string[]>> = {
     'claims',
     'main',
     'night',
+    'strict',
   ],
   'node-group': [
     'hours',
@@ -107,6 +111,7 @@ const overridden: Readonly<Record<string, readonly string[]>> = {
     'main',
     'night',
     'name-log',
+    'strict',
     'trace',
   ],
   replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for', 'shrink'],

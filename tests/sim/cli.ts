@@ -16,10 +16,11 @@ import { type Arguments, readArguments } from './arguments.ts';
 import { runNameLogSeeds } from './nameLog/seeds.ts';
 import { runNodeGroupSeeds } from './nodeGroup/seeds.ts';
 import { checkpointCounts, countsText } from './report/checkpointCounts.ts';
+import { type Counts, excusedRows } from './report/excused.ts';
 import { shrinkTimer } from './shrinkTimer.ts';
 
-const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--shrink 2m] [--claims] [--main] [--checkpoints N] [--trace]
-npm run sim -- --replay FILE [--claims] [--main] [--checkpoints N] [--trace]
+const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--shrink 2m] [--claims] [--main] [--checkpoints N] [--strict] [--trace]
+npm run sim -- --replay FILE [--claims] [--main] [--checkpoints N] [--strict] [--trace]
 npm run sim -- --name-log [--seed N] [--for 10m] [--trace]
 npm run sim -- --node-group [--seed N] [--nodes 50] [--rounds 10] [--for 10m]
 
@@ -27,6 +28,7 @@ Runs one seed, or with --for as many as fit, from --seed on. --faults takes rate
 each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --main (or --night): the cluster and
 faults that the main mix draws for the seed. --checkpoints: the cluster makes a checkpoint every N entries.
 --steps: the faults end after N steps, and the cluster then settles.
+--strict: also fails on what a documented limit excuses. Without it, those failures are counted and printed.
 A run that violates an invariant is shrunk and written to a file for --replay. --shrink limits the time for that; 0 skips it.
 --name-log: simulates the protocol of pools with durable=only instead. Its runs are not shrunk.
 --node-group: drains and replaces every node in each round, a third at once.`;
@@ -34,11 +36,12 @@ A run that violates an invariant is shrunk and written to a file for --replay. -
 const values = argumentsOrExit();
 
 /** What a run of this seed has besides its script. */
-function optionsOf(seed: number): ClusterOptions {
+function optionsOf(seed: number): ClusterOptions & { readonly strict: boolean } {
   const mixOptions = values.main ? mainMix(seed).options : {};
   const { claims, checkpoints: entries } = values;
   return {
     ...mixOptions,
+    strict: values.strict,
     ...(claims && { runDir: claimsRunDir }),
     ...(entries !== undefined && { checkpoints: { entries, everyMs: 10_000 } }),
   };
@@ -86,6 +89,7 @@ function runSeeds(): number {
   const untilMs = Date.now() + values.forMs;
   const coverage = new Coverage();
   const started = Date.now();
+  const excusedByRun: Counts[] = [];
   let steps = 0;
   let simulatedMs = 0;
   let printedMs = started;
@@ -97,14 +101,36 @@ function runSeeds(): number {
     coverage.merge(outcome.cluster.coverage);
     steps += outcome.steps;
     simulatedMs += outcome.simulatedMs;
-    if (outcome.violation !== undefined) return reportViolation(outcome, seed);
+    if (outcome.violation !== undefined) {
+      if (seed > first) printExcused(`seeds ${first} to ${seed - 1}`, excusedByRun);
+      return reportViolation(outcome, seed);
+    }
+    excusedByRun.push([...outcome.cluster.excused]);
     const nowMs = Date.now();
     const isLast = nowMs >= untilMs;
     if (!isLast && nowMs - printedMs < 1_000) continue;
     printedMs = nowMs;
     printProgress(seed, steps, nowMs - started, simulatedMs, coverage);
-    if (isLast) return first === seed ? reportOutcome(outcome, rerunCommand(seed)) : 0;
+    if (!isLast) continue;
+    if (first === seed) return reportOutcome(outcome, rerunCommand(seed));
+    printExcused(`seeds ${first} to ${seed}`, excusedByRun);
+    return 0;
   }
+}
+
+function printExcused(subject: string, excusedByRun: readonly Counts[]): void {
+  const rows = excusedRows(excusedByRun).map(
+    ({ name, runs, times }) => `  ${name} (times: ${times}, runs: ${runs})`,
+  );
+  if (rows.length === 0) print(`${subject}: nothing was excused`, 0);
+  else
+    print(
+      [
+        `${subject}: documented limits excused these failures; see docs/explanation/safety.md`,
+        ...rows,
+      ].join('\n'),
+      0,
+    );
 }
 
 function printProgress(
@@ -128,8 +154,11 @@ function reportOutcome(outcome: Outcome, command: string): number {
   const hours = (simulatedMs / 3_600_000).toFixed(2);
   print(`${steps} steps, ${hours} simulated hours, hash ${hash}`, 0);
   if (cluster.checkpoints.generations.size > 0) print(countsText(checkpointCounts(cluster)), 0);
+  printExcused(`seed ${cluster.seed}`, [[...cluster.excused]]);
   if (command !== '') print(`again: ${command}`, 0);
-  if (violation === undefined) return print('no invariant was violated', 0);
+  const exception =
+    cluster.excused.size > 0 ? ', except as excused above; --strict fails on that' : '';
+  if (violation === undefined) return print(`no invariant was violated${exception}`, 0);
   return print(
     `${violation.invariant} is broken at ${violation.atMs / 1_000} s: ${violation.message}`,
     1,
@@ -161,5 +190,5 @@ function rerunCommand(seed: number): string {
 function flags(): string {
   const checkpoints =
     values.checkpoints === undefined ? '' : ` --checkpoints ${values.checkpoints}`;
-  return `${values.claims ? ' --claims' : ''}${values.main ? ' --main' : ''}${checkpoints}`;
+  return `${values.claims ? ' --claims' : ''}${values.main ? ' --main' : ''}${checkpoints}${values.strict ? ' --strict' : ''}`;
 }

@@ -1,7 +1,8 @@
 // `npm run sim:report -- --seed N --seeds 1000` runs seeds of the main mix and writes their sections of README.md.
 // Results are kept by commit in .cache, and no seed runs twice. A stopped run thus resumes, and processes with different seeds add up.
 // `--minutes` ends the run early. `--convergence` also measures that section again.
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+// `--commit` runs nothing, and writes the stored results of that commit again, with the current endings.json.
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cache } from '../../../scripts/setup/paths.mjs';
@@ -9,6 +10,7 @@ import { renderChart } from './chart.ts';
 import { sourceCommit } from './commit.ts';
 import { type Condition, measureConvergence } from './convergence.ts';
 import { crashSection, neverHitFile } from './crashes.ts';
+import { readEndings } from './endings.ts';
 import { coverageOf, missingFaults, runSeed, type SeedResult } from './measure.ts';
 import { convergenceSection, faultSection, runSection } from './page.ts';
 import { withSection } from './section.ts';
@@ -17,13 +19,23 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string' },
     seeds: { type: 'string', default: '300' },
+    commit: { type: 'string' },
     minutes: { type: 'string', default: '100000' },
     convergence: { type: 'boolean', default: false },
   },
 });
-const [first, count, minutes] = [numberOf('seed'), numberOf('seeds'), numberOf('minutes')];
-const commit = sourceCommit();
+const [first, count] = values.commit === undefined ? [numberOf('seed'), numberOf('seeds')] : [0, 0];
+const minutes = numberOf('minutes');
+const commit = values.commit ?? sourceCommit();
+if (values.commit !== undefined && (values.seed !== undefined || values.convergence)) {
+  process.stderr.write('--commit runs nothing: leave out --seed and --convergence\n');
+  process.exit(2);
+}
 const journal = join(cache, `simulation-${commit}.jsonl`);
+if (values.commit !== undefined && !existsSync(journal)) {
+  process.stderr.write(`--commit ${commit}: there are no results in ${journal}\n`);
+  process.exit(2);
+}
 mkdirSync(cache, { recursive: true });
 appendFileSync(journal, '');
 
@@ -37,7 +49,11 @@ for (let seed = first; seed < first + count && performance.now() < minutes * 60_
 
 const results = readResults();
 const coverage = coverageOf(results);
-const sections = [runSection(commit, results), faultSection(coverage), crashSection(coverage)];
+const sections = [
+  runSection(commit, results, readEndings()),
+  faultSection(coverage),
+  crashSection(coverage),
+];
 if (values.convergence) {
   const conditions: readonly Condition[] = ['quiet', 'lossy', 'partition'];
   const convergence = [3, 5, 10, 20, 50, 100, 200].flatMap((nodes) =>

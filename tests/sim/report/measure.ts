@@ -2,8 +2,8 @@
 import { Coverage, type FaultName, faultNames, simulate } from '@hedgerow/core/testing';
 import { featuresOf, mainMix } from '../../../packages/node-agent/src/testing/mainMix.ts';
 import { checkpointCounts } from './checkpointCounts.ts';
+import type { Counts } from './excused.ts';
 
-type Counts = readonly (readonly [string, number])[];
 type CountKind = 'features' | 'faults' | 'crashes' | 'excused' | 'checkpoints';
 
 /** The first run of a seed, as JSON. */
@@ -22,7 +22,9 @@ export function runSeed(seed: number): SeedResult {
     const { violation, cluster, steps, simulatedMs } = simulate(script, options);
     return {
       ...{ seed, steps, simulatedMs, features },
-      ...(violation && { failure: `${violation.invariant}: ${violation.message.split('\n')[0]}` }),
+      ...(violation && {
+        failure: `${violation.invariant} at ${Math.round(violation.atMs / 1_000)} s: ${violation.message.split('\n')[0]}`,
+      }),
       faults: [...cluster.coverage.faults],
       crashes: [...cluster.coverage.crashes],
       excused: [...cluster.excused],
@@ -30,7 +32,14 @@ export function runSeed(seed: number): SeedResult {
     };
   } catch (error) {
     const none = { faults: [], crashes: [], excused: [], checkpoints: [] };
-    return { seed, steps: 0, simulatedMs: 0, features, ...none, failure: String(error) };
+    return {
+      seed,
+      steps: 0,
+      simulatedMs: 0,
+      features,
+      ...none,
+      failure: `exception: ${String(error).split('\n')[0]}`,
+    };
   }
 }
 

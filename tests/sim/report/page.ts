@@ -2,11 +2,17 @@
 import { type Coverage, faultNames, faultTable } from '@hedgerow/core/testing';
 import { conditionNames, timeText } from './chart.ts';
 import type { Convergence } from './convergence.ts';
+import { type Ending, endingText } from './endings.ts';
+import { excusedRows } from './excused.ts';
 import { missingFaults, type SeedResult, totals } from './measure.ts';
 import { table } from './table.ts';
 
 /** `results` are sorted by seed. */
-export function runSection(commit: string, results: readonly SeedResult[]): readonly string[] {
+export function runSection(
+  commit: string,
+  results: readonly SeedResult[],
+  endings: Readonly<Record<string, Ending>>,
+): readonly string[] {
   const sum = (field: 'steps' | 'simulatedMs'): number =>
     results.reduce((total, each) => total + each[field], 0);
   const counts = (kind: Parameters<typeof totals>[1], ...head: string[]): string =>
@@ -15,13 +21,17 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
       [...totals(results, kind)].sort().map(([name, count]) => [name, `${count}`]),
     );
   const failures = results.flatMap(({ seed, failure }) =>
-    failure ? [`- seed ${seed}: ${failure}`] : [],
+    failure ? [`- seed ${seed}: ${failure}. ${endingText(endings[seed])}`] : [],
   );
+  const excusedByRun = results.map(({ excused }) => excused);
+  const excusedRuns = excusedByRun.filter((excused) => excused.length > 0);
+  const duplicateRuns = excusedRuns.filter((excused) => excused.some(([name]) => name === 'S1'));
   return [
     '## Runs',
     '',
     `At commit ${commit}, ${results.length} seeds of the main mix (${seedsText(results)}) ran ${sum('steps')} steps in ${Math.round(sum('simulatedMs') / 3_600_000)} simulated cluster hours. Faults strike in the first 10 minutes of each.`,
     `**Failures on the first run: ${failures.length}.**`,
+    `Documented limits excused a failure in ${excusedRuns.length} runs, and a duplicate address (S1) in ${duplicateRuns.length} of them.`,
     '',
     ...(failures.length > 0 ? [...failures, ''] : []),
     '`npm run sim -- --main --seed N` repeats a seed. The [guide](../../../docs/how-to/simulator.md#the-main-mix) describes the mix.',
@@ -32,10 +42,13 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
     counts('checkpoints', 'checkpoints', 'count'),
     '',
     'Some faults provoke [stated limits](../../../docs/explanation/safety.md) on purpose. The checkers exempt what such a',
-    'limit affects, and count it. The row S1 counts duplicate addresses of containers, in all and by limit, and S21 those of durable names.',
+    'limit affects, and count it. The row S1 counts duplicate addresses of containers, in all and by limit, and S21 durable addresses that were lost or duplicated.',
     'A row without an invariant counts the times that a liveness check skipped the register that the row describes.',
     '',
-    counts('excused', 'exemption', 'times'),
+    table(
+      ['exemption', 'runs', 'times'],
+      excusedRows(excusedByRun).map(({ name, runs, times }) => [name, `${runs}`, `${times}`]),
+    ),
     '',
   ];
 }

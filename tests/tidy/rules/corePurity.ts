@@ -28,6 +28,9 @@ const BANNED = new Set([
   'setTimeout',
 ]);
 
+/** `check` warns of excused duplicates after its runs have ended, which cannot affect a replay. */
+const WARNS = 'packages/core/src/testing/run/excuses.ts';
+
 /** Core is pure. */
 export const corePurity: Rule = {
   says: 'core has no clock, randomness, I/O or waiting of its own',
@@ -40,6 +43,7 @@ export const corePurity: Rule = {
 function impurities(file: ProjectFile): readonly string[] {
   return nodes(file).flatMap(({ node, parent }) => {
     const what = impurity(node, parent);
+    if (what === 'console' && file.path === WARNS) return [];
     return what === undefined ? [] : [problem(file, node.start, `core must not use ${what}`)];
   });
 }

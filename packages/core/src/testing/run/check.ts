@@ -5,6 +5,7 @@
 import { mixFaults, Random } from '../chance/index.ts';
 import type { ClusterOptions, RunOptions, Script } from '../contract/index.ts';
 import { Coverage, mustBe, mustKnow, optionNames } from '../world/index.ts';
+import { warnOfDuplicates } from './excuses.ts';
 import type { ShrinkLimits } from './shrink.ts';
 import type { RandomEvents } from './simulate.ts';
 import { simulate } from './simulate.ts';
@@ -35,6 +36,8 @@ export interface CheckOptions
   readonly script?: Script;
   /** The limits for shrinking a failing run. `false` disables shrinking. */
   readonly shrink?: ShrinkLimits | false;
+  /** Also fails on what a documented limit excuses, except for the invariants in `tolerated`. Default: false. */
+  readonly strict?: boolean;
 }
 
 /** The options of `check` that are not cluster options. */
@@ -46,6 +49,7 @@ const checkOptionNames: Readonly<Record<Exclude<keyof CheckOptions, keyof Cluste
     lastsMs: true,
     script: true,
     shrink: true,
+    strict: true,
     faults: true,
     actions: true,
     workload: true,
@@ -61,11 +65,18 @@ export interface Checked {
   readonly simulatedMs: number;
   /** How often each fault was injected, and where agents were killed. A fault that never occurred was not tested. */
   readonly coverage: Coverage;
+  /**
+   * How often documented limits excused a failure, in all runs. A key is `<invariant>: <limit>`, or `<invariant>` for the
+   * total: `S1` counts duplicate addresses. A limit that many liveness checks share has no invariant.
+   */
+  readonly excused: ReadonlyMap<string, number>;
+  /** The number of runs in which a limit excused a failure. */
+  readonly excusedRuns: number;
 }
 
 /**
  * Runs a cluster for each seed, and throws a `ViolationError` at the first violation. Without `faults`, each seed draws its own mix.
- * Equal options produce equal runs, so a nightly job needs new seeds each time.
+ * It warns on the console of duplicates that a documented limit excused. Equal options produce equal runs, so a nightly job needs new seeds each time.
  */
 export function check(
   options: Omit<CheckOptions, 'pools' | 'spare'> & Pick<RunOptions, 'pools' | 'spare'> = {},
@@ -84,7 +95,8 @@ export function check(
   if (typeof preset !== 'function')
     throw new Error('preset must be a function: import mainMix from @hedgerow/node-agent/testing');
   const coverage = new Coverage();
-  let [runs, steps, simulatedMs] = [0, 0, 0];
+  const excused = new Map<string, number>();
+  let [runs, steps, simulatedMs, excusedRuns] = [0, 0, 0, 0];
   for (const seed of script === undefined ? resolveSeeds(seeds) : [script.seed]) {
     const defaults = preset(seed);
     const seedScript = script ?? buildScript(defaults.script);
@@ -94,11 +106,15 @@ export function check(
     steps += outcome.steps;
     simulatedMs += outcome.simulatedMs;
     coverage.merge(outcome.cluster.coverage);
+    for (const [key, count] of outcome.cluster.excused)
+      excused.set(key, (excused.get(key) ?? 0) + count);
+    if (outcome.cluster.excused.size > 0) excusedRuns += 1;
     if (outcome.violation !== undefined) {
       throw violationError(seedScript, { outcome, runs }, clusterOptions, shrink);
     }
   }
-  return { runs, steps, simulatedMs, coverage };
+  warnOfDuplicates(excused);
+  return { runs, steps, simulatedMs, coverage, excused, excusedRuns };
 
   function buildScript(defaults: ReturnType<Preset>['script']): Script {
     const presetActions = defaults.events.actions?.filter(({ atMs }) => atMs <= (lastsMs ?? atMs));

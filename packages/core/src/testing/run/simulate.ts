@@ -18,6 +18,7 @@ import { containerHoldings, waitForAddress } from '../events/index.ts';
 import { confirmDisk, workloadEvents } from '../events/internal.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
+import { strictViolation } from './excuses.ts';
 import { followAdvice } from './operator.ts';
 import { startStuckCopiesAlone } from './overrideCopies.ts';
 
@@ -54,11 +55,20 @@ interface RecordedEvents {
 }
 
 /** Runs a script until the final invariant has been checked, or until the first violation. */
-export function simulate(given: Script | DeedScript, options: RunOptions = {}): Outcome {
+export function simulate(
+  given: Script | DeedScript,
+  givenOptions: RunOptions & {
+    /** Reports a failure that a documented limit excused as the run's violation, as in `check`. */
+    readonly strict?: boolean;
+  } = {},
+): Outcome {
+  const { strict = false, ...options } = givenOptions;
+  if (typeof strict !== 'boolean')
+    throw new Error(`strict must be true or false, not ${JSON.stringify(strict)}`);
   const script = withActionNames(given);
   const cluster = runScript(script, options, undefined);
   return {
-    violation: cluster.violation,
+    violation: cluster.violation ?? (strict ? strictViolation(cluster) : undefined),
     hash: cluster.history.hash,
     steps: cluster.steps,
     simulatedMs: cluster.nowMs,
