@@ -267,7 +267,7 @@ class RouteManager implements Routes {
     if (routeModeOf(options).exportsBlocks) trafficParts.push('blackholes');
     const node = { state: this.#deps.shell.state, env: this.#deps.env };
     this.problems = [
-      ...missingFilterProblems(outcome),
+      ...missingFilterProblems(outcome, failures['packet filter']),
       ...routeProblems(state.unroutable, (member) => !seemsAlive(node, member)),
       ...trafficParts
         .flatMap((part) => failures[part] ?? [])

@@ -18,7 +18,11 @@ import type { KernelState } from './state.ts';
 import { wireguardDeviceName } from './tunnel/carrier.ts';
 import { planExposedDevicesDown } from './tunnel/closing.ts';
 import { planDevice, planPeerEntries, tunnelDeviceName } from './tunnel/device.ts';
-import { closedTunnelState, hasFilterInKernel } from './tunnel/missingFilter.ts';
+import {
+  closedTunnelState,
+  type FilterOutcome,
+  hasFilterInKernel,
+} from './tunnel/missingFilter.ts';
 import { standInRanges } from './tunnel/standIn.ts';
 import { planWireguard } from './tunnel/wireguardDevice.ts';
 import { planWireguardPeers } from './tunnel/wireguardPeers.ts';
@@ -182,17 +186,11 @@ export function partsInScope(scope: ChangeScope | undefined): readonly KernelPar
 export type FailuresByPart = Partial<Record<KernelPartName, string>>;
 
 /** What one call of `applyState` wrote to the kernel, and what failed. */
-export interface Outcome {
+export interface Outcome extends FilterOutcome {
   /** The number of changes to each part that had any. */
   readonly written: Partial<Record<KernelPartName, number>>;
   readonly failures: FailuresByPart;
   readonly refusedRoutes: RouteProblem[];
-  /** Set if the packet filter has failed in a way that may leave the tunnel's port open. */
-  lacksTunnelFilter?: true;
-  /** Set with `lacksTunnelFilter` if an earlier filter is still in force. */
-  hasEarlierFilter?: true;
-  /** Set if the encrypted tunnel was closed, because it has no filter. */
-  isTunnelClosed?: true;
 }
 
 /**

@@ -4,11 +4,20 @@
  */
 import type { KernelAccess } from '../kernel/access.ts';
 import type { RouteProblem } from '../kernel/repair.ts';
-import type { Outcome } from '../reconcile.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import type { KernelState } from '../state.ts';
 import { wireguardDeviceName } from './carrier.ts';
 import { tunnelDeviceName } from './device.ts';
+
+/** What became of the tunnel's filter in one round. */
+export interface FilterOutcome {
+  /** Set if the packet filter has failed in a way that may leave the tunnel's port open. */
+  lacksTunnelFilter?: true;
+  /** Set with `lacksTunnelFilter` if an earlier filter is still in force. */
+  hasEarlierFilter?: true;
+  /** Set if the encrypted tunnel was closed, because it has no filter. */
+  isTunnelClosed?: true;
+}
 
 /** True if the kernel still has a filter that an earlier round wrote. False also if nft cannot tell. */
 export async function hasFilterInKernel(
@@ -37,10 +46,13 @@ export function closedTunnelState(state: KernelState): KernelState {
 }
 
 /** Returns the problem of a round in which the tunnel's filter has failed. */
-export function missingFilterProblems(outcome: Outcome): readonly RouteProblem[] {
-  const { failures, lacksTunnelFilter, hasEarlierFilter, isTunnelClosed } = outcome;
+export function missingFilterProblems(
+  outcome: FilterOutcome,
+  reason = '',
+): readonly RouteProblem[] {
+  const { lacksTunnelFilter, hasEarlierFilter, isTunnelClosed } = outcome;
   if (!lacksTunnelFilter) return [];
-  const problem = { prefix: '', reason: failures['packet filter'] ?? '', isRefused: true } as const;
+  const problem = { prefix: '', reason, isRefused: true } as const;
   if (hasEarlierFilter) return [{ ...problem, unfiltered: 'outdated' }];
   return [{ ...problem, unfiltered: isTunnelClosed ? 'closed' : 'open' }];
 }
