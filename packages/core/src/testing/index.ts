@@ -42,6 +42,7 @@ export type {
   Parcel,
   Past,
   Quiet,
+  RangeProgram,
   ReplicaParts,
   RunDir,
   RunDirParts,

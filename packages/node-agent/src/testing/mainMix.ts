@@ -3,7 +3,7 @@
  */
 
 import type { Tuning } from '@hedgerow/core/cluster';
-import { featureLevel } from '@hedgerow/core/internal/levels';
+import { featureLevel, rangesLevel } from '@hedgerow/core/internal/levels';
 import type { Pool } from '@hedgerow/core/pool';
 import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
 import {
@@ -33,6 +33,7 @@ import { devicePool } from './nameLog/pool.ts';
 import { nameLogLivenessChecker, nameLogWorkload } from './nameLog/workload.ts';
 import { bootForgottenNode } from './pins.ts';
 import { forgetRunningNode, probedBlocksChecker, shortHoldDownMs } from './probes.ts';
+import { appliesToPeers, drawRangeOptions, hasRanges } from './ranges.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
 import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowScans.ts';
@@ -75,7 +76,8 @@ const seedShareByScriptedFeature = {
 type Feature =
   | keyof typeof seedShareByFeature
   | keyof typeof seedShareByScriptedFeature
-  | 'zonedPools';
+  | 'zonedPools'
+  | 'ranges';
 
 /**
  * The share of seeds that have each of these events. They are drawn more often than other faults, because they are part
@@ -94,6 +96,17 @@ const faultSharesWithNameLog: Faults = {
   clone: 0.4,
   restore: 0.4,
 };
+
+/** Seeds with ranges restore disks, kill peers within calls and replace hosts more often. */
+const faultSharesWithRanges: Faults = {
+  ...seedShareByFrequentFault,
+  ...{ restore: 0.6, rollback: 0.3, crash: 0.6, churn: 0.5, diskFull: 0.3, leave: 0.3 },
+};
+
+function faultSharesOf(has: (feature: Feature) => boolean): Faults {
+  if (has('ranges')) return faultSharesWithRanges;
+  return has('nameLog') ? faultSharesWithNameLog : seedShareByFrequentFault;
+}
 
 /**
  * These faults get higher hourly rates, because they would otherwise seldom matter. A member must depart early in a run
@@ -128,6 +141,10 @@ const faultEvents: readonly FaultEvent[] = [
   ...drainEvents,
 ];
 
+/** The agent's own events that need containers. A run with ranges skips those of core by itself. */
+const containerEvents = [durableNamesWorkload, requestAddress, slowHostScans, acceptLossAtStart, removeDurableHolder];
+const peerFaultEvents = faultEvents.filter((event) => !containerEvents.includes(event));
+
 /** The features of a seed. */
 export function featuresOf(seed: number): readonly string[] {
   const draw = (table: Record<string, number>, random: Random): string[] =>
@@ -136,6 +153,7 @@ export function featuresOf(seed: number): readonly string[] {
     ...draw(seedShareByFeature, new Random(seed, 31)),
     ...draw(seedShareByScriptedFeature, new Random(seed, 61)),
   ];
+  if (hasRanges(seed)) return [...features.filter(appliesToPeers), 'ranges'];
   return hasZonedPools(seed) ? [...features, 'zonedPools'] : features;
 }
 
@@ -154,10 +172,11 @@ export function mainMix(seed: number): ReturnType<Preset> {
     ? [{ atMs: 0, name: forgetAfterEvent.name, args: [afterMs] }]
     : [];
   const olderLevel = featureLevel - 1;
+  const level = has('ranges') ? rangesLevel : featureLevel;
   const options: ClusterOptions = {
-    ...drawPools(has, random),
+    ...(has('ranges') ? drawRangeOptions(has('smallPool'), has('dualStack'), random) : drawPools(has, random)),
     tuning: drawTuning(has, random),
-    faultEvents,
+    faultEvents: has('ranges') ? peerFaultEvents : faultEvents,
     runDir: claimsRunDir,
     checkers: () => [
       ...allCheckers(),
@@ -168,7 +187,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
       cordonGuardiansChecker(),
     ],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
-    featureLevels: has('olderAgents') ? [olderLevel, featureLevel, olderLevel] : [featureLevel],
+    featureLevels: has('olderAgents') ? [olderLevel, featureLevel, olderLevel] : [level],
     countsWaiters: true,
     probesHoldDowns: true,
     founders: has('twoFounders') ? 2 : 1,
@@ -181,15 +200,12 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const runDurationMs = 600_000;
   const { nodes, joins } = drawStartAndJoins(has, new Random(seed, 62), size);
   const events = {
-    faults: drawFaults(
-      new Random(seed, 33),
-      has('nameLog') ? faultSharesWithNameLog : seedShareByFrequentFault,
-    ),
+    faults: drawFaults(new Random(seed, 33), faultSharesOf(has)),
     actions: [
       ...actions,
-      ...durableActions(seed),
+      ...(has('ranges') ? [] : durableActions(seed)),
       ...scriptedActions(has, seed, runDurationMs),
-      ...slowScanActions(seed, nodes, runDurationMs),
+      ...(has('ranges') ? [] : slowScanActions(seed, nodes, runDurationMs)),
       ...joins,
     ],
   };

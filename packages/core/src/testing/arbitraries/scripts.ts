@@ -11,7 +11,7 @@ import type {
   Script,
 } from '../contract/index.ts';
 import { allFaultEvents } from '../events/index.ts';
-import { workloadEvents } from '../events/internal.ts';
+import { eventsForPeers, needsContainers, rangeWorkloadEvents, workloadEvents } from '../events/internal.ts';
 
 /** Options for generating the scheduled events of a script. */
 export interface ActionOptions {
@@ -19,6 +19,8 @@ export interface ActionOptions {
   readonly lastsMs?: number;
   /** The events to draw from. Default: `allFaultEvents` without the faults that a run must request (`isSpecial`). */
   readonly faultEvents?: readonly FaultEvent[];
+  /** Draws the events of peers instead of those of containers, for a run with the option `ranges`. Default: false. */
+  readonly ranges?: boolean;
 }
 
 /** Options for generating scripts. */
@@ -28,7 +30,7 @@ export interface ScriptOptions extends ActionOptions {
   /** The most actions in a script. Default: 60. fast-check's `size` usually yields fewer. */
   readonly actions?: number;
   /**
-   * Up to half of the actions start and stop containers, whatever `faultEvents` lists. Without them, few runs allocate
+   * Up to half of the actions start and stop containers, or request and return ranges, whatever `faultEvents` lists. Without them, few runs allocate
    * an address that could be duplicated. Default: true.
    */
   readonly workload?: boolean;
@@ -36,10 +38,12 @@ export interface ScriptOptions extends ActionOptions {
 
 const defaultDurationMs = 600_000;
 const ordinaryEvents = allFaultEvents.filter(({ name }) => !isSpecial(name));
+const ordinaryPeerEvents = eventsForPeers(ordinaryEvents.filter((each) => !needsContainers(each)));
 
 /** Draws one scheduled event, with arguments that fast-check can shrink. */
 export function action(options: ActionOptions = {}): fc.Arbitrary<Action> {
-  const { lastsMs = defaultDurationMs, faultEvents = ordinaryEvents } = options;
+  const { lastsMs = defaultDurationMs, ranges } = options;
+  const { faultEvents = ranges ? ordinaryPeerEvents : ordinaryEvents } = options;
   const arbitraries = faultEvents.map((event) =>
     fc.record(
       { atMs: fc.nat(lastsMs), name: fc.constant(event.name), args: argsArbitrary(event) },
@@ -76,10 +80,11 @@ export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
 function actionList(options: ScriptOptions): fc.Arbitrary<readonly Action[]> {
   const { actions = 60, workload = true } = options;
   const maxLength = workload ? Math.floor(actions / 2) : 0;
-  const containerAction = action({ ...options, faultEvents: workloadEvents.map(withSmallCount) });
+  const faultEvents = options.ranges ? rangeWorkloadEvents : workloadEvents.map(withSmallCount);
+  const workloadAction = action({ ...options, faultEvents });
   return fc
     .tuple(
-      fc.array(containerAction, { maxLength, size: 'max' }),
+      fc.array(workloadAction, { maxLength, size: 'max' }),
       fc.array(action(options), { maxLength: actions - maxLength }),
     )
     .map((lists) => lists.flat().sort((a, b) => a.atMs - b.atMs));

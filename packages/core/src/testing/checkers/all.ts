@@ -31,6 +31,7 @@ import { oneOwnerPerBlock } from './ownerCounts.ts';
 import { onlyPinsOpened, pinsRespected } from './pins.ts';
 import { noExcludedAllocation, withinRanges } from './poolRules.ts';
 import { idleTrafficBounded, noWriteStorm } from './quiet.ts';
+import { rangeListsConverge, rangesDisjoint, rangesKept } from './ranges.ts';
 import { deadSpaceReclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
@@ -56,6 +57,8 @@ export function allCheckers(): readonly Checker[] {
     offlineBlocksExpire(),
     pinsRespected(),
     onlyPinsOpened(),
+    rangesDisjoint(),
+    rangesKept(),
     allocationsSurvive(),
     unionLaws(),
     sameViews(),
@@ -86,5 +89,6 @@ export function allCheckers(): readonly Checker[] {
     idleTrafficBounded(),
     noWriteStorm(),
     deadGuardiansReplaced(),
+    rangeListsConverge(),
   ];
 }

@@ -150,7 +150,7 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     const count = blocks.filter(
       (block) => block.pool === pool && !isStaticBlock(state, block),
     ).length;
-    const configuredCount = state.offline.isFitted
+    const configuredCount = state.offline.isFitted || node.program
       ? wantedOfflineBlockCount(state, pool)
       : offlineBlocks;
     const wantedCount =

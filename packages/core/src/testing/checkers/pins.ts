@@ -4,9 +4,9 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
-/** The numbers of the blocks that a machine's disk pins. */
+/** The numbers of the blocks that a machine's disk pins, except those that only a peer's restored disk lists. */
 export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
-  return (disk.offline?.pinned ?? []).map(
+  return (disk.offline?.pinned ?? []).filter(({ prefix }) => !disk.revived?.includes(prefix)).map(
     ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
   );
 }

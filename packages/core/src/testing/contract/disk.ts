@@ -7,6 +7,7 @@ import type {
 } from '../../cluster/contract/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';
+import type { RangeRecord } from '../../ranges/keeper.ts';
 import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Update } from '../../replica/types.ts';
@@ -25,6 +26,8 @@ export interface Snapshot {
   readonly notes: ReadonlyMap<string, string>;
   /** The record of the offline blocks. */
   readonly offline?: OfflineMarks | undefined;
+  /** @internal The record of a peer's ranges. */
+  readonly ranges?: RangeRecord | undefined;
   /** The rows of the name log. */
   readonly nameLog?: ReadonlyMap<string, string> | undefined;
   /** The stored checkpoint. */
@@ -49,6 +52,12 @@ export interface Disk {
   readonly notes: ReadonlyMap<string, string>;
   /** The record of the offline blocks, if there is one. */
   offline?: OfflineMarks | undefined;
+  /** @internal The record of a peer's ranges, if it has stored any. */
+  readonly ranges?: RangeRecord | undefined;
+  /** @internal The blocks that a peer had given up, and that a rollback has put on this disk again. */
+  revived?: readonly string[];
+  /** @internal Durably replaces the record of the ranges. */
+  commitRanges?(record: RangeRecord): void;
   /** The latest checkpoint, encoded, if there is one. */
   readonly checkpoint?: Uint8Array | undefined;
   /** @internal False while updates from before the checkpoint are still stored. */

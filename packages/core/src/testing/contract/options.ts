@@ -15,6 +15,11 @@ import type { RunDir, RunDirParts } from './runDir.ts';
 export interface ClusterOptions {
   /** The pools in the genesis. Default: `defaultPools`. */
   readonly pools?: readonly Pool[];
+  /**
+   * Makes every node a peer of `openRanges`, whose program requests and returns ranges of any size. No containers run,
+   * and the options for offline blocks and run directories do not apply. Default: false.
+   */
+  readonly ranges?: boolean;
   /** Blocks from which authorities may add pools during the run. A pool that lies inside, with the same block size, can grow. Default: none. */
   readonly spare?: Pool;
   /** How many of the first nodes share the pools from the start. Default 1. */

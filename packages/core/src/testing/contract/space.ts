@@ -55,7 +55,7 @@ export class Space {
   private readonly ranges = new Map<string, BlockRange>();
   private readonly addressCache = new Map<number, readonly number[]>();
 
-  /** The pools must have canonical prefixes, and blocks of at most 256 addresses. */
+  /** The pools must have canonical prefixes. Only addresses in blocks of at most 256 addresses have numbers. */
   constructor(pools: readonly Pool[], spare?: Pool) {
     this.spare = spare;
     const growablePools = pools.filter((pool) => liesIn(spare, pool));
@@ -103,11 +103,13 @@ export class Space {
     return formatPrefix({ family, value, length: pool.blockLength });
   }
 
-  /** The allocatable addresses of a block, in order. */
+  /** The allocatable addresses of a block, in order. Throws if the block has more than 256 addresses. */
   addressesOf(block: number): readonly number[] {
     let addresses = this.addressCache.get(block);
     if (addresses === undefined) {
-      const parsedPool = bookPool(this.poolSpaceOf(block).pool);
+      const { pool, hostBits } = this.poolSpaceOf(block);
+      if (hostBits > 8) throw new Error(`${this.prefixOf(block)} has too many addresses to list`);
+      const parsedPool = bookPool(pool);
       const prefix = prefixOf(this.prefixOf(block));
       addresses = [...candidates(parsedPool, prefix)].map(
         ({ value }) => block * 256 + Number(value - prefix.value),

@@ -26,6 +26,7 @@ import type { Disk } from './disk.ts';
 import type { Fates, NetFault } from './faults.ts';
 import type { Incidents } from './incidents.ts';
 import type { Limit } from './limits.ts';
+import type { RangeProgram } from './rangeProgram.ts';
 import type { RunDir } from './runDir.ts';
 import type { Quiet, Violation } from './script.ts';
 import type { Space } from './space.ts';
@@ -46,6 +47,8 @@ export interface Machine {
   readonly run: RunDir;
   /** The container runtime, which starts and stops containers. */
   readonly containers: Containers;
+  /** The program that uses `openRanges`, in a cluster with the option `ranges`. */
+  readonly program?: RangeProgram | undefined;
   /** @internal The cache that speeds up the agent's restarts. */
   readonly memory: Memory;
   /** The simulated cluster that the machine belongs to. */

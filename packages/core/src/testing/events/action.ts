@@ -3,17 +3,18 @@ import type { Action, Argument, EventName, FaultEvent } from '../contract/index.
 import { allFaultEvents } from './all.ts';
 import { durableEvents } from './durable.ts';
 import { encodeNodeMask, formatNodeMask } from './pick.ts';
+import { type RangeEventName, rangeEvents } from './ranges.ts';
 
 /**
  * Creates a script action: this event at this virtual time, in milliseconds. `args` has its arguments by name; `true` means 1, and a
  * list names nodes. An omitted argument takes its minimum. For an event of your own, pass the event itself.
- * The two events for durable addresses need the preset `mainMix`.
+ * The two events for durable addresses need the preset `mainMix`, and those for ranges need the option `ranges`.
  *
  * Throws on an unknown name, and lists the valid ones.
  */
 export function action(
   atMs: number,
-  event: EventName | 'durableNames' | 'removeDurableHolder' | FaultEvent,
+  event: EventName | RangeEventName | 'durableNames' | 'removeDurableHolder' | FaultEvent,
   args: Readonly<Record<string, number | boolean | readonly number[]>> = {},
 ): Action {
   const { name, args: declaredArgs = [] } =
@@ -31,7 +32,7 @@ export function action(
 }
 
 function findBuiltInEvent(name: string): Pick<FaultEvent, 'name' | 'args'> {
-  const all = [...allFaultEvents, ...Object.values(durableEvents)];
+  const all = [...allFaultEvents, ...Object.values(durableEvents), ...rangeEvents];
   const event = all.find((each) => each.name === name);
   if (event !== undefined) return event;
   const names = all.map((each) => each.name).join(', ');

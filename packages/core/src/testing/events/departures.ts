@@ -37,6 +37,7 @@ function defineLeaveEvent(
     if (!node.isUp || node.isLeaving || node.pendingLeave || isCloned) return undefined;
     if (node.state?.quarantined || countOtherLiving(cluster, node) < minGuardedNodes)
       return undefined;
+    if (node.program?.returnAll() === false) return undefined;
     node.pendingLeave = () => {
       node.pendingLeave = undefined;
       node.isLeaving = true;

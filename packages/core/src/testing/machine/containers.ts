@@ -49,7 +49,7 @@ export class SimContainers implements Containers {
   }
 
   private start(name?: string, requested?: number): void {
-    if (this.node.isDead || this.isDrained) return;
+    if (this.node.isDead || this.isDrained || this.node.program) return;
     const id = `${this.node.name}-c${this.count++}`;
     this.tryAllocate(id, this.node.cluster.nowMs + addTimeoutMs, name, requested);
   }

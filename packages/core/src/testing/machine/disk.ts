@@ -3,7 +3,9 @@
  * can take it back to any earlier state.
  */
 import type { CloneRecord, Input, OfflineMarks } from '../../cluster/contract/index.ts';
+import { listsBlock } from '../../cluster/state/index.ts';
 import type { Estate } from '../../estate/types.ts';
+import type { RangeRecord } from '../../ranges/index.ts';
 import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Update } from '../../replica/types.ts';
@@ -28,6 +30,8 @@ export class SimDisk implements Disk {
   attempted: readonly string[] = [];
   notes: ReadonlyMap<string, string> = new Map();
   offline: OfflineMarks | undefined;
+  /** @internal */ ranges: RangeRecord | undefined;
+  /** @internal */ revived?: readonly string[];
   checkpoint: Uint8Array | undefined;
   nameLog: ReadonlyMap<string, string> | undefined;
   isCompacted = true;
@@ -95,9 +99,15 @@ export class SimDisk implements Disk {
     return !this.isFull;
   }
 
+  /** @internal */
+  commitRanges(record: RangeRecord): void {
+    this.ranges = record;
+    this.saveSnapshot();
+  }
+
   private saveSnapshot(): void {
-    const { register, updates, acceptors, attempted, notes, offline, checkpoint } = this;
-    const otherFields = { acceptors, attempted, notes, offline, checkpoint };
+    const { register, updates, acceptors, attempted, notes, offline, ranges, checkpoint } = this;
+    const otherFields = { acceptors, attempted, notes, offline, ranges, checkpoint };
     this.history.push({ register, updates: updates.length, nameLog: this.nameLog, ...otherFields });
   }
 
@@ -185,6 +195,8 @@ export class SimDisk implements Disk {
     this.attempted = attempted;
     this.nameLog = state.nameLog;
     this.notes = notes;
+    if (this.ranges !== undefined) this.revived = revivedBlocks(this, state);
+    this.ranges = state.ranges;
     this.offline = state.offline;
     this.checkpoint = state.checkpoint;
     this.isCompacted = state.checkpoint === undefined;
@@ -206,6 +218,7 @@ export class SimDisk implements Disk {
     this.nameLog = undefined;
     this.notes = new Map();
     this.offline = undefined;
+    this.ranges = undefined;
     this.checkpoint = undefined;
     this.isCompacted = true;
     this.saveSnapshot();
@@ -219,12 +232,20 @@ export class SimDisk implements Disk {
     copy.notes = this.notes;
     copy.clones = this.clones;
     copy.offline = this.offline;
+    copy.ranges = this.ranges;
     copy.checkpoint = this.checkpoint;
     copy.isCompacted = this.isCompacted;
     // Add the checkpoint to the copy's first snapshot, because its compacted updates are unusable without it.
     copy.history[0] = { ...(copy.history[0] as Snapshot), checkpoint: this.checkpoint };
     return copy;
   }
+}
+
+/** The blocks that a peer has given up since this snapshot, and those that an earlier rollback has revived. */
+function revivedBlocks({ ranges, revived = [] }: SimDisk, snapshot: Snapshot): readonly string[] {
+  const earlier = [...(snapshot.ranges?.ranges ?? []), ...(snapshot.offline?.blocks ?? [])];
+  const givenUp = earlier.filter((block) => !listsBlock(ranges?.ranges, block));
+  return [...revived, ...givenUp.map(({ prefix }) => prefix)];
 }
 
 /** The boot to which the block journal belongs. Undefined if the journal is empty. */

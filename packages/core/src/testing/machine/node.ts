@@ -23,6 +23,7 @@ import type {
   Disk,
   Machine,
   Neglect,
+  RangeProgram,
   RunDir,
   StartWords,
   World,
@@ -32,9 +33,11 @@ import { BlockConfirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { ForgetOutcome, Handover } from './inner.ts';
 import { syncStickyNames } from './names.ts';
+import { peerRunDir } from './peerRunDir.ts';
 import { performEffect } from './performEffect.ts';
 import { publishPools } from './publishPools.ts';
-import { crashesAfterSend, crashIfDue } from './writing.ts';
+import { type PeerAgent, SimRangeProgram } from './rangeProgram.ts';
+import { crashesAfterSend, crashIfDue, persistRanges } from './writing.ts';
 
 /** How often an heir probes addresses before a hold-down ends. */
 const probeIntervalMs = 4_000;
@@ -68,7 +71,7 @@ function probeHoldDowns(node: Machine, clock: Clock): void {
 export type NodeParts = Pick<
   SimNode,
   'signer' | 'disk' | 'run' | 'tuning' | 'zone' | 'memory' | 'rules'
-> & { readonly countsWaiters?: boolean };
+> & { readonly countsWaiters?: boolean; readonly isPeer?: boolean };
 
 /** The state that exists only while the agent runs. */
 interface RunningAgent {
@@ -119,6 +122,7 @@ export class SimNode implements Machine {
   /** @internal */ cause = '';
   /** @internal */ isLogUnconfirmed?: () => boolean;
   private readonly confirmation: BlockConfirmation = new BlockConfirmation();
+  private readonly rangeProgram: SimRangeProgram | undefined;
   private running: RunningAgent | undefined;
   private readonly random: Random;
   private timerGeneration = 0;
@@ -133,7 +137,11 @@ export class SimNode implements Machine {
     this.signer = parts.signer;
     this.member = parts.signer.member;
     this.disk = parts.disk;
-    this.run = parts.run;
+    const program = parts.isPeer ? new SimRangeProgram(this) : undefined;
+    this.rangeProgram = program;
+    this.run = program
+      ? peerRunDir((prefix) => program.chosen.some((each) => each.prefix === prefix))
+      : parts.run;
     this.tuning = parts.tuning;
     this.zone = parts.zone;
     this.memory = parts.memory;
@@ -141,6 +149,10 @@ export class SimNode implements Machine {
     this.host = index % 250;
     this.random = new Random(cluster.seed, 1_000 + index);
     this.containers = new SimContainers(this, this.confirmation, parts.countsWaiters);
+  }
+
+  get program(): RangeProgram | undefined {
+    return this.rangeProgram;
   }
 
   get isUp(): boolean {
@@ -174,6 +186,7 @@ export class SimNode implements Machine {
     const state = createNode({ member, genesis, pools, register, store, tuning, rules, zone });
     const randomAndSigner = { random: () => this.random.next(), signer: this.signer };
     this.running = { state, env: { nowMs: 0, ...randomAndSigner, verify, replica } };
+    this.rangeProgram?.started(this.peerAgent(this.running));
     publishPools(this);
     const existingBlocks = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
@@ -186,6 +199,7 @@ export class SimNode implements Machine {
       offlineBlocks,
       ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }),
       ...(this.pinsBlocks && { pinsBlocks: true }),
+      ...(this.rangeProgram && { chosenBlocks: this.rangeProgram.chosen }),
     };
     this.take({
       ...input,
@@ -211,6 +225,7 @@ export class SimNode implements Machine {
     this.confirmation.update(this);
     this.running = undefined;
     this.armed = undefined;
+    this.rangeProgram?.killed();
     replica.abandon();
     const lostUpdates = this.disk.crash(losesUnflushed, this.cluster.nowMs);
     if (lostUpdates.length > 0) this.memory.lost(replica, this.disk, lostUpdates);
@@ -239,6 +254,7 @@ export class SimNode implements Machine {
     }
     if (this.slowMs > 0) this.pausedUntilMs = cluster.nowMs + this.slowMs;
     this.step(running, input);
+    this.rangeProgram?.advance();
   }
 
   /** Ends a pause early. Queued inputs are processed first, in order. */
@@ -272,8 +288,26 @@ export class SimNode implements Machine {
   /** @internal */
   announcement(): Extract<Input, { type: 'announce' }>['body'] {
     const nodeAddresses = [`192.0.2.${this.host}`];
-    const { name, zone, disk } = this;
+    const { zone, disk } = this;
+    const { name } = this.program ?? this;
     return { name, zone, store: disk.storeId, nodeAddresses, dial: [] };
+  }
+
+  /** Connects the program to this start. What it calls after a kill has no effect. */
+  private peerAgent(running: RunningAgent): PeerAgent {
+    const env = Object.defineProperties(
+      { ...running.env },
+      {
+        nowMs: { get: () => this.clock.localMs(this.cluster.nowMs) },
+        wallMs: { get: () => wallMsOf(this) },
+      },
+    );
+    return {
+      state: running.state,
+      env,
+      dispatch: (input) => running === this.running && this.step(running, input),
+      store: (record) => running === this.running && persistRanges(this, record, this.random),
+    };
   }
 
   private poll(): void {

@@ -1,5 +1,6 @@
 /** Writes of a simulated node: they take time, fail, or end with the agent killed at a chosen point. */
 import type { Effect, OfflineMarks } from '../../cluster/contract/index.ts';
+import type { RangeRecord } from '../../ranges/index.ts';
 import type { Random } from '../chance/index.ts';
 import type { Armed } from '../contract/index.ts';
 import type { MachineInternals } from './inner.ts';
@@ -89,6 +90,17 @@ export function persistOffline(node: MachineInternals, marks: OfflineMarks, rand
     node.disk.offline = marks;
     node.take({ type: 'offlineStored' });
   });
+}
+
+/** Stores a peer's ranges synchronously. A scheduled crash can strike this write. Returns false unless the caller continues with success. */
+export function persistRanges(node: MachineInternals, record: RangeRecord, random: Random): boolean {
+  if (failsToWrite(node, random)) return false;
+  const { armed } = node;
+  const isTarget = armed !== undefined && armed.aim === undefined && armed.point !== 'afterSend';
+  const crashesNow = isTarget && armed.skip-- <= 0;
+  if (!crashesNow || armed.point === 'afterPersist') node.disk.commitRanges?.(record);
+  if (crashesNow) crashAndRestart(node, armed);
+  return !crashesNow;
 }
 
 /** Stores a checkpoint. A scheduled crash can strike this write like any other, and can target it as `checkpoint`. */

@@ -2,6 +2,7 @@
 import type { Random } from '../chance/index.ts';
 import type { Action, FaultEvent, NetFault, RunOptions, Script } from '../contract/index.ts';
 import { allFaultEvents, survivableFaultEvents } from '../events/index.ts';
+import { eventsForPeers } from '../events/internal.ts';
 import type { Cluster } from '../world/index.ts';
 
 /** @deprecated Use `FaultEvent`. */
@@ -57,8 +58,9 @@ export function withDeedNames(script: Script): Script {
 }
 
 /** The fault events of a run, under either name of the option. Throws if both are given. */
-export function faultEventsOf({ faultEvents, deeds }: RunOptions): readonly FaultEvent[] {
+export function faultEventsOf({ faultEvents, deeds, ranges }: RunOptions): readonly FaultEvent[] {
   if (faultEvents !== undefined && deeds !== undefined)
     throw new Error('deeds is the deprecated name of faultEvents: pass only faultEvents');
-  return faultEvents ?? deeds ?? allFaultEvents;
+  const events = faultEvents ?? deeds ?? allFaultEvents;
+  return ranges ? eventsForPeers(events) : events;
 }

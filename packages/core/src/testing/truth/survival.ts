@@ -84,7 +84,7 @@ const minGuardiansForRollback = 4;
  */
 export function allowGoBack(cluster: World, victim: Machine, writes: number): boolean {
   const { disk } = victim;
-  if (!canDetectWipe(victim, writes) || restoresOfflineBlock(disk, writes)) return false;
+  if (!canDetectWipe(victim, writes) || restoresOfflineBlock(victim, writes)) return false;
   const store = storeKeyOf(victim);
   const acceptors = [...disk.acceptors.values()];
   const isOnlyRollback = (each: StoredAcceptor): boolean =>
@@ -104,8 +104,10 @@ function canDetectWipe({ containers, disk }: Machine, writes: number): boolean {
   return !containers.isWiped || disk.keepsNotes(writes);
 }
 
-/** True if, after the rollback, the disk would list an offline block that the node has since dropped. */
-function restoresOfflineBlock({ history, offline }: Disk, writes: number): boolean {
+/** True if, after the rollback, the disk would list an offline block that the node has since dropped. A peer must survive that. */
+function restoresOfflineBlock({ disk, program }: Machine, writes: number): boolean {
+  if (program !== undefined) return false;
+  const { history, offline } = disk;
   const earlierOfflineBlocks =
     history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
   return earlierOfflineBlocks.some(
@@ -119,7 +121,7 @@ function restoresOfflineBlock({ history, offline }: Disk, writes: number): boole
  * longer guard the same register.
  */
 export function allowGoBackAgain(cluster: World, victim: Machine, writes: number): boolean {
-  if (!canDetectWipe(victim, writes) || restoresOfflineBlock(victim.disk, writes)) return false;
+  if (!canDetectWipe(victim, writes) || restoresOfflineBlock(victim, writes)) return false;
   const lostVotes = victim.disk
     .forgottenBy(writes)
     .filter((each) => !isOwnInitialRegister(victim, each));

@@ -4,6 +4,7 @@
  */
 import { defaultTuning } from '../../cluster/contract/index.ts';
 import { checkPools } from '../../pool/index.ts';
+import { hasLargeBlocks } from '../../pool/pool.ts';
 import { must } from '../../result.ts';
 import { checkFaults, faultNames, faultTable, isFault } from '../chance/index.ts';
 import {
@@ -24,6 +25,7 @@ const optionKinds: Readonly<
   Record<keyof ClusterOptions, readonly [NumberKind, number] | undefined>
 > = {
   pools: undefined,
+  ranges: undefined,
   spare: undefined,
   founders: ['whole number', 1],
   zones: ['whole number', 0],
@@ -88,6 +90,11 @@ export function checkClusterOptions(
   mustKnow('operator', options.operator === undefined ? [] : [options.operator], ['early', 'late']);
   const { pools, spare, tuning = {}, tolerated = [] } = options;
   must(checkPools(pools));
+  const largePool = options.ranges ? undefined : pools.find(hasLargeBlocks);
+  if (largePool !== undefined)
+    throw new Error(
+      `the blocks of pool ${largePool.name} are too large for containers: use smaller ones, or the option ranges`,
+    );
   // Check that no pool overlaps `spare`, except the pools that were placed inside it to have room to grow.
   const poolsOutsideSpare = pools.filter(
     (pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool),

@@ -38,6 +38,7 @@ import {
   initialDiskState,
   memberIdAt,
   withParsedPools,
+  withPeerSettings,
   zoneOf,
 } from './genesis.ts';
 import { codeOf, History } from './history.ts';
@@ -95,7 +96,7 @@ export class Cluster implements World<SimNode> {
   constructor(seed: number, size: number, given: RunOptions) {
     mustBe('whole number', 'seed', seed);
     mustBe('whole number', 'nodes', size, 1);
-    const options = withParsedPools(given);
+    const options = withPeerSettings(withParsedPools(given));
     const { pools } = options;
     if (options.checkers != null && typeof options.checkers !== 'function')
       throw new Error('checkers must be a function, because each run needs new ones: () => [...]');
@@ -144,6 +145,7 @@ export class Cluster implements World<SimNode> {
       rules: this.replicas.rules(signer),
       zone: zoneOf(this.nodes.length, options),
       countsWaiters: options.countsWaiters ?? false,
+      isPeer: options.ranges ?? false,
     });
     node.fitsOfflineBlocks = options.fitsOfflineBlocks ?? false;
     node.pinsBlocks = options.pinsBlocks ?? false;
@@ -153,6 +155,7 @@ export class Cluster implements World<SimNode> {
     const { featureLevels = options.checkpoints ? [featureLevel] : [] } = options;
     const original = this.nodesOf(signer.member)[0] ?? node;
     node.featureLevel = featureLevels[original.index % featureLevels.length] ?? 0;
+    node.program?.rename(original.program?.name ?? node.name);
     this.nodes.push(node);
     this.byMember.set(signer.member, [...this.nodesOf(signer.member), node]);
     this.registers.stored(node, disk.register, true);

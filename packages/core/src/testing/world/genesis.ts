@@ -1,10 +1,12 @@
 /** Builds the genesis of a simulated cluster, and formats estates for traces. */
 import { formatPrefix, halves, prefixOf } from '../../address/index.ts';
+import { maxOfflineBlocks } from '../../cluster/contract/tuning.ts';
 import { firstEstate } from '../../estate/index.ts';
 import type { Estate } from '../../estate/types.ts';
 import { genesisHoldings } from '../../membership/genesis.ts';
+import { rangesLevel } from '../../membership/levels.ts';
 import type { Founder, Genesis } from '../../membership/types.ts';
-import { parseNewPools, parsePoolSpec } from '../../pool/poolSpec.ts';
+import { parseNewPools, parsePoolSpec, parseRangePool } from '../../pool/poolSpec.ts';
 import type { Pool } from '../../pool/types.ts';
 import { must } from '../../result.ts';
 import type { ClusterOptions, Past, RunOptions } from '../contract/index.ts';
@@ -21,10 +23,27 @@ export function withParsedPools(
   const { pools, spare, ...others } = options;
   if (!Array.isArray(pools ?? []))
     throw new Error("pools must be a list, as in ['default=10.244.0.0/20']");
+  const parse = (pool: Pool | string): Pool =>
+    typeof pool === 'string' ? must((options.ranges ? parseRangePool : parsePoolSpec)(pool)) : pool;
+  const specs = pools ?? defaultPools;
   return {
     ...others,
-    pools: must(parseNewPools(pools ?? defaultPools)),
-    ...(spare && { spare: typeof spare === 'string' ? must(parsePoolSpec(spare)) : spare }),
+    pools: options.ranges ? specs.map(parse) : must(parseNewPools(specs)),
+    ...(spare && { spare: parse(spare) }),
+  };
+}
+
+/** With the option `ranges`, adds what `openRanges` sets for its agent. */
+export function withPeerSettings<Options extends ClusterOptions>(options: Options): Options {
+  if (!options.ranges) return options;
+  return {
+    featureLevels: [rangesLevel],
+    ...options,
+    tuning: { ...options.tuning, lowFree: 1, highFree: 1 },
+    offlineBlocks: maxOfflineBlocks,
+    fitsOfflineBlocks: false,
+    pinsBlocks: true,
+    probesHoldDowns: false,
   };
 }
 

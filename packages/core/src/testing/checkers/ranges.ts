@@ -1,0 +1,152 @@
+/** The invariants of `openRanges`. They judge what programs use, and never a pin statement. */
+import { covers, overlaps, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
+import { hasNoGuardians, hasNoQuorum, isRemoved } from '../truth/index.ts';
+import { ForgetNowCommands } from './forgetNowCommands.ts';
+
+/** The ranges that are in use on a machine, including those that an outdated disk has shown to its program. */
+function rangesInUse({ program, isDead }: Machine): readonly Cidr[] {
+  return program === undefined || isDead ? [] : [...program.ranges, ...program.outdated];
+}
+
+/** True if an operator has named this member in a removal although its machine runs, or has started it again. */
+function runsDespiteRemoval({ cluster, member }: Machine): boolean {
+  return cluster.wronglyForgotten.has(member) || cluster.returned.has(member);
+}
+
+/** The documented limit that keeps this range from being the machine's alone, whatever an operator orders. */
+function limitOfRange({ cluster, member, state }: Machine, range: Cidr): string | undefined {
+  if (cluster.nodesOf(member).length > 1) return 'a peer is cloned';
+  if (cluster.liars.has(member)) return 'a peer is Byzantine';
+  const pools = [...(state?.pools.values() ?? []), ...cluster.space.all];
+  const pool = pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(range)));
+  const name = pool?.name ?? cluster.space.spare?.name;
+  return name !== undefined && cluster.isTainted(name, range) ? 'granted twice' : undefined;
+}
+
+/** S26: compares each range that a program begins to use with those of all others. */
+export function rangesDisjoint(): Checker {
+  const forgetNowCommands = new ForgetNowCommands();
+  const checked = new Map<Machine, readonly Cidr[]>();
+  const limitOf = (node: Machine, range: Cidr): string | undefined => {
+    if (node.program?.outdated.includes(range)) return 'a snapshot has a returned range';
+    if (runsDespiteRemoval(node) && forgetNowCommands.has(node.member))
+      return 'a removed peer runs';
+    return limitOfRange(node, range);
+  };
+  const findOverlap = (node: Machine, range: Cidr): string | undefined => {
+    for (const other of node.cluster.nodes) {
+      const shared = rangesInUse(other).find((each) => overlaps(prefixOf(each), prefixOf(range)));
+      if (other === node || shared === undefined) continue;
+      const problem = `${node.name} uses ${range}, and ${other.name} uses ${shared}`;
+      const limit = limitOf(node, range) ?? limitOf(other, shared);
+      if (limit === undefined) return problem;
+      node.cluster.excuse(`S26: ${limit}`, problem);
+    }
+    return undefined;
+  };
+  return {
+    invariant: 'S26',
+    says: 'no two peers use ranges that overlap',
+    stepped(node, input) {
+      if (node.program === undefined) return undefined;
+      forgetNowCommands.stepped(node, input);
+      const before = checked.get(node) ?? [];
+      const ranges = rangesInUse(node);
+      checked.set(node, ranges);
+      return ranges
+        .filter((range) => !before.includes(range))
+        .map((range) => findOverlap(node, range))
+        .find((problem) => problem !== undefined);
+    },
+  };
+}
+
+/** S27: a range that a program uses stays open in its peer's register, and in what `own()` lists. */
+export function rangesKept(): Checker {
+  const excused = new Set<string>();
+  const judge = (node: Machine, range: Cidr, where: string): string | undefined => {
+    const problem = `${node.name} uses ${range}, which ${where} lacks`;
+    const limit = runsDespiteRemoval(node) ? 'a removed peer runs' : limitOfRange(node, range);
+    if (limit === undefined) return problem;
+    if (!excused.has(problem)) node.cluster.excuse(`S27: ${limit}`, problem);
+    excused.add(problem);
+    return undefined;
+  };
+  const findLoss = (node: Machine, kept: readonly Cidr[], where: string): string | undefined =>
+    node.program?.ranges
+      .filter((range) => !kept.includes(range))
+      .map((range) => judge(node, range, where))
+      .find((problem) => problem !== undefined);
+  return {
+    invariant: 'S27',
+    says: 'no range ends unless its program returns it, or an operator removes that peer',
+    register(node, _, { holdings, sealed }) {
+      if (node.program === undefined || node.isDead) return undefined;
+      const open = sealed ? [] : holdings.filter(({ use }) => use === 'committed');
+      const prefixes = open.map(({ prefix }) => prefix);
+      return findLoss(node, prefixes, sealed ? 'its sealed register' : 'its register');
+    },
+    stepped(node) {
+      const own = node.program?.own;
+      return own === undefined ? undefined : findLoss(node, own, 'own()');
+    },
+  };
+}
+
+/** L18: at the end, each peer can use its ranges, and all peers list the same ones. */
+export function rangeListsConverge(): Checker {
+  return {
+    invariant: 'L18',
+    says: 'each peer can use its ranges, and all peers list them',
+    settled(cluster) {
+      const peers = cluster.nodes.filter((node) => isWorkingPeer(cluster, node));
+      for (const peer of peers) {
+        const { program, name } = peer;
+        if (program?.ranges.some((range) => limitOfRange(peer, range) !== undefined)) continue;
+        if (program?.own === undefined) return `own() refuses on ${name}`;
+        const lister = peers.find((each) => listedText(each, peer) !== textOf(program.ranges));
+        if (lister !== undefined)
+          return `${name} uses [${textOf(program.ranges)}], but ${lister.name} lists [${listedText(lister, peer)}]`;
+      }
+      return checkAbsentListed(cluster, peers);
+    },
+  };
+}
+
+/** The peers must also agree on the ranges of those that are off or have departed. */
+function checkAbsentListed({ nodes }: World, peers: readonly Machine[]): string | undefined {
+  const [first, ...others] = peers;
+  if (first === undefined) return undefined;
+  for (const absent of nodes.filter(({ member }) => !nodes.some(runsAs(member)))) {
+    const lister = others.find((each) => listedText(each, absent) !== listedText(first, absent));
+    if (lister !== undefined)
+      return `${first.name} lists [${listedText(first, absent)}] for ${absent.name}, but ${lister.name} lists [${listedText(lister, absent)}]`;
+  }
+  return undefined;
+}
+
+function runsAs(member: string): (node: Machine) => boolean {
+  return (node) => node.isUp && node.member === member;
+}
+
+/** True for a running member whose register has a quorum. */
+function isWorkingPeer(cluster: World, node: Machine): boolean {
+  const { program, state, replica, member } = node;
+  if (program === undefined || state === undefined || replica === undefined) return false;
+  if (state.quarantined || node.isLeaving || isRetired(replica, member)) return false;
+  if (isRemoved(cluster, member) || cluster.liars.has(member)) return false;
+  return !hasNoQuorum(cluster, member) && !hasNoGuardians(cluster, member);
+}
+
+/** The ranges of `owner` in the list of `lister`. */
+function listedText(lister: Machine, owner: Machine): string {
+  const listed = lister.program?.list().filter(({ member }) => member === owner.member) ?? [];
+  return textOf(listed.map(({ prefix }) => prefix));
+}
+
+function textOf(ranges: readonly Cidr[]): string {
+  return ranges.toSorted().join(' ');
+}

@@ -1,0 +1,30 @@
+/** The program on a machine that uses `openRanges`. */
+import type { Cidr } from '../../address/types.ts';
+import type { ListedRange } from '../../ranges/list.ts';
+
+/**
+ * A program that uses its ranges on its host, also while its peer is down. A call returns false if it is refused at
+ * once, as while the peer is down or suspended.
+ */
+export interface RangeProgram {
+  /** The name that the peer announces. A replacement has the name of the machine that it replaces. */
+  readonly name: string;
+  /** The ranges that the program uses, oldest first. Each change creates a new list. */
+  readonly ranges: readonly Cidr[];
+  /** The ranges of all peers in address order, as this peer knows them. Empty while it is down. */
+  list(): readonly Pick<ListedRange, 'prefix' | 'member'>[];
+  /** Requests this range, or else one in each pool. The result appears in `ranges`, unless the call fails or times out. */
+  requestRange(cidr?: Cidr): boolean;
+  /** Stops using a range, and returns it. */
+  returnRange(cidr: Cidr): boolean;
+  /** @internal The ranges that an outdated disk has shown to the program, before the guardians have corrected it. */
+  readonly outdated: readonly Cidr[];
+  /** @internal The ranges that `own()` lists. Undefined until this start has settled, and while `own()` refuses. */
+  readonly own: readonly Cidr[] | undefined;
+  /** @internal Ends all ranges before a leave. */
+  returnAll(): boolean;
+  /** @internal The member that `remove` would forget for this name. Undefined if it refuses. */
+  memberToRemove(name: string): string | undefined;
+  /** @internal Gives the peer another name, from its next start. */
+  rename(name: string): void;
+}

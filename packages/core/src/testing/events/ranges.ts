@@ -1,0 +1,172 @@
+/** The events of a run with the option `ranges`: what programs call, and how operators replace their hosts. */
+import type { Argument, FaultEvent, Machine } from '../contract/index.ts';
+import { nodeDeathEvent, tellForget } from './departures.ts';
+import { nodeAt, rateOf } from './pick.ts';
+
+/** The names of the events for ranges. */
+export type RangeEventName =
+  | 'requestRange'
+  | 'chooseRange'
+  | 'returnRange'
+  | 'killInCall'
+  | 'replacePeer';
+
+const arg = (name: string, says: string, most = 1023): Argument => ({ name, says, least: 0, most });
+const nodeArg = arg('node', 'the peer');
+
+/** An event whose arguments are all equally likely. */
+function defineEvent(
+  name: RangeEventName,
+  args: readonly Argument[],
+  hourly: FaultEvent['hourly'],
+  play: FaultEvent['play'],
+): FaultEvent {
+  const draw: FaultEvent['draw'] = (random) => args.map(({ most }) => random.below(most + 1));
+  return { name, args, hourly, draw, play };
+}
+
+const requestRange = defineEvent(
+  'requestRange',
+  [nodeArg],
+  (_, random) => random.scaled(10, 60),
+  (cluster, [pick]) => {
+    const { program, name } = nodeAt(cluster, pick);
+    return program?.requestRange() ? `${name} requests a range in each pool` : undefined;
+  },
+);
+
+const chooseRange = defineEvent(
+  'chooseRange',
+  [nodeArg, arg('block', 'which range, counted through all pools')],
+  (_, random) => random.scaled(5, 40),
+  (cluster, [pick, block = 0]) => {
+    const { program, name } = nodeAt(cluster, pick);
+    const { space } = cluster;
+    const blocks = space.all.map((pool) => space.range(pool.name, pool.prefix));
+    let rest = block % blocks.reduce((sum, { from, to }) => sum + to - from, 0);
+    for (const { from, to } of blocks) {
+      if (from + rest < to) {
+        const cidr = space.prefixOf(from + rest);
+        return program?.requestRange(cidr) ? `${name} requests ${cidr}` : undefined;
+      }
+      rest -= to - from;
+    }
+    return undefined;
+  },
+);
+
+const returnRange = defineEvent(
+  'returnRange',
+  [nodeArg, arg('range', 'which of its ranges')],
+  (_, random) => random.scaled(20, 120),
+  (cluster, [pick, range = 0]) => {
+    const { program, name, isUp } = nodeAt(cluster, pick);
+    const cidr = program?.ranges[range % program.ranges.length];
+    if (cidr === undefined || !isUp) return undefined;
+    return `${name} ${program?.returnRange(cidr) ? 'returns' : 'fails to return'} ${cidr}`;
+  },
+);
+
+/** The calls that `killInCall` interrupts. */
+const calls: readonly FaultEvent[] = [requestRange, chooseRange, returnRange];
+
+const killInCall = defineEvent(
+  'killInCall',
+  [
+    nodeArg,
+    arg('call', '0: requestRange; 1: chooseRange; 2: returnRange', calls.length - 1),
+    arg('which', 'which range'),
+    arg('afterMs', 'how long the call runs', 200),
+    arg('downMs', 'how long the peer is down', 20_000),
+  ],
+  rateOf('crash'),
+  (cluster, [pick = 0, call = 0, which = 0, afterMs = 0, downMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    const description = calls[call % calls.length]?.play(cluster, [pick, which]);
+    if (description === undefined) return undefined;
+    cluster.after(afterMs, () => restart(node, downMs));
+    return `${description}, and is killed after ${afterMs} ms`;
+  },
+);
+
+function restart(node: Machine, downMs: number): void {
+  if (!node.isUp || node.isGone || node.cluster.healedAtMs !== undefined) return;
+  node.crash('crash', true);
+  node.cluster.after(downMs, () => node.start());
+}
+
+/** The operator calls `remove` this often for one destroyed host, with this many milliseconds in between. */
+const removalCalls = 4;
+const removalPauseMs = 20_000;
+/** The replacement is down for this many milliseconds before and after a repeated call. */
+const replacementRestartMs = 6_000;
+
+const replacePeer = defineEvent(
+  'replacePeer',
+  [
+    arg('node', 'the host that is destroyed'),
+    arg('other', 'the peer that calls remove'),
+    arg('joinMs', 'when the replacement joins under the same name', 60_000),
+  ],
+  rateOf('churn'),
+  (cluster, [pick = 0, callerPick, joinMs = 0]) => {
+    const [lost, caller] = [nodeAt(cluster, pick), nodeAt(cluster, callerPick)];
+    const name = lost.program?.name;
+    if (name === undefined || caller === lost || caller.isGone) return undefined;
+    if (nodeDeathEvent.play(cluster, [pick]) === undefined) return undefined;
+    cluster.tried.add('die');
+    let replacement: Machine | undefined;
+    cluster.after(joinMs, () => {
+      replacement = cluster.addNode();
+      replacement.program?.rename(name);
+      replacement.start();
+    });
+    for (let call = 1; call <= removalCalls; call += 1) {
+      const callMs = call * removalPauseMs;
+      cluster.after(callMs, () => remove(caller, name));
+      if (call < removalCalls) continue;
+      cluster.after(callMs - replacementRestartMs, () => {
+        if (replacement) restart(replacement, 2 * replacementRestartMs);
+      });
+    }
+    return `${lost.name} is destroyed, and ${caller.name} will remove "${name}" repeatedly`;
+  },
+);
+
+function remove(caller: Machine, name: string): void {
+  const { cluster, program } = caller;
+  const member = program?.memberToRemove(name);
+  if (member === undefined || cluster.healedAtMs !== undefined) return;
+  cluster.injected('removePeer');
+  cluster.tried.add('forget');
+  cluster.say(() => `— ${caller.name} removes "${name}", which is ${member}`);
+  tellForget(caller, member, true);
+}
+
+/** The ordinary calls of a program. */
+export const rangeWorkloadEvents: readonly FaultEvent[] = calls;
+
+/** All events that only peers have. */
+export const rangeEvents: readonly FaultEvent[] = [...calls, killInCall, replacePeer];
+
+/** The events that need containers, a run directory, or an option that `openRanges` lacks. */
+const containerEventNames: ReadonlySet<string> = new Set([
+  ...['add', 'del', 'addAgain', 'delAgain', 'retry', 'surge', 'seek', 'moveName', 'migrateVm'],
+  ...['migrate', 'withhold', 'wipeRun', 'tidyRun', 'setOffline', 'leaveLive'],
+]);
+
+/** True for an event that does not apply to peers. */
+export function needsContainers({ name }: FaultEvent): boolean {
+  return containerEventNames.has(name);
+}
+
+/** These events as they apply to peers: with those for ranges, and with no effect of those for containers. */
+export function eventsForPeers(events: readonly FaultEvent[]): readonly FaultEvent[] {
+  const withoutEffect = { hourly: () => 0, play: () => undefined };
+  return [
+    ...events.map((each) =>
+      needsContainers(each) ? { ...each, ...withoutEffect } : each,
+    ),
+    ...rangeEvents.filter(({ name }) => !events.some((each) => each.name === name)),
+  ];
+}
