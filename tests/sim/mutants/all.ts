@@ -24,6 +24,7 @@ import { nameValues } from './nameValues.ts';
 import { offline } from './offline.ts';
 import { orderingMutants } from './ordering.ts';
 import { pins } from './pins.ts';
+import { ranges } from './ranges.ts';
 import { recoveryMutants } from './recovering.ts';
 import { registers } from './registers.ts';
 import { requests } from './requests.ts';
@@ -58,6 +59,7 @@ export const mutants: readonly Mutant[] = [
   ...adviceMutants,
   ...offline,
   ...pins,
+  ...ranges,
   ...runDirectory,
   ...starvation,
   ...requests,

@@ -24,6 +24,7 @@ export function startCluster(
   size: number,
   overrides: Pick<
     ClusterOptions,
+    | 'ranges'
     | 'spare'
     | 'offlineBlocks'
     | 'fitsOfflineBlocks'

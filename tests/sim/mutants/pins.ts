@@ -9,46 +9,6 @@ const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutan
 
 export const pins: readonly Mutant[] = [
   situationMutant(
-    'chosenWhileCutOff',
-    'rangeWithoutQuorum',
-    'a chosen block is pinned before any guardian has stored the pin',
-    pinningFile,
-    'isGuardianQuorum(node.state, pinPoll.storedBy)',
-    'true',
-  ),
-  situationMutant(
-    'chosenWhileOneIsOff',
-    'rangeAwaitsAll',
-    'the pin of a chosen block waits for every member',
-    pinningFile,
-    'isGuardianQuorum(node.state, pinPoll.storedBy)',
-    'false',
-  ),
-  situationMutant(
-    'leaveWhileOneIsOff',
-    'leaveKeepsAbsentGuardian',
-    'a peer keeps an unreachable guardian, and so cannot replace one that has left',
-    'cluster/register/guardianChoice.ts',
-    'hasLeavingRangeGuardian(turn, current) ? seemsAlive : isRecentlyReachable',
-    'isRecentlyReachable',
-  ),
-  situationMutant(
-    'leaveWhileOneIsOff',
-    'leaveAwaitsAbsentOwner',
-    'a leaving peer does not move the register of an unreachable one',
-    'cluster/recovery/duringLeave.ts',
-    'return planGuardianReplacement(turn, owner, set);',
-    'return undefined;',
-  ),
-  situationMutant(
-    'chosenUnderFaults',
-    'rangeLosesMark',
-    'a chosen block loses its mark although the program keeps it',
-    'cluster/supply/offlineRecord.ts',
-    'block.prefix)) return !isYielded(turn, block);',
-    'block.prefix)) return false;',
-  ),
-  situationMutant(
     'pinnedAndForgotten',
     'pinReused',
     'an heir ends the hold-down of a pinned block',

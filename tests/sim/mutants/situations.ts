@@ -4,7 +4,7 @@ import type { SimNode } from '@hedgerow/core/testing';
 import { acrossCheckpoints } from './acrossCheckpoints.ts';
 import { burstSituations } from './bursting.ts';
 import { catchUpSituations } from './catchingUp.ts';
-import { chosenBlocks } from './chosenBlocks.ts';
+import { rangeSituations } from './rangeSituations.ts';
 import { copySituations } from './copying.ts';
 import { cordonedGoInTurn, firstSuccessorDies, taintedBesideCordoned } from './cordoning.ts';
 import { deadEnds } from './deadEnds.ts';
@@ -240,7 +240,7 @@ export const situations = {
   censusBeforeDrop,
   ...offlineSituations,
   ...pinSituations,
-  ...chosenBlocks,
+  ...rangeSituations,
   ...fixedAddresses,
   ...holdDowns,
   probeAnswered,

@@ -3,7 +3,7 @@
 import { allowedEstate, isStaticBlock } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
-import type { NodeState } from '../../cluster/state/index.ts';
+import { listsBlock, type NodeState } from '../../cluster/state/index.ts';
 import { wantedOfflineBlockCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -122,6 +122,9 @@ export function mayOpenOfflineBlocks(node: Machine, state: NodeState): boolean {
   if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0) return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
+  // A peer opens only the blocks that are still ranges.
+  if (node.program && !pinned.some((block) => listsBlock(node.disk.ranges?.ranges, block)))
+    return false;
   const blocksToOpen = pinned.length > 0 ? pinned : blocks;
   if (blocksToOpen.every(({ pool }) => isOutsideZone(node, pool))) return false;
   if (state.offline?.pins && pinned.length > 0) return true;

@@ -2,7 +2,7 @@
 import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { Checker, Machine, World } from '../contract/index.ts';
+import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import { hasNoGuardians, hasNoQuorum, isRemoved } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
@@ -17,23 +17,23 @@ function runsDespiteRemoval({ cluster, member }: Machine): boolean {
 }
 
 /** The documented limit that keeps this range from being the machine's alone, whatever an operator orders. */
-function limitOfRange({ cluster, member, state }: Machine, range: Cidr): string | undefined {
-  if (cluster.nodesOf(member).length > 1) return 'a peer is cloned';
-  if (cluster.liars.has(member)) return 'a peer is Byzantine';
+function limitOfRange({ cluster, member, state }: Machine, range: Cidr): Limit | undefined {
+  if (cluster.nodesOf(member).length > 1) return 'a cloned node';
+  if (cluster.liars.has(member)) return 'a Byzantine member';
   const pools = [...(state?.pools.values() ?? []), ...cluster.space.all];
   const pool = pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(range)));
   const name = pool?.name ?? cluster.space.spare?.name;
-  return name !== undefined && cluster.isTainted(name, range) ? 'granted twice' : undefined;
+  return name !== undefined && cluster.isTainted(name, range) ? 'space that was granted twice' : undefined;
 }
 
 /** S26: compares each range that a program begins to use with those of all others. */
 export function rangesDisjoint(): Checker {
   const forgetNowCommands = new ForgetNowCommands();
   const checked = new Map<Machine, readonly Cidr[]>();
-  const limitOf = (node: Machine, range: Cidr): string | undefined => {
-    if (node.program?.outdated.includes(range)) return 'a snapshot has a returned range';
+  const limitOf = (node: Machine, range: Cidr): Limit | undefined => {
+    if (node.program?.outdated.includes(range)) return 'offline blocks of a restored disk';
     if (runsDespiteRemoval(node) && forgetNowCommands.has(node.member))
-      return 'a removed peer runs';
+      return 'a running node was forgotten';
     return limitOfRange(node, range);
   };
   const findOverlap = (node: Machine, range: Cidr): string | undefined => {
@@ -43,7 +43,7 @@ export function rangesDisjoint(): Checker {
       const problem = `${node.name} uses ${range}, and ${other.name} uses ${shared}`;
       const limit = limitOf(node, range) ?? limitOf(other, shared);
       if (limit === undefined) return problem;
-      node.cluster.excuse(`S26: ${limit}`, problem);
+      node.cluster.excuse('S26', limit, problem);
     }
     return undefined;
   };
@@ -69,9 +69,9 @@ export function rangesKept(): Checker {
   const excused = new Set<string>();
   const judge = (node: Machine, range: Cidr, where: string): string | undefined => {
     const problem = `${node.name} uses ${range}, which ${where} lacks`;
-    const limit = runsDespiteRemoval(node) ? 'a removed peer runs' : limitOfRange(node, range);
+    const limit = runsDespiteRemoval(node) ? 'a forgotten node' : limitOfRange(node, range);
     if (limit === undefined) return problem;
-    if (!excused.has(problem)) node.cluster.excuse(`S27: ${limit}`, problem);
+    if (!excused.has(problem)) node.cluster.excuse('S27', limit, problem);
     excused.add(problem);
     return undefined;
   };

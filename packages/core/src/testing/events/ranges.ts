@@ -28,7 +28,7 @@ function defineEvent(
 const requestRange = defineEvent(
   'requestRange',
   [nodeArg],
-  (_, random) => random.scaled(10, 60),
+  (_, random) => random.scaled(30, 120),
   (cluster, [pick]) => {
     const { program, name } = nodeAt(cluster, pick);
     return program?.requestRange() ? `${name} requests a range in each pool` : undefined;
@@ -38,7 +38,7 @@ const requestRange = defineEvent(
 const chooseRange = defineEvent(
   'chooseRange',
   [nodeArg, arg('block', 'which range, counted through all pools')],
-  (_, random) => random.scaled(5, 40),
+  (_, random) => random.scaled(10, 60),
   (cluster, [pick, block = 0]) => {
     const { program, name } = nodeAt(cluster, pick);
     const { space } = cluster;
@@ -58,7 +58,7 @@ const chooseRange = defineEvent(
 const returnRange = defineEvent(
   'returnRange',
   [nodeArg, arg('range', 'which of its ranges')],
-  (_, random) => random.scaled(20, 120),
+  (_, random) => random.scaled(20, 100),
   (cluster, [pick, range = 0]) => {
     const { program, name, isUp } = nodeAt(cluster, pick);
     const cidr = program?.ranges[range % program.ranges.length];

@@ -1,0 +1,158 @@
+// Situations among peers of `openRanges`. Each says what is wrong, or nothing.
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { Random } from '@hedgerow/core/testing/chance';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
+
+/** 16 blocks, so that the programs use them up. */
+const pool = { name: 'default', prefix: '10.32.0.0/25', blockLength: 29, subnet: 'block' as const };
+const tuning = {
+  heartbeatMs: 10_000,
+  reclaimMs: 2 * minute,
+  forgetRestMs: 2 * minute,
+  withdrawAfterMs: 10_000,
+  lowFree: 1,
+  highFree: 1,
+};
+
+/** Requests a range, and waits for the outcome. */
+function request({ cluster, program }: SimNode): boolean {
+  const count = program?.ranges.length ?? 0;
+  program?.requestRange();
+  wait(cluster, 11_000);
+  return (program?.ranges.length ?? 0) > count;
+}
+
+function reboot(node: SimNode): void {
+  node.crash('reboot', true);
+  node.start();
+  wait(node.cluster, 20_000);
+}
+
+function leave(node: SimNode): void {
+  node.program?.returnAll();
+  node.isLeaving = true;
+  node.take({ type: 'leave' });
+}
+
+/** Peers that each have their first range. */
+function setUp(sim: Simulator, seed: number, size = 5) {
+  const cluster = startCluster(sim, seed, size, { ranges: true, pools: [pool], tuning });
+  return { cluster, peers: cluster.nodes, last: nodeAt(cluster, 4) };
+}
+
+function cutOff(cluster: Cluster, group: readonly SimNode[]): void {
+  for (const other of cluster.nodes.filter((node) => !group.includes(node)))
+    for (const node of group) cutLink(cluster, node, other);
+}
+
+/** The checkers find overlaps and lost ranges. This also finds a running peer that cannot use one of its ranges. */
+function findProblem({ violation, nodes }: Cluster): string | undefined {
+  const loser = nodes.find(({ isUp, member, program }) => {
+    const listed = program?.list().filter((each) => each.member === member) ?? [];
+    return isUp && !program?.ranges.every((range) => listed.some(({ prefix }) => prefix === range));
+  });
+  return violation?.message ?? (loser && `${loser.name} cannot use one of its ranges`);
+}
+
+/** A node requests a range while it is cut off, and is forgotten without `--now`. The others then use up the pool. */
+function chosenWhileCutOff(sim: Simulator): string | undefined {
+  const { cluster, peers, last } = setUp(sim, 7);
+  // Open a block, so that the next request needs no write to the register.
+  last.take({ type: 'wanted', pool: pool.name, excluded: last.program?.ranges ?? [] });
+  wait(cluster, 1_000);
+  cutOff(cluster, [last]);
+  request(last);
+  sim.bury(last, 'die');
+  wait(cluster, minute);
+  cluster.tried.add('forget');
+  sim.tellForget(nodeAt(cluster, 0), last.member, false);
+  wait(cluster, 5 * minute);
+  for (let round = 0; round < 5; round += 1)
+    for (const peer of peers.slice(0, 4)) request(peer);
+  const ranges = peers.flatMap(({ program }) => program?.ranges ?? []);
+  if (new Set(ranges).size < ranges.length) return `two programs share a range: ${ranges}`;
+  return findProblem(cluster) ?? (ranges.length === 16 ? undefined : `only ${ranges.length} blocks became ranges`);
+}
+
+/** A node gets a range while another is off, and then boots alone. */
+function chosenWhileOneIsOff(sim: Simulator): string | undefined {
+  const { cluster, last } = setUp(sim, 7);
+  sim.bury(nodeAt(cluster, 0), 'die');
+  wait(cluster, minute);
+  if (!request(last)) return 'a node got no range while one of five was off';
+  cutOff(cluster, [last]);
+  reboot(last);
+  return findProblem(cluster);
+}
+
+/** A node leaves while another is off, long before the reclaim delay. The other one then returns. */
+function leaveWhileOneIsOff(sim: Simulator, seed = 7): string | undefined {
+  const { cluster, peers, last } = setUp(sim, seed);
+  if (!peers.every(request)) return 'a connected node got no range';
+  cutOff(cluster, [last]);
+  const leaver = peers[seed % 4] as SimNode;
+  leave(leaver);
+  wait(cluster, minute);
+  if (leaver.state?.hasLeft === false) return 'a node did not leave while one of five was off';
+  if (leaver.isUp) sim.bury(leaver, 'die');
+  const staying = peers.filter((peer) => peer !== leaver);
+  if (!staying.every((peer) => peer === last || request(peer)))
+    return 'a node got no range after the leave';
+  cluster.links.mendAll();
+  wait(cluster, minute);
+  return request(last) ? findProblem(cluster) : 'the node that was off got no range';
+}
+
+/** A node leaves while another is off, and the others reboot and lose links meanwhile. The leave must finish afterwards. */
+function leaveUnderFaults(sim: Simulator, seed = 7): string | undefined {
+  const { cluster, peers, last } = setUp(sim, seed, 5 + (seed % 5));
+  const random = new Random(seed, 1);
+  const pick = <T>(list: readonly T[]) => list[Math.floor(random.next() * list.length)] as T;
+  const [leaver, ...staying] = peers as [SimNode, ...SimNode[]];
+  cutOff(cluster, [last]);
+  leave(leaver);
+  const faults = [
+    () => reboot(pick(staying)),
+    () => cutOff(cluster, [pick(cluster.nodes)]),
+    () => cluster.links.mendAll(),
+  ];
+  for (let step = 0; step < 6; step += 1) {
+    wait(cluster, random.next() * 1_000);
+    pick(faults)();
+  }
+  cluster.links.mendAll();
+  wait(cluster, 5 * minute);
+  if (leaver.state?.hasLeft === false) return 'the leave did not finish';
+  return request(last) ? findProblem(cluster) : 'the node that was off got no range';
+}
+
+/** Programs request and return ranges at random, through reboots, partitions and the reclaim of silent nodes' reserve. */
+function chosenUnderFaults(sim: Simulator, seed = 7): string | undefined {
+  const { cluster, peers } = setUp(sim, seed);
+  const random = new Random(seed, 1);
+  const pick = <T>(list: readonly T[]) => list[Math.floor(random.next() * list.length)] as T;
+  const actions: ((peer: SimNode) => unknown)[] = [
+    ...Array(6).fill(request),
+    ({ program }) => program?.returnRange(program.ranges[0] ?? ''),
+    reboot,
+    (node) => cutOff(cluster, [node, pick(cluster.nodes)]),
+    () => cluster.links.mendAll(),
+    () => cluster.links.mendAll(),
+    () => wait(cluster, 3 * minute),
+  ];
+  if (!peers.every(request)) return 'a connected node got no range';
+  for (let step = 0; step < 60; step += 1) {
+    pick(actions)(pick(peers));
+    const fault = findProblem(cluster);
+    if (fault !== undefined) return `step ${step}: ${fault}`;
+  }
+  return undefined;
+}
+
+export const rangeSituations = {
+  chosenWhileCutOff,
+  chosenWhileOneIsOff,
+  chosenUnderFaults,
+  leaveWhileOneIsOff,
+  leaveUnderFaults,
+};

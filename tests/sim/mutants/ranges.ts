@@ -1,0 +1,85 @@
+// Mutants of the ranges of `openRanges`.
+import type { Situation } from './situations.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
+
+const pinningFile = 'cluster/supply/pinning.ts';
+const keeperFile = 'ranges/keeper.ts';
+
+const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  withSituation(situation, mutant(...parts));
+
+const mainMixMutant = (...parts: Parameters<typeof mutant>): Mutant => ({
+  ...mutant(...parts),
+  mainMixFeature: 'ranges',
+});
+
+export const ranges: readonly Mutant[] = [
+  mainMixMutant(
+    'restoreDropsRange',
+    'a restored peer ignores its later statement, and gives away a range that it got since',
+    keeperFile,
+    'const ranges = isDiskOlder',
+    'const ranges = false',
+  ),
+  mainMixMutant(
+    'restoreKeepsReturned',
+    'a restored peer keeps the ranges that it has returned since',
+    keeperFile,
+    'const ranges = this.#rangesAfter(statement);',
+    'const ranges = [...this.stored, ...without(this.#rangesAfter(statement), this.stored)];',
+  ),
+  mainMixMutant(
+    'reusedNameRemoved',
+    'the name of a departed peer means its replacement, so a repeated removal takes that one',
+    'membership/memberNames.ts',
+    "return { kind: 'reused', departed, current };",
+    "return { kind: 'unique', member: current[0] as MemberId };",
+  ),
+  mainMixMutant(
+    'listSkipsPeer',
+    'a list leaves out the ranges of one peer',
+    'ranges/list.ts',
+    'for (const { member, blocks } of env.replica.pins?.inForce() ?? []) {',
+    'for (const { member, blocks } of env.replica.pins?.inForce().slice(1) ?? []) {',
+  ),
+  situationMutant(
+    'chosenWhileCutOff',
+    'rangeWithoutQuorum',
+    'a chosen block is pinned before any guardian has stored the pin',
+    pinningFile,
+    'isGuardianQuorum(node.state, pinPoll.storedBy)',
+    'true',
+  ),
+  situationMutant(
+    'chosenWhileOneIsOff',
+    'rangeAwaitsAll',
+    'the pin of a chosen block waits for every member',
+    pinningFile,
+    'isGuardianQuorum(node.state, pinPoll.storedBy)',
+    'false',
+  ),
+  situationMutant(
+    'leaveWhileOneIsOff',
+    'leaveKeepsAbsentGuardian',
+    'a peer keeps an unreachable guardian, and so cannot replace one that has left',
+    'cluster/register/guardianChoice.ts',
+    'hasLeavingRangeGuardian(turn, current) ? seemsAlive : isRecentlyReachable',
+    'isRecentlyReachable',
+  ),
+  situationMutant(
+    'leaveWhileOneIsOff',
+    'leaveAwaitsAbsentOwner',
+    'a leaving peer does not move the register of an unreachable one',
+    'cluster/recovery/duringLeave.ts',
+    'return planGuardianReplacement(turn, owner, set);',
+    'return undefined;',
+  ),
+  situationMutant(
+    'chosenUnderFaults',
+    'rangeLosesMark',
+    'a chosen block loses its mark although the program keeps it',
+    'cluster/supply/offlineRecord.ts',
+    'block.prefix)) return !isYielded(turn, block);',
+    'block.prefix)) return false;',
+  ),
+];
