@@ -13,6 +13,7 @@ import {
 import { mainMix } from '@hedgerow/node-agent/testing';
 import { expect, it } from 'vitest';
 import { featuresOf } from '../../packages/node-agent/src/testing/mainMix.ts';
+import { appliesToPeers } from '../../packages/node-agent/src/testing/ranges.ts';
 import { sample } from '../support/sample.ts';
 
 const seeds = Array.from({ length: 1_000 }, (_, at) => at + 1);
@@ -34,7 +35,7 @@ it('the main mix enables the shipped features in every seed, and the Yjs replica
   expect(all.filter(({ replica }) => replica).length).toBeGreaterThanOrEqual(250);
 });
 
-it('the main mix draws every pair of features and faults within 1,000 seeds', () => {
+it('the main mix draws every pair of features and faults that apply to each other within 1,000 seeds', () => {
   const drawn = seeds.map(
     (seed) => new Set([...featuresOf(seed), ...Object.keys(mainMix(seed).script.events.faults)]),
   );
@@ -42,7 +43,10 @@ it('the main mix draws every pair of features and faults within 1,000 seeds', ()
   const missing = names.flatMap((a) =>
     names.filter((b) => !drawn.some((set) => set.has(a) && set.has(b))).map((b) => `${a} ${b}`),
   );
-  expect(missing).toEqual([]);
+  const impossible = [...new Set(seeds.flatMap(featuresOf))]
+    .filter((name) => !appliesToPeers(name))
+    .flatMap((name) => [`${name} ranges`, `ranges ${name}`]);
+  expect(missing.filter((pair) => !impossible.includes(pair))).toEqual([]);
 });
 
 it.each(sample(seeds.slice(0, 36), 6))('seed %i breaks no invariant', (seed) => {

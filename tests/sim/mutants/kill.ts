@@ -1,5 +1,6 @@
 // Runs seeds against a mutant until one of them finds it, and shortens what it found.
 import type { Faults, Outcome, Shrunk } from '@hedgerow/core/testing';
+import { featuresOf, mainMix } from '../../../packages/node-agent/src/testing/mainMix.ts';
 import { loadTesting } from './load.ts';
 import { situations } from './situations.ts';
 import type { Mutant } from './types.ts';
@@ -96,6 +97,28 @@ function runnerOf({ faults: fixedFaults, invariant }: KillOptions): Run {
 let loadedOriginal: Promise<Testing> | undefined;
 const passed = new Map<string, boolean>();
 
+/** Tries the seeds of the main mix that have this feature. Its traces are too long to shrink. */
+function killInMainMix(
+  mutant: Mutant,
+  feature: string,
+  { testing, original }: { readonly testing: Testing; readonly original: Testing },
+  { firstSeed, maxSeeds }: KillOptions,
+): KillResult {
+  const violationOf = ({ simulate }: Testing, seed: number): Outcome['violation'] => {
+    const { script, options } = mainMix(seed);
+    return simulate(script, options).violation;
+  };
+  for (let seed = firstSeed, seeds = 0; seeds < maxSeeds; seed += 1) {
+    if (!featuresOf(seed).includes(feature)) continue;
+    seeds += 1;
+    const violation = violationOf(testing, seed);
+    if (violation === undefined || violationOf(original, seed) !== undefined) continue;
+    const { invariant, message } = violation;
+    return { mutant, seed, seeds, invariant, message, events: undefined };
+  }
+  return { mutant, seeds: maxSeeds, ...emptyResult };
+}
+
 /** Hunts one mutant. It is dead when there is a message. What the original breaks as well does not count. */
 export async function kill(mutant: Mutant, options: KillOptions): Promise<KillResult> {
   if (mutant.test !== undefined)
@@ -110,6 +133,8 @@ export async function kill(mutant: Mutant, options: KillOptions): Promise<KillRe
   const run = runnerOf(options);
   loadedOriginal ??= loadTesting(undefined);
   const original = await loadedOriginal;
+  if (mutant.mainMixFeature !== undefined)
+    return killInMainMix(mutant, mutant.mainMixFeature, { testing, original }, options);
   const originalPasses = (seed: number, nodes: number, lastsMs: number): boolean => {
     const key = JSON.stringify([seed, nodes, lastsMs, options.invariant, options.faults]);
     const isPassed = passed.get(key) ?? run(original, seed, nodes, lastsMs).violation === undefined;

@@ -24,6 +24,8 @@ function request({ cluster, program }: SimNode): boolean {
 
 function reboot(node: SimNode): void {
   node.crash('reboot', true);
+  // Let the others notice. They would otherwise suspect a clone, and delay the start.
+  wait(node.cluster, 6_000);
   node.start();
   wait(node.cluster, 20_000);
 }
@@ -67,11 +69,13 @@ function chosenWhileCutOff(sim: Simulator): string | undefined {
   cluster.tried.add('forget');
   sim.tellForget(nodeAt(cluster, 0), last.member, false);
   wait(cluster, 5 * minute);
-  for (let round = 0; round < 5; round += 1)
-    for (const peer of peers.slice(0, 4)) request(peer);
+  for (let round = 0; round < 5; round += 1) for (const peer of peers.slice(0, 4)) request(peer);
   const ranges = peers.flatMap(({ program }) => program?.ranges ?? []);
   if (new Set(ranges).size < ranges.length) return `two programs share a range: ${ranges}`;
-  return findProblem(cluster) ?? (ranges.length === 16 ? undefined : `only ${ranges.length} blocks became ranges`);
+  return (
+    findProblem(cluster) ??
+    (ranges.length === 16 ? undefined : `only ${ranges.length} blocks became ranges`)
+  );
 }
 
 /** A node gets a range while another is off, and then boots alone. */

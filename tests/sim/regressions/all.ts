@@ -5,6 +5,7 @@ import { leaving } from './leaving.ts';
 import { nameLog } from './nameLog.ts';
 import { names } from './names.ts';
 import { pins } from './pins.ts';
+import { ranges } from './ranges.ts';
 import { recovery } from './recovery.ts';
 import { registers } from './registers.ts';
 import type { Regression } from './regression.ts';
@@ -16,6 +17,7 @@ export const regressions: readonly Regression[] = [
   ...recovery,
   ...leaving,
   ...pins,
+  ...ranges,
   ...census,
   ...checkpoints,
   ...names,

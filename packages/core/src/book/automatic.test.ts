@@ -106,3 +106,11 @@ test('many unaligned IPv6 ranges fit into pool.json, and its exclusions still co
   expect(autoAllocatableSpans(old, prefixOf('fd00::1:1:1:0/128'))).toEqual([]);
   expect(usableBlocks(old, usableBlocks(bookPool(pool))).map(formatPrefix)).toEqual([]);
 });
+
+test('a block is not usable if only the addresses that its own subnet reserves are left', () => {
+  const pool = { name: 'a', prefix: '10.96.0.0/25', blockLength: 26, subnet: 'block' } as const;
+  const usableBeside = (area: string) =>
+    usableBlocks(bookPool({ ...pool, static: [area] })).map(formatPrefix);
+  expect(usableBeside('10.96.0.0-10.96.0.62')).toEqual(['10.96.0.64/26']);
+  expect(usableBeside('10.96.0.0-10.96.0.61')).toEqual(['10.96.0.0/25']);
+});

@@ -58,9 +58,15 @@ export function usableBlocks(pool: BookPool, excluded: readonly Prefix[] = []): 
 }
 
 function findUsableBlocks(pool: BookPool, excluded: readonly Prefix[]): readonly Prefix[] {
+  // A block that is its own subnet may have only its reserved addresses left.
+  const isInUsableBlock = (part: Prefix): boolean =>
+    pool.subnet === 'pool' ||
+    part.length <= pool.blockLength ||
+    autoAllocatableSpans(pool, enclosingPrefix(part, pool.blockLength), excluded).length > 0;
   return mergePrefixes(
     autoAllocatableSpans(pool, pool.prefix, excluded)
       .flatMap(prefixesOf)
+      .filter(isInUsableBlock)
       .map((each) => enclosingPrefix(each, Math.min(each.length, pool.blockLength))),
   );
 }

@@ -142,7 +142,13 @@ const faultEvents: readonly FaultEvent[] = [
 ];
 
 /** The agent's own events that need containers. A run with ranges skips those of core by itself. */
-const containerEvents = [durableNamesWorkload, requestAddress, slowHostScans, acceptLossAtStart, removeDurableHolder];
+const containerEvents = [
+  durableNamesWorkload,
+  requestAddress,
+  slowHostScans,
+  acceptLossAtStart,
+  removeDurableHolder,
+];
 const peerFaultEvents = faultEvents.filter((event) => !containerEvents.includes(event));
 
 /** The features of a seed. */
@@ -174,7 +180,9 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const olderLevel = featureLevel - 1;
   const level = has('ranges') ? rangesLevel : featureLevel;
   const options: ClusterOptions = {
-    ...(has('ranges') ? drawRangeOptions(has('smallPool'), has('dualStack'), random) : drawPools(has, random)),
+    ...(has('ranges')
+      ? drawRangeOptions(has('smallPool'), has('dualStack'), random)
+      : drawPools(has, random)),
     tuning: drawTuning(has, random),
     faultEvents: has('ranges') ? peerFaultEvents : faultEvents,
     runDir: claimsRunDir,

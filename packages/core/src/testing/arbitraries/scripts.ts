@@ -11,7 +11,12 @@ import type {
   Script,
 } from '../contract/index.ts';
 import { allFaultEvents } from '../events/index.ts';
-import { eventsForPeers, needsContainers, rangeWorkloadEvents, workloadEvents } from '../events/internal.ts';
+import {
+  eventsForPeers,
+  needsContainers,
+  rangeWorkloadEvents,
+  workloadEvents,
+} from '../events/internal.ts';
 
 /** Options for generating the scheduled events of a script. */
 export interface ActionOptions {

@@ -6,9 +6,9 @@ import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins, except those that only a peer's restored disk lists. */
 export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
-  return (disk.offline?.pinned ?? []).filter(({ prefix }) => !disk.revived?.includes(prefix)).map(
-    ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
-  );
+  return (disk.offline?.pinned ?? [])
+    .filter(({ prefix }) => !disk.revived?.includes(prefix))
+    .map(({ pool, prefix }) => cluster.space.range(pool, prefix).from);
 }
 
 /** Tracks which pins bind the cluster. It reads disks and operators' commands, and no statement. */

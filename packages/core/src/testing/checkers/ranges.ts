@@ -23,7 +23,9 @@ function limitOfRange({ cluster, member, state }: Machine, range: Cidr): Limit |
   const pools = [...(state?.pools.values() ?? []), ...cluster.space.all];
   const pool = pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(range)));
   const name = pool?.name ?? cluster.space.spare?.name;
-  return name !== undefined && cluster.isTainted(name, range) ? 'space that was granted twice' : undefined;
+  return name !== undefined && cluster.isTainted(name, range)
+    ? 'space that was granted twice'
+    : undefined;
 }
 
 /** S26: compares each range that a program begins to use with those of all others. */

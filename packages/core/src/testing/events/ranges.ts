@@ -164,9 +164,7 @@ export function needsContainers({ name }: FaultEvent): boolean {
 export function eventsForPeers(events: readonly FaultEvent[]): readonly FaultEvent[] {
   const withoutEffect = { hourly: () => 0, play: () => undefined };
   return [
-    ...events.map((each) =>
-      needsContainers(each) ? { ...each, ...withoutEffect } : each,
-    ),
+    ...events.map((each) => (needsContainers(each) ? { ...each, ...withoutEffect } : each)),
     ...rangeEvents.filter(({ name }) => !events.some((each) => each.name === name)),
   ];
 }

@@ -93,7 +93,11 @@ export function persistOffline(node: MachineInternals, marks: OfflineMarks, rand
 }
 
 /** Stores a peer's ranges synchronously. A scheduled crash can strike this write. Returns false unless the caller continues with success. */
-export function persistRanges(node: MachineInternals, record: RangeRecord, random: Random): boolean {
+export function persistRanges(
+  node: MachineInternals,
+  record: RangeRecord,
+  random: Random,
+): boolean {
   if (failsToWrite(node, random)) return false;
   const { armed } = node;
   const isTarget = armed !== undefined && armed.aim === undefined && armed.point !== 'afterSend';

@@ -1,0 +1,16 @@
+// Fixed bugs that runs with ranges have found.
+import { mutant } from '../mutants/types.ts';
+import type { Regression } from './regression.ts';
+
+export const ranges: readonly Regression[] = [
+  {
+    ...mutant(
+      'reservedOnlyBlockUsable',
+      'a block with only its broadcast address left counts as usable, so a node opens and withdraws it without end',
+      'book/automatic.ts',
+      '      .filter(isInUsableBlock)\n',
+      '',
+    ),
+    test: ['book/automatic.test.ts', 'only the addresses that its own subnet reserves'],
+  },
+];
