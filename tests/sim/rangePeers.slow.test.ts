@@ -12,6 +12,10 @@ it('no other node gets a range of a node that was cut off and then forgotten', (
   expect(rangeSituations.chosenWhileCutOff(testing)).toBe(undefined);
 });
 
+it('a range that is requested right after its return is reported only once it is pinned again', () => {
+  expect(rangeSituations.requestedAfterReturn(testing)).toBe(undefined);
+});
+
 const seeds = Array.from({ length: 100 }, (_, at) => at + 1);
 
 it.each(sample(seeds, 25))(

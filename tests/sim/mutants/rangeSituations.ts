@@ -153,7 +153,19 @@ function chosenUnderFaults(sim: Simulator, seed = 7): string | undefined {
   return undefined;
 }
 
+/** A peer that is cut off returns its range, and at once requests it again. No guardian can confirm the new pin. */
+function requestedAfterReturn(sim: Simulator): string | undefined {
+  const { cluster, last } = setUp(sim, 7);
+  const [range = ''] = last.program?.ranges ?? [];
+  cutOff(cluster, [last]);
+  if (!last.program?.returnRange(range)) return 'the return does not come about';
+  last.program.requestRange(range);
+  wait(cluster, 5_000);
+  return findProblem(cluster);
+}
+
 export const rangeSituations = {
+  requestedAfterReturn,
   chosenWhileCutOff,
   chosenWhileOneIsOff,
   chosenUnderFaults,

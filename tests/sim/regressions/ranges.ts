@@ -13,4 +13,14 @@ export const ranges: readonly Regression[] = [
     ),
     test: ['book/automatic.test.ts', 'only the addresses that its own subnet reserves'],
   },
+  {
+    ...mutant(
+      'rangeOnEndingPin',
+      'a request right after a return takes the block whose pin is being erased, so own() then refuses',
+      'ranges/keeper.ts',
+      ' && listsBlock(writing?.pinned, block)',
+      '',
+    ),
+    situation: 'requestedAfterReturn',
+  },
 ];

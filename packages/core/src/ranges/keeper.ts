@@ -77,8 +77,11 @@ export class RangeKeeper {
   /** True if all these blocks are pinned, and this start has no reason to doubt them. */
   areUsable(blocks: readonly Piece[]): boolean {
     const { state, env } = this.ports;
-    const { pinned } = state.offline?.stored ?? {};
-    if (!blocks.every((block) => listsBlock(pinned, block))) return false;
+    // The write that follows a return may still be under way, and is about to end that block's pin.
+    const { stored, writing = stored } = state.offline ?? {};
+    const isPinned = (block: Piece): boolean =>
+      listsBlock(stored?.pinned, block) && listsBlock(writing?.pinned, block);
+    if (!blocks.every(isPinned)) return false;
     return without(blocks, usableChosenBlocks(state, env)).length === 0;
   }
 
