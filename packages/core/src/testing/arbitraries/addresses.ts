@@ -1,5 +1,5 @@
 /** Addresses, prefixes and pools of both families, for fast-check. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Address,
   bitsOf,

@@ -1,5 +1,5 @@
 /** Generates ownership records with fast-check. Most are valid, and some are forged, invalid or in conflict. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Cidr,
   covers,

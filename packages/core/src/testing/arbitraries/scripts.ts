@@ -1,5 +1,5 @@
 /** Simulator scripts that fast-check can draw and shrink: to fewer events, smaller numbers and fewer nodes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { faultNames, faultTable, isSpecial, Random } from '../chance/index.ts';
 import type {
   Action,
