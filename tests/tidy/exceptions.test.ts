@@ -1,5 +1,5 @@
 // The exceptions that safety.md lists are the limits that the simulator's checkers count.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -18,4 +18,14 @@ it('safety.md names each limit that a checker may count, once, and no other', ()
   expect(namesByRow).not.toContainEqual([]);
   expect(namesByRow.flat().sort()).toEqual([...limitNames].sort());
   expect(section).not.toMatch(/^- /m);
+});
+
+it('a checker counts each limit that safety.md names', () => {
+  const sources = globSync('packages/*/src/testing/**/*.ts', { cwd: top })
+    .filter((path) => !/\.test\.ts$|\/contract\/|\/run\//.test(path))
+    .map(read)
+    .join('\n');
+  const isCounted = (name: string): boolean =>
+    sources.includes(`'${name}'`) || sources.includes(`"${name}"`);
+  expect(limitNames.filter((name) => !isCounted(name))).toEqual([]);
 });

@@ -9,6 +9,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
+import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
@@ -88,7 +89,8 @@ function grantableBlocks(
   const { cluster, state, member, run } = node;
   const pool = state?.pools.get(name);
   if (state === undefined || pool === undefined || !isHealthy(node)) return [];
-  if (isOutsideZone(node, name)) return [];
+  if (isOutsideZone(node, name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
+    return [];
   if (hasNoGuardians(cluster, member) || state.fences?.get(name) !== undefined) return [];
   if (pool.quota !== undefined || state.said.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];
@@ -96,13 +98,16 @@ function grantableBlocks(
     (other) => isHealthy(other) && !givesWhatIsThere(cluster, other.member, member),
   );
   const isAnyBlockInCooldown = donors.some((other) => hasCoolingBlock(other, pool, excluded));
-  return donors
-    .flatMap((other) => [
-      ...spareReserve(other, pool, excluded),
-      ...idleBlocks(other, pool, excluded),
-    ])
-    .filter(({ prefix }) => !(isAnyBlockInCooldown && isSticky(state, name, prefix)))
-    .map(({ description }) => description);
+  const spare = donors.flatMap((other) => [
+    ...spareReserve(other, pool, excluded),
+    ...idleBlocks(other, pool, excluded),
+  ]);
+  const available = spare.filter(
+    ({ prefix }) => !(isAnyBlockInCooldown && isSticky(state, name, prefix)),
+  );
+  if (available.length === 0 && spare.length > 0)
+    cluster.excuse('L8', 'an address that is kept for a name');
+  return available.map(({ description }) => description);
 }
 
 /** True if the node has an unused block that becomes spare when its cooldown ends. */
@@ -131,7 +136,7 @@ function spareReserve(
   const usablePrefixes = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   return ofUse(allowedEstate('requested', state, estateOf(state)).holdings, pool.name, 'reserve')
     .filter(({ prefix }) => overlapSize(prefixOf(prefix), usablePrefixes) > 0n)
-    .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
+    .filter(({ prefix }) => !excusesDoubleGrant(cluster, 'L8', { pool: pool.name, prefix }))
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} in reserve` }));
 }
 
@@ -144,7 +149,7 @@ function idleBlocks(
   return (run.stock?.(pool.name, excluded, cluster.nowMs) ?? [])
     .filter(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs === 0)
     .filter(({ prefix }) => !isOfflineBlock(state, pool.name, prefix))
-    .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
+    .filter(({ prefix }) => !excusesDoubleGrant(cluster, 'L8', { pool: pool.name, prefix }))
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} open and unused` }));
 }
 

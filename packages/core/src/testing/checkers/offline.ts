@@ -6,10 +6,10 @@ import { isIsolated } from '../../cluster/register/index.ts';
 import { listsBlock, type NodeState } from '../../cluster/state/index.ts';
 import { wantedOfflineBlockCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
-import type { Checker, Machine } from '../contract/index.ts';
+import type { Checker, Limit, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
 import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
-import { isMisledByFastClock } from '../truth/internal.ts';
+import { excusesDoubleGrant, isMisledByFastClock } from '../truth/internal.ts';
 import { isOutsideZone } from './outsideZone.ts';
 import { pinsOnDisk } from './pins.ts';
 
@@ -96,6 +96,8 @@ export function offlineBlocksServed(): Checker {
       // Restart the count while the disk is full. It is a documented limit that a node opens no block while it cannot
       // write.
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
+      if (node.disk.isFull && phaseOf(state, 2) !== 'isolated' && mayOpenOfflineBlocks(node, state))
+        node.cluster.excuse('L7', 'a full disk');
       if (count < maxTicksToOpenBlocks - 1) return undefined;
       if (!mayOpenOfflineBlocks(node, state)) {
         // A node that becomes entitled later, as when its clock is set, needs one tick to publish the blocks.
@@ -115,18 +117,35 @@ export function offlineBlocksServed(): Checker {
  * True if the node may open its offline blocks: its disk has pins or a valid confirmation, and nothing else forbids allocation.
  */
 export function mayOpenOfflineBlocks(node: Machine, state: NodeState): boolean {
+  if (!hasUsableOfflineBlocks(node, state)) return false;
+  const limit = limitOfOfflineBlocks(node, state);
+  if (limit !== undefined) node.cluster.excuse('L7', limit);
+  return limit === undefined;
+}
+
+/** The limit that lets the node keep usable offline blocks closed, if any. */
+function limitOfOfflineBlocks(node: Machine, state: NodeState): Limit | undefined {
+  const { cluster, disk } = node;
+  const { blocks = [], pinned = [] } = disk.offline ?? {};
+  if (disk.isCopied || disk.clones?.isUnconfirmed)
+    return 'a starting node that no member can confirm';
+  if (isIsolated(state)) return 'no quorum for --forget-after';
+  if (blocks.some(({ pool, prefix }) => cluster.isTainted(pool, prefix)))
+    return 'space that was granted twice';
+  const blocksToOpen = pinned.length > 0 ? pinned : blocks;
+  return blocksToOpen.every(({ pool }) => isOutsideZone(node, pool))
+    ? 'a pool outside the zone'
+    : undefined;
+}
+
+/** True for a starting node whose disk has pins, or offline blocks with a valid confirmation. */
+function hasUsableOfflineBlocks(node: Machine, state: NodeState): boolean {
   const { blocks = [], pinned = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
-  if (node.disk.isCopied || node.disk.clones?.isUnconfirmed) return false;
-  // A node stops allocating once it has been without a quorum for `--forget-after`.
-  if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0) return false;
-  if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
   // A peer opens only the blocks that are still ranges.
   if (node.program && !pinned.some((block) => listsBlock(node.disk.ranges?.ranges, block)))
     return false;
-  const blocksToOpen = pinned.length > 0 ? pinned : blocks;
-  if (blocksToOpen.every(({ pool }) => isOutsideZone(node, pool))) return false;
   if (state.offline?.pins && pinned.length > 0) return true;
   if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
@@ -162,7 +181,7 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     const isOutOfReserve = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
     if (count === wantedCount || isOutOfReserve || state.fences?.get(pool)?.fenced.length) continue;
     const reserve = ofUse(holdings, pool, 'reserve');
-    if (reserve.some(({ prefix }) => !cluster.isTainted(pool, prefix)))
+    if (reserve.some(({ prefix }) => !excusesDoubleGrant(cluster, 'L7', { pool, prefix })))
       return hasNoQuorum(cluster, member) ? undefined : violation;
   }
   return undefined;

@@ -25,12 +25,14 @@ function isAcceptedHello({ state }: Machine, input: Input): boolean {
 /** True if the node would allocate from its offline blocks if all its peers were off, but does not. */
 function isBlockedByPeers(node: Machine): boolean {
   const { state, disk } = node;
-  if (state === undefined || disk.isFull || isServingOffline(state)) return false;
+  if (state === undefined || isServingOffline(state)) return false;
   const isBehind =
     state.register.doubtedBy.size > 0 ||
     awaitsConfirmation(state) ||
     isSetOutdated(internalState(state));
-  return !isBehind && mayOpenOfflineBlocks(node, state);
+  if (isBehind || !mayOpenOfflineBlocks(node, state)) return false;
+  if (disk.isFull) node.cluster.excuse('L7', 'a full disk');
+  return !disk.isFull;
 }
 
 /** Checks each start on an empty run directory, from the first `hello` that it receives. */

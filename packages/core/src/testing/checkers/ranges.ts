@@ -4,6 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import { hasNoGuardians, hasNoQuorum, isRemoved } from '../truth/index.ts';
+import { recordExcuse } from '../truth/internal.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The ranges that are in use on a machine, including those that an outdated disk has shown to its program. */
@@ -107,7 +108,8 @@ export function rangeListsConverge(): Checker {
       const peers = cluster.nodes.filter((node) => isWorkingPeer(cluster, node));
       for (const peer of peers) {
         const { program, name } = peer;
-        if (program?.ranges.some((range) => limitOfRange(peer, range) !== undefined)) continue;
+        const limit = program?.ranges.map((range) => limitOfRange(peer, range)).find(Boolean);
+        if (limit !== undefined && recordExcuse(cluster, limit, 'L18')) continue;
         if (program?.own === undefined) return `own() refuses on ${name}`;
         const lister = peers.find((each) => listedText(each, peer) !== textOf(program.ranges));
         if (lister !== undefined)

@@ -12,6 +12,7 @@ import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/quorum.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
+import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
 import { blockTimeoutMs, isHealthy, maxRequestGapMs, recoveryGraceMs } from './notStarved.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
@@ -53,8 +54,10 @@ function mayReceiveBlock(node: Machine, pool: Pool, block: Cidr): boolean {
   if (state === undefined || !isHealthy(node) || hasNoGuardians(cluster, member)) return false;
   if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
   if (pool.quota !== undefined || state.said.quota !== undefined) return false;
-  const isRestricted = pool.disabled === true || state.fences?.get(pool.name) !== undefined;
-  return !isRestricted && !isOutsideZone(node, pool.name) && !cluster.isTainted(pool.name, block);
+  if (pool.disabled === true || state.fences?.get(pool.name) !== undefined) return false;
+  if (isOutsideZone(node, pool.name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
+    return false;
+  return !excusesDoubleGrant(cluster, 'L8', { pool: pool.name, prefix: block });
 }
 
 /** Describes which node has the block, for a violation message. Undefined if the block could not move to `node`. */

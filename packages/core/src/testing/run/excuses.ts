@@ -6,7 +6,7 @@ import type { Cluster } from '../world/index.ts';
 declare const console: { warn(message: string): void };
 
 /** The invariants whose failure means that an address is, or may be, in use twice. The most direct comes first. */
-const duplicateInvariants: readonly string[] = ['S1', 'S21', 'S23', 'S10'];
+const duplicateInvariants: readonly string[] = ['S1', 'S26', 'S21', 'S23', 'S10'];
 
 /** The limits that excuse a failure of those invariants although no address has two users. */
 const harmlessLimits: readonly Limit[] = ["a VM's second pod", 'half of the voters were lost'];
