@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { allFaultEvents, faultTable } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { rangeEvents } from '../../packages/core/src/testing/events/ranges.ts';
 import { mustRun } from '../support/run.ts';
 
 const path = fileURLToPath(new URL('../../docs/how-to/simulator.md', import.meta.url));
@@ -66,6 +67,15 @@ it('events.md lists every event with its arguments', () => {
   const [written = ''] = /^\| event \| what happens.*?\n(?=\n|$(?![\s\S]))/ms.exec(page) ?? [];
   if (isUpdate) replaceIn(eventsPath, written, table);
   else expect(written).toBe(table);
+});
+
+it('events.md lists the events for ranges with their arguments', () => {
+  const page = readFileSync(eventsPath, 'utf8');
+  for (const { name, args = [] } of rangeEvents) {
+    const words = args.map((each) => `\`${each.name}\` ${each.says}`).join('; ');
+    const row = page.split('\n').find((line) => line.startsWith(`| \`${name}\` |`));
+    expect(row).toContain(`| ${words} |`);
+  }
 });
 
 const daily: Readonly<Record<string, string>> = {

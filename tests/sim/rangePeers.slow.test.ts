@@ -16,6 +16,37 @@ it('a range that is requested right after its return is reported only once it is
   expect(rangeSituations.requestedAfterReturn(testing)).toBe(undefined);
 });
 
+it('a script chooses a /64, returns it, and replaces a host, with public exports alone', () => {
+  const { action, simulate } = testing;
+  const actions = [
+    action(60_000, 'chooseRange', { node: 1, block: 200 }),
+    action(70_000, 'returnRange', { node: 1, range: 0 }),
+    action(80_000, 'replacePeer', { node: 4, other: 0, joinMs: 30_000 }),
+    action(200_000, 'leave', { node: 2 }),
+  ];
+  const script = {
+    seed: 1,
+    nodes: 5,
+    lastsMs: 240_000,
+    events: { actions, net: [], writeErrors: 0 },
+  };
+  const { cluster, violation } = simulate(script, {
+    ranges: true,
+    pools: ['six=fd00::/48,block=64'],
+  });
+  const [first, chooser, , , , replacement] = cluster.nodes;
+  expect(violation).toBe(undefined);
+  expect(chooser?.program?.ranges).toEqual(['fd00:0:0:c8::/64']);
+  expect(replacement?.program?.name).toBe('n4');
+  const owners = first?.program?.list().map(({ member }) => member);
+  expect(owners?.toSorted()).toEqual(['node-0', 'node-1', 'node-3', 'node-5']);
+});
+
+it('a run without the option ranges refuses blocks that are too large for containers', () => {
+  const pools = [{ name: 'six', prefix: 'fd00::/60', blockLength: 64, subnet: 'block' as const }];
+  expect(() => testing.check({ seeds: 1, pools })).toThrow(/too large for containers/);
+});
+
 const seeds = Array.from({ length: 100 }, (_, at) => at + 1);
 
 it.each(sample(seeds, 25))(

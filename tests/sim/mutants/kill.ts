@@ -97,10 +97,10 @@ function runnerOf({ faults: fixedFaults, invariant }: KillOptions): Run {
 let loadedOriginal: Promise<Testing> | undefined;
 const passed = new Map<string, boolean>();
 
-/** Tries the seeds of the main mix that have this feature. Its traces are too long to shrink. */
+/** Tries the seeds of the main mix that have these features and faults. Its traces are too long to shrink. */
 function killInMainMix(
   mutant: Mutant,
-  feature: string,
+  needed: readonly string[],
   { testing, original }: { readonly testing: Testing; readonly original: Testing },
   { firstSeed, maxSeeds }: KillOptions,
 ): KillResult {
@@ -109,7 +109,8 @@ function killInMainMix(
     return simulate(script, options).violation;
   };
   for (let seed = firstSeed, seeds = 0; seeds < maxSeeds; seed += 1) {
-    if (!featuresOf(seed).includes(feature)) continue;
+    const drawn = [...featuresOf(seed), ...Object.keys(mainMix(seed).script.events.faults)];
+    if (!needed.every((name) => drawn.includes(name))) continue;
     seeds += 1;
     const violation = violationOf(testing, seed);
     if (violation === undefined || violationOf(original, seed) !== undefined) continue;
@@ -133,8 +134,8 @@ export async function kill(mutant: Mutant, options: KillOptions): Promise<KillRe
   const run = runnerOf(options);
   loadedOriginal ??= loadTesting(undefined);
   const original = await loadedOriginal;
-  if (mutant.mainMixFeature !== undefined)
-    return killInMainMix(mutant, mutant.mainMixFeature, { testing, original }, options);
+  if (mutant.mainMixWith !== undefined)
+    return killInMainMix(mutant, mutant.mainMixWith, { testing, original }, options);
   const originalPasses = (seed: number, nodes: number, lastsMs: number): boolean => {
     const key = JSON.stringify([seed, nodes, lastsMs, options.invariant, options.faults]);
     const isPassed = passed.get(key) ?? run(original, seed, nodes, lastsMs).violation === undefined;

@@ -8,13 +8,14 @@ const keeperFile = 'ranges/keeper.ts';
 const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
   withSituation(situation, mutant(...parts));
 
-const mainMixMutant = (...parts: Parameters<typeof mutant>): Mutant => ({
+const mainMixMutant = (fault: string, ...parts: Parameters<typeof mutant>): Mutant => ({
   ...mutant(...parts),
-  mainMixFeature: 'ranges',
+  mainMixWith: ['ranges', fault],
 });
 
 export const ranges: readonly Mutant[] = [
   mainMixMutant(
+    'restore',
     'restoreDropsRange',
     'a restored peer ignores its later statement, and gives away a range that it got since',
     keeperFile,
@@ -22,6 +23,7 @@ export const ranges: readonly Mutant[] = [
     'const ranges = false',
   ),
   mainMixMutant(
+    'restore',
     'restoreKeepsReturned',
     'a restored peer keeps the ranges that it has returned since',
     keeperFile,
@@ -29,6 +31,7 @@ export const ranges: readonly Mutant[] = [
     'const ranges = [...this.stored, ...without(this.#rangesAfter(statement), this.stored)];',
   ),
   mainMixMutant(
+    'churn',
     'reusedNameRemoved',
     'the name of a departed peer means its replacement, so a repeated removal takes that one',
     'membership/memberNames.ts',
@@ -36,6 +39,7 @@ export const ranges: readonly Mutant[] = [
     "return { kind: 'unique', member: current[0] as MemberId };",
   ),
   mainMixMutant(
+    'crash',
     'listSkipsPeer',
     'a list leaves out the ranges of one peer',
     'ranges/list.ts',

@@ -13,8 +13,8 @@ export interface Mutant {
   readonly test?: UnitTest;
   /** Narrows its random runs, if the default ones seldom reach it. */
   readonly runs?: { readonly faults: Faults; readonly invariant: string; readonly lastsMs: number };
-  /** Hunts it in the seeds of the main mix that have this feature, instead of the default random runs. */
-  readonly mainMixFeature?: string;
+  /** Hunts it in the seeds of the main mix that have all these features and faults, instead of the default random runs. */
+  readonly mainMixWith?: readonly string[];
   /** Why no run can tell it from the original, if that is so. */
   readonly equivalent?: string;
 }

@@ -31,7 +31,7 @@ function mutantsSection(mutants: readonly MutantResult[]): string {
     '',
     `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. Checkers, tests and core's own assertions ("own") detect ${killed.length} of ${mutants.length}:`,
     `${random.length} in random runs, ${killed.length - random.length - scripted.length} in a unit test, and ${scripted.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${equivalents.length} are equivalent to the original code.`,
-    'Random runs use `mixFaults` on five nodes, or the main mix if the mutant names one of its features, and count only if the original code passes. The soak tier runs all situations on the original code. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
+    'Random runs use `mixFaults` on five nodes, or the main mix if the mutant names some of its features, and count only if the original code passes. The soak tier runs all situations on the original code. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
     'The reverted fixes in `tests/sim/regressions` are further mutants, which their own tests must kill.',
     '',
     table(['mutant', 'bug', 'seeds needed', 'detected by', 'events', 'commit'], mutants.map(rowOf)),

@@ -1,4 +1,5 @@
 /** The events of a run with the option `ranges`: what programs call, and how operators replace their hosts. */
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Argument, FaultEvent, Machine } from '../contract/index.ts';
 import { nodeDeathEvent, tellForget } from './departures.ts';
 import { nodeAt, rateOf } from './pick.ts';
@@ -113,7 +114,11 @@ const replacePeer = defineEvent(
     const [lost, caller] = [nodeAt(cluster, pick), nodeAt(cluster, callerPick)];
     const name = lost.program?.name;
     if (name === undefined || caller === lost || caller.isGone) return undefined;
+    const isKnown = caller.replica?.members.has(lost.member) === true;
+    if (!isKnown || cluster.nodesOf(lost.member).length > 1) return undefined;
     if (nodeDeathEvent.play(cluster, [pick]) === undefined) return undefined;
+    // Its disk is erased, so nobody can switch it on again.
+    lost.buriedBy = undefined;
     cluster.tried.add('die');
     let replacement: Machine | undefined;
     cluster.after(joinMs, () => {
@@ -123,7 +128,7 @@ const replacePeer = defineEvent(
     });
     for (let call = 1; call <= removalCalls; call += 1) {
       const callMs = call * removalPauseMs;
-      cluster.after(callMs, () => remove(caller, name));
+      cluster.after(callMs, () => remove(caller, lost.member, name));
       if (call < removalCalls) continue;
       cluster.after(callMs - replacementRestartMs, () => {
         if (replacement) restart(replacement, 2 * replacementRestartMs);
@@ -133,8 +138,10 @@ const replacePeer = defineEvent(
   },
 );
 
-function remove(caller: Machine, name: string): void {
-  const { cluster, program } = caller;
+/** As the reference advises, the operator uses the name only until a checkpoint has retired the destroyed member. */
+function remove(caller: Machine, lost: string, name: string): void {
+  const { cluster, program, replica } = caller;
+  if (replica === undefined || isRetired(replica, lost)) return;
   const member = program?.memberToRemove(name);
   if (member === undefined || cluster.healedAtMs !== undefined) return;
   cluster.injected('removePeer');
