@@ -4,7 +4,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
-import { backUp, listed, own, patiently, useRangePeers } from '../support/rangePeers.ts';
+import { backUp, listed, own, patiently, stop, useRangePeers } from '../support/rangePeers.ts';
 
 const { dirOf, open, found, add, warned } = useRangePeers();
 const eightRanges = 'pods=10.244.0.0/21,block=24';
@@ -72,4 +72,28 @@ it('ranges that were returned just before a stop, or while the peer was alone, s
   must(await again.requestRange({ ...patiently, cidr: kept }));
   expect(own(again)).toEqual([kept]);
   expect(warned('HEDGEROW_RESTORED')).toEqual([]);
+});
+
+it('a peer that is destroyed right after the restore of another can be removed, and a new one then joins', async () => {
+  const tuning = { heartbeatMs: 3_000 };
+  const a = await open('a', { create: true, pools: [eightRanges], tuning });
+  const [, c, d] = [
+    await add('b', a, { tuning }),
+    await add('c', a, { tuning }),
+    await add('d', a, { tuning }),
+  ];
+  await c.close();
+  const restore = backUp.copy(dirOf('c'));
+  const again = await open('c', { tuning });
+  must(await again.requestRange(patiently));
+  const ofC = own(again);
+  await again.close();
+  restore();
+  expect(own(await open('c', { tuning }))).toEqual(ofC);
+  await stop(d, a);
+
+  must(await a.remove('d', { force: true }));
+  const all = [...ofC, ...own(await add('e', a, { tuning }))];
+  await expect.poll(() => listed(a)).toEqual(expect.arrayContaining(all));
+  must(await a.requestRange(patiently));
 });

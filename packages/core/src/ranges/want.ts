@@ -52,7 +52,7 @@ function findBlock(pools: readonly Pool[], zone: string, text: string): Result<P
   if (parsed.value.length !== pool.blockLength)
     return refuse(
       'outside',
-      `${prefix} is not a range of pool ${pool.name}, whose ranges all have the length /${pool.blockLength}. Request a /${pool.blockLength}.`,
+      `${prefix} is not a range of pool ${pool.name}, whose ranges all have the length /${pool.blockLength}. Request a /${pool.blockLength}, or use a pool with block=${parsed.value.length}.`,
     );
   const servedCheck = checkServed(pool, zone);
   if (!servedCheck.ok) return servedCheck;

@@ -8,7 +8,7 @@ export function nodeVersionProblem(version: string): string | undefined {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major >= 24 || (major === 22 && minor >= 18)) return undefined;
   return (
-    `needs Node 22.18 or later (but not 23), and this is ${version}. Install Node 24. Only the commands of the ` +
+    `needs Node 22.18 or later (but not 23), and this is ${version}. Install Node 24, or start the program with "npx -y node@24". Only the commands of the ` +
     'npm package "hedgerow" bring their own Node, not its library (see docs/how-to/install.md). Nothing was changed.'
   );
 }

@@ -76,6 +76,8 @@ function reportRestore({ agent, ranges }: Peer, allocations: Allocations): void 
     gained.length > 0 && `It lacked ${prefixesOf(gained)}, which the peer still has.`,
     lost.length > 0 && `It listed ${prefixesOf(lost)}, which the peer no longer has.`,
     'Only that directory knows the names of allocate(). Before you allocate, record those that allocations() lacks with allocate(name, { address }).',
+    hasMissedStart &&
+      'This peer counts towards no quorum for some minutes, so stop no other meanwhile.',
   ];
   process.emitWarning(sentences.filter(Boolean).join(' '), { code: 'HEDGEROW_RESTORED' });
 }

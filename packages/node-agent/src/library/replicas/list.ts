@@ -36,7 +36,7 @@ export function replicaListOf(options: IpamOptions): Result<ReplicaList | undefi
   if (listen?.every((address) => address.endsWith('/tcp/0')))
     return refuse(
       'bad-option',
-      '`replicas` needs a fixed port. Omit `listen` to use the listed one.',
+      '`replicas` needs a fixed port. Omit `listen` to use the listed one, or name a port in it.',
     );
   const entries = parseEntries(replicas);
   return entries.ok ? ok({ entries: entries.value, secret }) : entries;
