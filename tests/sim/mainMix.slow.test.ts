@@ -132,6 +132,17 @@ it("check() drops the preset's actions that fall after the end of a shortened ru
   expect(check({ ...calm, seeds: late.slice(0, 1) }).runs).toBe(1);
 });
 
+it('a seed with ranges accepts scripted events for containers, and its peers get ranges', () => {
+  const { script, options } = mainMix(
+    seeds.find((seed) => featuresOf(seed).includes('ranges')) ?? 0,
+  );
+  const actions = [action(0, 'durableNames'), action(9_000, 'add', { count: 5 })];
+  const events = { faults: {}, workload: {}, actions };
+  const { cluster } = simulate({ ...script, events }, { ...options, untilMs: 20_000 });
+  expect(cluster.nodes.flatMap(({ containers }) => containers.running)).toEqual([]);
+  expect(cluster.nodes.filter(({ program }) => !program?.ranges.length)).toEqual([]);
+});
+
 it('check() refuses a preset that is given as a string', () => {
   expect(() => check({ preset: 'main' as never })).toThrow(/import mainMix/);
 });

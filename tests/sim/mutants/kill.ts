@@ -1,7 +1,8 @@
 // Runs seeds against a mutant until one of them finds it, and shortens what it found.
 import type { Faults, Outcome, Shrunk } from '@hedgerow/core/testing';
 import { featuresOf, mainMix } from '../../../packages/node-agent/src/testing/mainMix.ts';
-import { loadTesting } from './load.ts';
+import { loadMainMix, loadTesting } from './load.ts';
+import { violationOf } from './mainMixEntry.ts';
 import { situations } from './situations.ts';
 import type { Mutant } from './types.ts';
 import { testMutant } from './unitTest.ts';
@@ -98,22 +99,18 @@ let loadedOriginal: Promise<Testing> | undefined;
 const passed = new Map<string, boolean>();
 
 /** Tries the seeds of the main mix that have these features and faults. Its traces are too long to shrink. */
-function killInMainMix(
+async function killInMainMix(
   mutant: Mutant,
   needed: readonly string[],
-  { testing, original }: { readonly testing: Testing; readonly original: Testing },
   { firstSeed, maxSeeds }: KillOptions,
-): KillResult {
-  const violationOf = ({ simulate }: Testing, seed: number): Outcome['violation'] => {
-    const { script, options } = mainMix(seed);
-    return simulate(script, options).violation;
-  };
+): Promise<KillResult> {
+  const mutated = await loadMainMix(mutant);
   for (let seed = firstSeed, seeds = 0; seeds < maxSeeds; seed += 1) {
     const drawn = [...featuresOf(seed), ...Object.keys(mainMix(seed).script.events.faults)];
     if (!needed.every((name) => drawn.includes(name))) continue;
     seeds += 1;
-    const violation = violationOf(testing, seed);
-    if (violation === undefined || violationOf(original, seed) !== undefined) continue;
+    const violation = mutated.violationOf(seed);
+    if (violation === undefined || violationOf(seed) !== undefined) continue;
     const { invariant, message } = violation;
     return { mutant, seed, seeds, invariant, message, events: undefined };
   }
@@ -124,6 +121,7 @@ function killInMainMix(
 export async function kill(mutant: Mutant, options: KillOptions): Promise<KillResult> {
   if (mutant.test !== undefined)
     return { mutant, seeds: 0, ...emptyResult, message: await testMutant(mutant, mutant.test) };
+  if (mutant.mainMixWith !== undefined) return killInMainMix(mutant, mutant.mainMixWith, options);
   const testing = await loadTesting(mutant);
   const { situation } = mutant;
   if (situation !== undefined) {
@@ -134,8 +132,6 @@ export async function kill(mutant: Mutant, options: KillOptions): Promise<KillRe
   const run = runnerOf(options);
   loadedOriginal ??= loadTesting(undefined);
   const original = await loadedOriginal;
-  if (mutant.mainMixWith !== undefined)
-    return killInMainMix(mutant, mutant.mainMixWith, { testing, original }, options);
   const originalPasses = (seed: number, nodes: number, lastsMs: number): boolean => {
     const key = JSON.stringify([seed, nodes, lastsMs, options.invariant, options.faults]);
     const isPassed = passed.get(key) ?? run(original, seed, nodes, lastsMs).violation === undefined;

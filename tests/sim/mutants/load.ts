@@ -5,6 +5,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as testing from '@hedgerow/core/testing';
 import { build, stop } from 'esbuild';
+import type * as mainMixEntry from './mainMixEntry.ts';
 import type { Mutant } from './types.ts';
 
 const core = join(dirname(fileURLToPath(import.meta.url)), '../../../packages/core/src');
@@ -64,12 +65,21 @@ export async function bundle(entry: string, mutant: Mutant | undefined): Promise
 }
 
 /** `@hedgerow/core/testing` with this mutant, or as it is. */
-export async function loadTesting(mutant: Mutant | undefined): Promise<typeof testing> {
+export function loadTesting(mutant: Mutant | undefined): Promise<typeof testing> {
+  return load('testing/index.ts', mutant);
+}
+
+/** The main mix and its simulator, with this mutant. */
+export function loadMainMix(mutant: Mutant): Promise<typeof mainMixEntry> {
+  return load('../../../tests/sim/mutants/mainMixEntry.ts', mutant);
+}
+
+async function load<Module>(entry: string, mutant: Mutant | undefined): Promise<Module> {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
   try {
     const path = join(folder, 'testing.mjs');
-    writeFileSync(path, await bundle('testing/index.ts', mutant));
-    return (await import(pathToFileURL(path).href)) as typeof testing;
+    writeFileSync(path, await bundle(entry, mutant));
+    return (await import(pathToFileURL(path).href)) as Module;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -141,7 +141,7 @@ const faultEvents: readonly FaultEvent[] = [
   ...drainEvents,
 ];
 
-/** The agent's own events that need containers. A run with ranges skips those of core by itself. */
+/** The agent's own events that need containers. Like those of core, they do nothing in a run with ranges. */
 const containerEvents = [
   durableNamesWorkload,
   requestAddress,
@@ -149,7 +149,9 @@ const containerEvents = [
   acceptLossAtStart,
   removeDurableHolder,
 ];
-const peerFaultEvents = faultEvents.filter((event) => !containerEvents.includes(event));
+const peerFaultEvents = faultEvents.map((event) =>
+  containerEvents.includes(event) ? { ...event, hourly: () => 0, play: () => undefined } : event,
+);
 
 /** The features of a seed. */
 export function featuresOf(seed: number): readonly string[] {
