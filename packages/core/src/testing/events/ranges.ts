@@ -1,7 +1,9 @@
 /** The events of a run with the option `ranges`: what programs call, and how operators replace their hosts. */
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Argument, FaultEvent, Machine } from '../contract/index.ts';
+import { allowGoBackAgain } from '../truth/index.ts';
 import { nodeDeathEvent, tellForget } from './departures.ts';
+import { guardedRollbackEvent } from './disks.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
 /** The names of the events for ranges. */
@@ -10,6 +12,7 @@ export type RangeEventName =
   | 'chooseRange'
   | 'returnRange'
   | 'killInCall'
+  | 'restoreAfterCall'
   | 'replacePeer';
 
 const arg = (name: string, says: string, most = 1023): Argument => ({ name, says, least: 0, most });
@@ -68,15 +71,19 @@ const returnRange = defineEvent(
   },
 );
 
-/** The calls that `killInCall` interrupts. */
+/** The calls that `killInCall` interrupts, and `restoreAfterCall` undoes on disk. */
 const calls: readonly FaultEvent[] = [requestRange, chooseRange, returnRange];
+
+const callArgs = [
+  nodeArg,
+  arg('call', '0: requestRange; 1: chooseRange; 2: returnRange', calls.length - 1),
+  arg('which', 'which range'),
+];
 
 const killInCall = defineEvent(
   'killInCall',
   [
-    nodeArg,
-    arg('call', '0: requestRange; 1: chooseRange; 2: returnRange', calls.length - 1),
-    arg('which', 'which range'),
+    ...callArgs,
     arg('afterMs', 'how long the call runs', 200),
     arg('downMs', 'how long the peer is down', 20_000),
   ],
@@ -87,6 +94,29 @@ const killInCall = defineEvent(
     if (description === undefined) return undefined;
     cluster.after(afterMs, () => restart(node, downMs));
     return `${description}, and is killed after ${afterMs} ms`;
+  },
+);
+
+const survivableRestore = guardedRollbackEvent('restore', allowGoBackAgain);
+
+const restoreAfterCall = defineEvent(
+  'restoreAfterCall',
+  [...callArgs, arg('afterMs', 'when the backup is restored', 20_000)],
+  rateOf('restore'),
+  (cluster, [pick = 0, call = 0, which = 0, afterMs = 0]) => {
+    const { disk, index } = nodeAt(cluster, pick);
+    const writesAtBackup = disk.history.length;
+    const description = calls[call % calls.length]?.play(cluster, [pick, which]);
+    if (description === undefined) return undefined;
+    cluster.after(afterMs, () => {
+      const writes = disk.history.length - writesAtBackup;
+      if (writes <= 0 || cluster.healedAtMs !== undefined) return;
+      const restored = survivableRestore.play(cluster, [index, writes]);
+      if (restored === undefined) return;
+      cluster.injected('restore');
+      cluster.say(() => `— ${restored}`);
+    });
+    return `${description}, right after a backup`;
   },
 );
 
@@ -154,7 +184,12 @@ function remove(caller: Machine, lost: string, name: string): void {
 export const rangeWorkloadEvents: readonly FaultEvent[] = calls;
 
 /** All events that only peers have. */
-export const rangeEvents: readonly FaultEvent[] = [...calls, killInCall, replacePeer];
+export const rangeEvents: readonly FaultEvent[] = [
+  ...calls,
+  killInCall,
+  restoreAfterCall,
+  replacePeer,
+];
 
 /** The events that need containers, a run directory, or an option that `openRanges` lacks. */
 const containerEventNames: ReadonlySet<string> = new Set([
