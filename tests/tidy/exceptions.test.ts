@@ -20,12 +20,21 @@ it('safety.md names each limit that a checker may count, once, and no other', ()
   expect(section).not.toMatch(/^- /m);
 });
 
+const sources = globSync('packages/*/src/testing/**/*.ts', { cwd: top })
+  .filter((path) => !/\.test\.ts$|\/contract\/|\/run\//.test(path))
+  .map(read)
+  .join('\n');
+
 it('a checker counts each limit that safety.md names', () => {
-  const sources = globSync('packages/*/src/testing/**/*.ts', { cwd: top })
-    .filter((path) => !/\.test\.ts$|\/contract\/|\/run\//.test(path))
-    .map(read)
-    .join('\n');
   const isCounted = (name: string): boolean =>
     sources.includes(`'${name}'`) || sources.includes(`"${name}"`);
   expect(limitNames.filter((name) => !isCounted(name))).toEqual([]);
+});
+
+// `excuse` accepts any string, as it did when it was released. Names that reach it in a variable have the type `Limit`.
+it('no checker counts a limit under another name', () => {
+  const calls = sources.matchAll(/(?:\.excuse\(\s*[^,()]+,|#excuse\()\s*(['"`])(.+?)\1/g);
+  const names = [...calls].map(([, , name]) => name);
+  expect(names.length).toBeGreaterThan(20);
+  expect(limitNames).toEqual(expect.arrayContaining(names));
 });

@@ -25,7 +25,6 @@ import type { Armed, Containers, Memory, Neglect, StartWords } from './agent.ts'
 import type { Disk } from './disk.ts';
 import type { Fates, NetFault } from './faults.ts';
 import type { Incidents } from './incidents.ts';
-import type { Limit } from './limits.ts';
 import type { RangeProgram } from './rangeProgram.ts';
 import type { RunDir } from './runDir.ts';
 import type { Quiet, Violation } from './script.ts';
@@ -241,10 +240,10 @@ export interface News<Node> {
   violated(invariant: string, message: string): void;
   /**
    * @internal Counts one failure that a documented limit allows. Call it only where the check would otherwise fail.
-   * `invariant` is undefined for a limit that many liveness checks share. `what` describes the failure, and `when` is
-   * appended to the limit's name.
+   * `invariant` is `liveness` for a limit that many liveness checks share. `limit` is one of `limitNames`. `what`
+   * describes the failure, and `when` is appended to the limit's name.
    */
-  excuse(invariant: string | undefined, limit: Limit, what?: string, when?: string): void;
+  excuse(invariant: string, limit: string, what?: string, when?: string): void;
   /** @internal An agent was killed at this point, and its last write was for this message or input. */
   crashed(point: string, cause: string): void;
   /** @internal A node is about to process an input of this type. */

@@ -206,7 +206,7 @@ export function excusesDoubleGrant(
 }
 
 /** Counts one use of a limit. It returns true, so that it can end the condition under which the limit applies. */
-export function recordExcuse(cluster: World, limit: Limit, invariant?: string): true {
+export function recordExcuse(cluster: World, limit: Limit, invariant = 'liveness'): true {
   cluster.excuse(invariant, limit);
   return true;
 }

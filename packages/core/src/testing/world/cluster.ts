@@ -15,7 +15,6 @@ import {
   type ClusterOptions,
   type Disk,
   type GivenUp,
-  type Limit,
   type Links,
   type Machine,
   type Quiet,
@@ -234,22 +233,17 @@ export class Cluster implements World<SimNode> {
     this.say(() => `VIOLATION of ${invariant}: ${message}`);
   }
 
-  /** @internal */ excuse(
-    invariant: string | undefined,
-    limit: Limit,
-    what?: string,
-    when?: string,
-  ): void {
+  /** @internal */ excuse(invariant: string, limit: string, what?: string, when?: string): void {
     const name = when === undefined ? limit : `${limit}, ${when}`;
-    const key = invariant === undefined ? name : `${invariant}: ${name}`;
+    const isShared = invariant === 'liveness';
+    const key = isShared ? name : `${invariant}: ${name}`;
     const isFirst = !this.excused.has(key);
-    for (const each of invariant === undefined ? [key] : [invariant, key])
+    for (const each of isShared ? [key] : [invariant, key])
       this.excused.set(each, (this.excused.get(each) ?? 0) + 1);
     if (!isFirst && what === undefined) return;
     const message = `${what ?? 'a check was skipped'} (documented limit: ${name})`;
-    const excuse = { invariant: invariant ?? 'liveness', message, atMs: this.nowMs };
-    if (isFirst) this.firstExcuses.set(key, excuse);
-    this.say(() => `excused under ${excuse.invariant}: ${message}`);
+    if (isFirst) this.firstExcuses.set(key, { invariant, message, atMs: this.nowMs });
+    this.say(() => `excused under ${invariant}: ${message}`);
   }
 
   /** @internal */ claimed(node: Machine, address: number, name?: string): void {

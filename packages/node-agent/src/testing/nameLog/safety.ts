@@ -177,7 +177,7 @@ export class NameLogSafetyChecker {
     );
   }
 
-  #excuse(limit: Parameters<World['excuse']>[1], message: string): void {
+  #excuse(limit: string, message: string): void {
     this.#isExcused = true;
     this.#cluster.excuse('S23', limit, message);
   }
