@@ -120,7 +120,7 @@ it('the name log reports a loss when the majority that had the latest names is f
     ...[2, 3, 4].map((node) => at(110, 'dieBeyond', { node })),
     at(220, 'forgetUnsafe'),
   ];
-  play(5, actions, ['S23: a majority of the voters was lost']);
+  play(5, actions, ['S23: a majority of the voters was lost', 'S23: half of the voters were lost']);
 });
 
 it('the name log reports a loss if its only survivor is one of two voters, and was forgotten while cut off', () => {
@@ -131,7 +131,10 @@ it('the name log reports a loss if its only survivor is one of two voters, and w
     at(240, 'outage', { dying: 0b11101, rebooting: 0 }),
     at(280, 'forgetUnsafe'),
   ];
-  play(5, actions, ['S23: the lost half of the voters continued alone']);
+  play(5, actions, [
+    'S23: half of the voters were lost',
+    'S23: the lost half of the voters continued alone',
+  ]);
 });
 
 it.each([
