@@ -172,16 +172,12 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
     expect(status.alarms).toMatchObject([{ code: 'abstains' }]);
     expect(staleHoldings(status, reclaimed)).toEqual([]);
     await expectAgreement();
-    // Its copies of the others' registers were rolled back too, so it may guard them only in a new epoch. If it detects the
-    // rollback while an owner enlists it, that owner keeps its other guardians: see restoredGuardian.test.ts in core.
-    await until('no owner has it as a guardian in an old epoch', async () => {
-      const all = await Promise.all(writers.map(({ agent }) => agent.status()));
-      return all.every(
-        ({ guardians: { epoch, members } }, index) =>
-          epoch > (epochs[index] as number) || !members.includes(back.id),
-      );
+    // Its copies of the others' registers were rolled back too, so they begin new epochs, at their next writes at the latest.
+    await until('its part as a guardian has begun anew', async () => {
+      for (const each of writers) await add(each);
+      const now = await Promise.all(writers.map(epochOf));
+      return epochs.every((epoch, index) => epoch < (now[index] as number));
     });
-    for (const each of writers) expect(await add(each)).toBeTruthy();
     await untilGuarded(4, 3);
   });
 

@@ -3,6 +3,14 @@ import type { Regression } from './regression.ts';
 
 export const registers: readonly Regression[] = [
   {
+    name: 'refusedEpochKept',
+    says: 'an owner never again enlists a member that refused the next epoch',
+    patches: [
+      { file: 'cluster/register/guardians.ts', search: 'shouldSkipEpoch(turn)', replace: 'false' },
+    ],
+    test: ['cluster/register/restoredGuardian.test.ts', 'skips the epoch that a restored member'],
+  },
+  {
     name: 'ownerStarves',
     says: 'an outbid owner retries with a ballot that guardians have passed during its pause',
     fix: '22abcf1b',

@@ -10,6 +10,7 @@ import { closeUnownedBlocks, quarantine, updateHoldDownTimers } from '../blocks/
 import { stepAcceptors } from '../guarding/index.ts';
 import { raiseAlarm, sliceOf, type Turn } from '../state/index.ts';
 import { recordOtherStart } from './clones.ts';
+import { clearDeclined } from './nonVoting.ts';
 import { storesRegisterAlone } from './quorum.ts';
 
 /** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
@@ -28,7 +29,7 @@ function adoptEstate(turn: Turn, decided: DecidedCell<Estate>): void {
   updateHoldDownTimers(turn);
   if (state.booted) checkForClone(turn, cell.value);
   closeUnownedBlocks(turn, cell.value);
-  if (isNewEpoch) register.declined.clear();
+  if (isNewEpoch) clearDeclined(turn);
   if (isNewEpoch) turn.emit(turn, { type: 'guardians' });
 }
 

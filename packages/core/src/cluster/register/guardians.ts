@@ -34,7 +34,7 @@ import {
   recordReplacedGuardians,
   unreachableGuardians,
 } from './lostGuardians.ts';
-import { hasNonVoter } from './nonVoting.ts';
+import { hasNonVoter, shouldSkipEpoch } from './nonVoting.ts';
 import { changeGuardians } from './own.ts';
 import { storesRegisterAlone } from './quorum.ts';
 import { needsGuardians } from './unguarded.ts';
@@ -104,7 +104,10 @@ function changedGuardians(
     isLargeCluster(turn.state) && lost.length === 0 && areGuardiansHealthy(turn, current);
   if (isLargeSetHealthy && !mayImproveGuardians(turn, current)) return undefined;
   const members = awaited ?? nextGuardians(turn, current, lost);
-  const isSetUnchanged = sameSet({ ...current, members }, current) && !hasNonVoter(turn, current);
+  const needsNewEpoch =
+    hasNonVoter(turn, current) ||
+    (members.length >= minMembersForGuardians && shouldSkipEpoch(turn));
+  const isSetUnchanged = sameSet({ ...current, members }, current) && !needsNewEpoch;
   if (members.length === 0 || isSetUnchanged) return undefined;
   const wouldShrinkSet =
     members.length < minMembersForGuardians && current.members.length >= minMembersForGuardians;

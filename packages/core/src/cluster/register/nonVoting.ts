@@ -2,7 +2,8 @@
  * Tracks guardians that answer but no longer vote on this node's register, because their disk was rolled back. They
  * either refuse to vote, or have no copy of the register. Such a guardian counts as dead for this epoch. In the next
  * epoch it starts from the value that the other guardians decided. If it detects its rollback while it is being
- * enlisted for the next epoch, it never votes in that epoch, so another member takes its place.
+ * enlisted for the next epoch, it never votes in that epoch. The owner then begins that epoch without it, even with
+ * unchanged guardians, and enlists it for the following one.
  */
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
 import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
@@ -90,4 +91,24 @@ export function nonVotersIn(
 /** True if a guardian in `set` has refused to vote for three heartbeats. */
 export function hasNonVoter({ state, env }: Turn, set: GuardianSet): boolean {
   return nonVotersIn(state, set, env.nowMs).length > 0;
+}
+
+/**
+ * True if this node should begin the next epoch with unchanged guardians, because a member will never vote in that epoch.
+ * It does so once per reclaim delay, or a Byzantine member could cause endless reconfigurations by refusing each epoch.
+ */
+export function shouldSkipEpoch({ state, env }: Turn): boolean {
+  const { declined, skippedEpochAtMs = Number.NEGATIVE_INFINITY } = state.register;
+  if (env.nowMs - skippedEpochAtMs < state.tuning.reclaimMs) return false;
+  return [...declined.values()].includes(Number.POSITIVE_INFINITY);
+}
+
+/** Makes all members candidates again, now that a new epoch has begun. */
+export function clearDeclined(turn: Turn): void {
+  const { register } = sliceOf(turn.state, 'register');
+  if (shouldSkipEpoch(turn)) {
+    register.skippedEpochAtMs = turn.env.nowMs;
+    register.isSetStale = true;
+  }
+  register.declined.clear();
 }

@@ -99,6 +99,8 @@ export interface OwnRegister {
   relieved: MemberId | undefined;
   /** Members that declined to guard the next epoch or did not answer, and until when draws skip them. */
   readonly declined: Map<string, number>;
+  /** When the register last entered an epoch for which a member had refused to enlist. */
+  skippedEpochAtMs?: number;
   /**
    * The members that this node recently replaced as unreachable guardians. Each entry has the time of the last
    * replacement, and whether the member had been replaced before.
@@ -259,6 +261,8 @@ export interface Peer {
   connected: boolean;
   /** When the peer last connected, or undefined if it never has. */
   connectedAtMs: number | undefined;
+  /** The boot nonce in the peer's last `hello`. */
+  bootNonce?: string;
   /** When the peer first connected during this start. */
   metAtMs?: number;
   /** The estimated round-trip time of the peer's last connection. */
