@@ -162,6 +162,22 @@ export const names: readonly Mutant[] = [
     'stickyGrantTokenCost = 1 / 4',
   ),
   situationMutant(
+    'lastResortUnclaimed',
+    'unclaimedStillAwaited',
+    'a node keeps a last-resort address from others although its container waits for another pool',
+    'cluster/names/awaited.ts',
+    "isLastResort && state.blocks.get(key)?.phase === 'open'",
+    'false',
+  ),
+  situationMutant(
+    'lastResortUnclaimed',
+    'awaitedOffered',
+    'a survey offers an address that a container on the donor is about to get',
+    'cluster/exchange/surveyAnswer.ts',
+    'state.names?.awaited.has(blockKey(pool, block)) === true',
+    'false',
+  ),
+  situationMutant(
     'lastResortContended',
     'contendedAwaited',
     'a node keeps requesting a kept address that goes to another node',

@@ -343,6 +343,43 @@ function lastResortContended(sim: Simulator): string | undefined {
   return starved ? `the container on ${starved.name} got no address` : cluster.violation?.message;
 }
 
+/**
+ * Dual-stack containers on one node wait for a full pool, and so never claim the kept address that their node has for
+ * them. That node must not offer the address as free space, nor keep it from a container that can use it.
+ */
+function lastResortUnclaimed(sim: Simulator): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
+  const { cluster, old, next } = setUp(sim, { pools: [pool] });
+  fill(old, 16);
+  stopContainers(cluster, 'vm');
+  wait(cluster, minute);
+  const [{ prefix: block = '' } = {}] = old.state?.names?.kept.values() ?? [];
+  const answers: string[] = [];
+  const take = next.take.bind(next);
+  next.take = (input) => {
+    const message = input.type === 'message' ? input.message : undefined;
+    if (message?.type === 'stock' && message.idle.includes(block)) answers.push('offered');
+    if (message?.type === 'grant') answers.push('granted');
+    take(input);
+  };
+  for (let ms = 0; ms < 10_000 && !old.state?.names?.awaited.size; ms += 250) {
+    old.take({ type: 'wanted', pool: pool.name });
+    wait(cluster, 250);
+  }
+  if (!old.state?.names?.awaited.size) return 'the situation does not come about';
+  const survey = { type: 'survey', pool: pool.name, id: 1, excluded: [] } as const;
+  old.take({ type: 'message', from: next.member, message: survey });
+  wait(cluster, 100);
+  const inCounter = next.disk.register.estate.in[old.member] ?? 0;
+  const request = { type: 'request', pool: pool.name, length: 32, needed: true } as const;
+  const message = { ...request, block, inCounter, isWaiting: true } as const;
+  old.take({ type: 'message', from: next.member, message });
+  wait(cluster, 500);
+  if (answers.includes('offered')) return 'a kept address is offered as free space';
+  if (!answers.includes('granted')) return 'a node keeps an address that no container there claims';
+  return cluster.violation?.message;
+}
+
 /** The owner's announcement of the release, and no timer, makes the waiting node ask again. That request is enough. */
 function movesOnRelease(sim: Simulator): string | undefined {
   const { cluster, old, next } = setUp(sim);
@@ -415,6 +452,7 @@ export const stickyNameSituations = {
   openBehindOffline: (sim: Simulator) => lastResortBehindOffline(sim, false),
   reserveBehindOffline: (sim: Simulator) => lastResortBehindOffline(sim, true),
   lastResortContended,
+  lastResortUnclaimed,
   movesOnRelease,
   nodeDrained,
   expiredOrDropped,

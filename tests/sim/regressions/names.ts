@@ -3,6 +3,8 @@ import { mutantNamed, type Regression } from './regression.ts';
 
 export const names: readonly Regression[] = [
   mutantNamed('vmPeersNotAsked'),
+  mutantNamed('unclaimedStillAwaited'),
+  mutantNamed('awaitedOffered'),
   {
     name: 'secondAddressForGuest',
     says: "a VM's second pod gets a new address from a list of names that is out of date",

@@ -99,12 +99,17 @@ export function buildSurveyAnswer(
   const ownedCount = estate.holdings
     .filter((holding) => holding.pool === pool.name)
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
+  const picked = mayGrant
+    ? pickReserveBlocks(grantableEstate, pool, excluded, maxOfferedBlocks)
+    : [];
+  const reserve = picked.filter((block) => !isWantedHere(turn, pool.name, block));
+  const movingInBlocks = BigInt(counts.moving + picked.length - reserve.length);
   return {
     ...counts,
     ...(inCooldownCount > 0n && withReserveInCooldown(turn, pool, counts, inCooldownCount)),
     stranded: toSafeNumber(BigInt(counts.stranded)),
-    moving: toSafeNumber(incomingReserve + unopenedCount + BigInt(counts.moving)),
-    reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOfferedBlocks) : [],
+    moving: toSafeNumber(incomingReserve + unopenedCount + movingInBlocks),
+    reserve,
     idle: idle.slice(0, maxOfferedBlocks),
     held: toSafeNumber(unavailableCount + BigInt(counts.held)),
     owned: toSafeNumber(ownedCount),
@@ -203,5 +208,13 @@ function classifyBlock(
   if (used > 0 || isHeld(turn.state, pool, prefix)) return 'stranded';
   if (isSticky(turn.state, pool, prefix)) return 'held';
   if (cooldownMs > 0) return 'cooling';
-  return isClosable(turn, pool, prefix) ? 'idle' : 'moving';
+  return isClosable(turn, pool, prefix) && !isWantedHere(turn, pool, prefix) ? 'idle' : 'moving';
+}
+
+/**
+ * True for a name's address that a container on this node is about to get. It is not free space: a request for it is
+ * refused as `contended`, or brings the requester an address that is kept for a name.
+ */
+function isWantedHere({ state }: Turn, pool: string, block: Cidr): boolean {
+  return state.names?.awaited.has(blockKey(pool, block)) === true;
 }

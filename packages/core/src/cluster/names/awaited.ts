@@ -152,7 +152,7 @@ function isShortageOnlyCooldown({ state }: Turn, { name }: Pool): boolean {
  * taken as a last resort.
  */
 function recordAwaitedAddress(
-  { env }: Turn,
+  { state, env }: Turn,
   names: NameState,
   { pool, prefix }: Piece,
   excluded?: readonly Cidr[],
@@ -163,7 +163,9 @@ function recordAwaitedAddress(
   const firstMs = env.nowMs + (isLastResort ? 0 : answerTimeoutMs);
   const { sinceMs = env.nowMs, askAtMs = firstMs } = names.awaited.get(key) ?? {};
   const untilMs = env.nowMs + requestLifetimeMs;
-  names.awaited.set(key, { pool, prefix, sinceMs, untilMs, askAtMs, isLastResort, excluded });
+  const isHere = isLastResort && state.blocks.get(key)?.phase === 'open';
+  const timers = { sinceMs, untilMs, askAtMs };
+  names.awaited.set(key, { pool, prefix, ...timers, isLastResort, isHere, excluded });
 }
 
 /**

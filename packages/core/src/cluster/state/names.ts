@@ -15,6 +15,11 @@ interface AwaitedAddress extends Piece {
   askAtMs: number;
   /** True if the address is kept for another sticky name, and is requested only because the pool has no other. */
   readonly isLastResort: boolean;
+  /**
+   * True for a last-resort address that was already open on this node when it was chosen. A container that does not
+   * claim it waits for another pool, so this node must not keep it from other nodes.
+   */
+  readonly isHere: boolean;
   /** Only with `isLastResort`: the prefixes that the waiting container cannot use. */
   readonly excluded?: readonly Cidr[] | undefined;
 }
@@ -67,7 +72,7 @@ export interface NameState {
 interface WithStickyNames {
   readonly names?: {
     readonly kept: ReadonlyMap<string, unknown>;
-    readonly awaited: ReadonlyMap<string, unknown>;
+    readonly awaited: ReadonlyMap<string, { readonly isHere: boolean }>;
   };
 }
 
@@ -79,7 +84,7 @@ export function isSticky({ names }: WithStickyNames, pool: string, prefix: Cidr)
   return names?.kept.has(`${pool} ${prefix}`) === true;
 }
 
-/** True while a container on this node waits for the sticky address of this block. */
+/** True while a container on this node waits for the sticky address of this block, which no other node then gets. */
 export function isStickyAwaited({ names }: WithStickyNames, pool: string, prefix: Cidr): boolean {
-  return names?.awaited.has(`${pool} ${prefix}`) === true;
+  return names?.awaited.get(`${pool} ${prefix}`)?.isHere === false;
 }
