@@ -269,7 +269,40 @@ function pinnedAfterRefusedNow(sim: Simulator): string | undefined {
   return cluster.violation?.message;
 }
 
+/**
+ * A forgotten member outlives all others and force-forgets them, so it regains a block that its dead heir pins. It never
+ * learns of a member that joined meanwhile.
+ */
+function pinUndoneByCensus(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 4);
+  const [block = ''] = pinsOf(edge);
+  killAndForget(sim, edge, true);
+  const others = runningNodes(cluster);
+  for (const { index } of others) {
+    cluster.tried.add('setOffline');
+    sim.allFaultEvents.find(({ name }) => name === 'setOffline')?.play(cluster, [index, 12]);
+    wait(cluster, minute);
+  }
+  for (const node of others) startContainers(node, 20);
+  if (!others.some((node) => pinsOf(node).includes(block)))
+    return 'the situation does not come about: no heir pins the block';
+  cluster.addNode().start();
+  wait(cluster, 2 * minute);
+  for (const node of runningNodes(cluster)) sim.bury(node, 'dieBeyond');
+  bootAlone(edge, 0);
+  wait(cluster, 2 * minute);
+  cluster.tried.add('forgetUnsafe');
+  sim.tellGiveUp(
+    edge,
+    others.map(({ member }) => member),
+  );
+  wait(cluster, minute);
+  if (cluster.violation) return cluster.violation.message;
+  return cluster.excused.has('S24') ? undefined : 'the situation does not come about: no census';
+}
+
 export const pinSituations = {
+  pinUndoneByCensus,
   pinnedInPart,
   pinnedBesideCopy,
   pinnedAfterRefusedNow,

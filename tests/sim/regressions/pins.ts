@@ -2,10 +2,36 @@
 import { mutantNamed, type Regression } from './regression.ts';
 
 export const pins: readonly Regression[] = [
-  'pinWithTimer',
-  'unpinnedOpened',
-  'pinsClosedBesidePeer',
-  'pinRevived',
-  'staticNotOffline',
-  'fixedStaysOffline',
-].map(mutantNamed);
+  ...[
+    'pinWithTimer',
+    'unpinnedOpened',
+    'pinsClosedBesidePeer',
+    'pinRevived',
+    'staticNotOffline',
+    'fixedStaysOffline',
+  ].map(mutantNamed),
+  {
+    name: 'undonePinReported',
+    says: 'S24 reports a pin that rests on a change which a census has undone',
+    patches: [
+      {
+        file: 'testing/checkers/pins.ts',
+        search: 'this.undone.add(key);',
+        replace: 'return false;',
+      },
+    ],
+    situation: 'pinUndoneByCensus',
+  },
+  {
+    name: 'undoneAdmissionReported',
+    says: 'the checkers count the space of a dead member whose admission a census has undone',
+    patches: [
+      {
+        file: 'testing/events/departures.ts',
+        search: 'isDead && isUnknown(member)',
+        replace: 'false',
+      },
+    ],
+    situation: 'pinUndoneByCensus',
+  },
+];

@@ -1,7 +1,8 @@
 /** S24: no other member gets a pinned block out of its hold-down, unless an operator has ended the pin. */
 import type { Input } from '../../cluster/contract/index.ts';
+import type { Holding } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings } from '../truth/index.ts';
+import { changedHoldings, isWrittenOff } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins, except those that only a peer's restored disk lists. */
@@ -47,29 +48,62 @@ export function onlyPinsOpened(): Checker {
   };
 }
 
+/**
+ * Tracks the pins that a census has undone. A member that regains its register continues from the last value that it
+ * knew, so it regains what force-forgotten members took from it without its knowledge.
+ */
+class UndonePins {
+  private readonly formerHoldings = new Set<string>();
+  private readonly undone = new Set<string>();
+
+  /** Notes the holdings that have left a member's register, unless they were in hold-down there. */
+  lost({ member }: Machine, holdings: readonly Holding[]): void {
+    for (const { use, record } of holdings)
+      if (use !== 'resting') this.formerHoldings.add(`${member} ${record}`);
+  }
+
+  /** True if `owner` has the block only because a census undid its transfer to `pinner`, which is off and force-forgotten. */
+  covers(owner: Machine, { record }: Holding, pinner: Machine, block: number): boolean {
+    const { cluster, member, replica } = owner;
+    const isRegained =
+      replica?.registers.givenBack(member) !== undefined &&
+      this.formerHoldings.has(`${member} ${record}`);
+    const key = `${pinner.member} ${block}`;
+    if (isRegained && isWrittenOff(cluster, pinner.member)) this.undone.add(key);
+    return this.undone.has(key);
+  }
+}
+
 /** Checks each change of a register against the pins on the disks of all other members, dead or alive. */
 export function pinsRespected(): Checker {
   const pins = new ActivePins();
+  const undonePins = new UndonePins();
+  const checkGain = (node: Machine, holding: Holding): string | undefined => {
+    const { cluster, member, name } = node;
+    const { from, to } = cluster.space.range(holding.pool, holding.prefix);
+    for (const pinner of cluster.nodes.filter((each) => each.member !== member)) {
+      for (const block of pins.pinnedBlocks(pinner)) {
+        if (block < from || block >= to || cluster.tainted.has(block)) continue;
+        if (!undonePins.covers(node, holding, pinner, block))
+          return `${name} may use ${holding.prefix}, in which ${pinner.name} pins a block`;
+        cluster.excuse('S24', 'a change that only force-forgotten members knew');
+      }
+    }
+    return undefined;
+  };
   return {
     invariant: 'S24',
     says: 'no other member gets a pinned block out of its hold-down',
     stepped: (node, input) => void pins.stepped(node, input),
-    register({ cluster, member, name }, before, after) {
-      const pinningNodes = cluster.nodes.filter(
-        (each) => each.member !== member && pins.pinnedBlocks(each).length > 0,
-      );
-      if (pinningNodes.length === 0 || before === undefined || cluster.liars.has(member))
-        return undefined;
-      for (const { use, pool, prefix } of changedHoldings(before, after).come) {
-        if (use !== 'reserve' && use !== 'committed') continue;
-        const { from, to } = cluster.space.range(pool, prefix);
-        const isInHolding = (block: number): boolean =>
-          block >= from && block < to && !cluster.tainted.has(block);
-        const pinningNode = pinningNodes.find((each) => pins.pinnedBlocks(each).some(isInHolding));
-        if (pinningNode)
-          return `${name} may use ${prefix}, in which ${pinningNode.name} pins a block`;
-      }
-      return undefined;
+    register(node, before, after) {
+      if (before === undefined || node.cluster.liars.has(node.member)) return undefined;
+      const { gone, come } = changedHoldings(before, after);
+      const violation = come
+        .filter(({ use }) => use === 'reserve' || use === 'committed')
+        .map((holding) => checkGain(node, holding))
+        .find((each) => each !== undefined);
+      undonePins.lost(node, gone);
+      return violation;
     },
   };
 }
