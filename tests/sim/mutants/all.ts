@@ -16,6 +16,7 @@ import { growthMutants } from './growing.ts';
 import { guardians } from './guardians.ts';
 import { handover } from './handover.ts';
 import { inheritanceMutants } from './inheriting.ts';
+import { laterStartMutants } from './laterStarts.ts';
 import { limits } from './limits.ts';
 import { nameLog } from './nameLog.ts';
 import { nameLogSleepMutants } from './nameLogSleep.ts';
@@ -52,6 +53,7 @@ export const mutants: readonly Mutant[] = [
   ...sharedWrites,
   ...guardians,
   ...recoveryMutants,
+  ...laterStartMutants,
   ...inheritanceMutants,
   ...staleStateMutants,
   ...fenceMutants,

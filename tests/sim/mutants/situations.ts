@@ -36,6 +36,7 @@ import {
 import { holdDowns } from './holdDowns.ts';
 import { censusBeforeDrop } from './lateCensus.ts';
 import { lateGrants } from './lateGrants.ts';
+import { laterStartSituations } from './laterStarts.ts';
 import { leaveSituations } from './leaves.ts';
 import { lostMessages } from './lostMessages.ts';
 import { forgottenStop } from './lostReconfiguration.ts';
@@ -257,6 +258,7 @@ export const situations = {
   ...catchUpSituations,
   ...acrossCheckpoints,
   ...thirdHost,
+  ...laterStartSituations,
 };
 
 /** Name of a situation. */

@@ -3,6 +3,8 @@ import { mutantNamed, type Regression } from './regression.ts';
 
 export const recovery: readonly Regression[] = [
   { ...mutantNamed('outvoteReclaim'), fix: 'b49caee4' },
+  mutantNamed('bootNonceIgnored'),
+  mutantNamed('forwardedAfterStart'),
   {
     name: 'reclaimWithoutVotes',
     says: 'an owner publishes a reclaim without its votes, and then drops it',

@@ -20,6 +20,7 @@ export interface RefusalArguments {
     starting: NoArguments;
     quarantined: NoArguments;
     connected: Peer;
+    restarted: Peer;
     'still-running': Peer & { readonly seenBy: readonly string[] };
     'no-heir': Peer & {
       readonly heir: string;
@@ -101,6 +102,8 @@ export const refusals: Catalogue<RefusalArguments> = {
       quarantined: () => 'this host is in quarantine: run the command on another host',
       connected: ({ member }) =>
         `${member} is connected right now: if it runs, run \`hedgerow leave\` on it; if it has just lost power, try again in a minute`,
+      restarted: ({ member }) =>
+        `${member} has started since this host last knew of it, possibly after the command was given, so it may run containers: check that it is off, then run \`hedgerow forget ${member}\` again`,
       'still-running': ({ member, seenBy }) => stillRunningMessage(member, seenBy),
       'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
         `${heir} cannot take over the addresses of ${member}: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Forget the other permanently stopped hosts first, or all of them at once with \`unsafe\``,

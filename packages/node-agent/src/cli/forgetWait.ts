@@ -51,8 +51,8 @@ export async function waitBeforeRetry(
     ? plan.value.steps.find(({ members }) => members.includes(member))
     : undefined;
   const report = await callAgent(config.run, 'GET /v1/forget', { member });
-  if (!step?.waitMs || step.hasFailed || !report.ok || report.value.lastHeardMs !== null)
-    return false;
+  if (!step?.waitMs || step.hasFailed || !report.ok) return false;
+  if (report.value.lastHeardMs !== null || report.value.hasRestarted) return false;
   await sleep(Math.min(retryDelayMs, step.waitMs));
   return true;
 }

@@ -54,6 +54,8 @@ export interface ForgetReport {
   /** The hold-down that the heir applies to the forgotten member's blocks. */
   readonly restMs: number;
   readonly state: 'none' | 'running' | 'done' | 'refused';
+  /** Present if the `forget` was refused because the member has started since the order. */
+  readonly hasRestarted?: true;
   /** The outcome or, while the operation runs, what it is waiting for. */
   readonly message?: string;
   /** The member that now owns the forgotten member's space. */
@@ -132,6 +134,8 @@ export interface ForgetOptions extends LeaveOptions {
   readonly now?: boolean | undefined;
   readonly unsafe?: Unsafe | undefined;
   readonly order?: Order | undefined;
+  /** True if a program repeats its own order unattended. It is then refused if the member has started since the first one. */
+  readonly isRetry?: boolean | undefined;
 }
 
 /** The agent's methods that remove members. */

@@ -16,7 +16,7 @@ const retryDelayMs = 2_000;
 
 /**
  * Creates the function to call until the members have departed. It never removes a member that its caller has not
- * named. With `now`, their space skips the hold-down.
+ * named, and fails if one of them starts meanwhile. With `now`, their space skips the hold-down.
  */
 export function createForgetter(
   running: RunningMember,
@@ -24,6 +24,7 @@ export function createForgetter(
 ): Forgetter {
   const { agent } = running;
   let lastOrder = { order: '', atMs: Number.NEGATIVE_INFINITY };
+  const orderedMembers = new Set<string>();
   return (members) => {
     const reports = forgetReports(agent, members);
     if (!reports.ok) return reports;
@@ -34,6 +35,16 @@ export function createForgetter(
         'cannot-remove',
         `${nameOrId(connectedMember)} is still connected. Stop it, or remove it without \`force\`.`,
       );
+    const restarted = pendingReports.find(
+      ({ member, hasRestarted }) => hasRestarted && orderedMembers.has(member),
+    );
+    if (restarted) {
+      orderedMembers.delete(restarted.member);
+      return refuse(
+        'cannot-remove',
+        `${nameOrId(restarted)} was not removed, because it may have started since this call began. Check that it is permanently off, then repeat the call.`,
+      );
+    }
     const lost = pendingReports.map(({ member }) => member);
     const plan = agent.planRemoval({ lost });
     if (!plan.ok) return plan;
@@ -52,7 +63,9 @@ export function createForgetter(
     if (forcedMembers.length === 0 && next.preview?.contactLeftMs)
       return ok('it has only just stopped answering.');
     lastOrder = { order, atMs: performance.now() };
-    const started = forget(running, next.member, forcedMembers, options);
+    const isRetry = orderedMembers.has(next.member);
+    if (forcedMembers.length === 0) orderedMembers.add(next.member);
+    const started = forget(running, next.member, forcedMembers, { ...options, isRetry });
     return started.ok ? waitResult : started;
   };
 }

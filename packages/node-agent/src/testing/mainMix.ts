@@ -35,6 +35,7 @@ import { bootForgottenNode } from './pins.ts';
 import { forgetRunningNode, probedBlocksChecker, shortHoldDownMs } from './probes.ts';
 import { appliesToPeers, drawRangeOptions, hasRanges } from './ranges.ts';
 import { requestActions, requestAddress } from './requests.ts';
+import { returnDuringForget, returnDuringForgetActions } from './returnDuringForget.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
 import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowScans.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
@@ -137,6 +138,7 @@ const faultEvents: readonly FaultEvent[] = [
   removeDurableHolder,
   nameLogWorkload,
   bootForgottenNode,
+  returnDuringForget,
   slowHardware,
   ...drainEvents,
 ];
@@ -214,6 +216,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     actions: [
       ...actions,
       ...(has('ranges') ? [] : durableActions(seed)),
+      ...(has('ranges') ? [] : returnDuringForgetActions(seed)),
       ...scriptedActions(has, seed, runDurationMs),
       ...(has('ranges') ? [] : slowScanActions(seed, nodes, runDurationMs)),
       ...joins,

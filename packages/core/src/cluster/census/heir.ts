@@ -294,7 +294,9 @@ function finishCensus(
         'it was already forgotten; no register depends on it now',
       );
     } else if (isForceForgotten && (estate.in[member] ?? 0) >= count) {
-      emitForgotten(turn, member, 'done', 'this host now owns its addresses', state.member);
+      emitForgotten(turn, member, 'done', 'this host now owns its addresses', {
+        heir: state.member,
+      });
     } else
       emitForgotten(
         turn,

@@ -196,6 +196,8 @@ export type Input =
       readonly order?: Order;
       /** The number of durable addresses that the operator agreed to release. */
       readonly releaseDurable?: number | undefined;
+      /** True if a program repeats its earlier order, without a new confirmation that the member is off. */
+      readonly isRetry?: boolean | undefined;
     }
   /**
    * An operator force-forgets members that were lost together. Each member needs an authority's order that names this
@@ -368,6 +370,8 @@ export type ClusterEvent =
       readonly outcome: 'done' | 'refused';
       /** The member that now owns the space: this node, or another member that forgot the owner first. */
       readonly heir?: MemberId;
+      /** Present if the `forget` was refused because the member has started since the order. */
+      readonly hasRestarted?: true;
       readonly message: string;
     }
   /** This node has begun or stopped to drain. */

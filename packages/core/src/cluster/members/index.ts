@@ -27,6 +27,7 @@ export {
   pruneStalePeers,
   recordContact,
   recordNonMember,
+  recordPeerStart,
   turnedAway,
 } from './peerTable.ts';
 export {

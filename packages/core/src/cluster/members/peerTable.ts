@@ -21,6 +21,11 @@ export function recordContact(turn: Turn, member: MemberId): void {
   peerOf(turn, member).lastHeardMs = turn.env.nowMs;
 }
 
+/** Records which start of a member has sent a `hello`. */
+export function recordPeerStart(turn: Turn, member: MemberId, bootNonce: string): void {
+  peerOf(turn, member).bootNonce = bootNonce;
+}
+
 /** Records a connected peer that this node does not know as a member. */
 export function recordNonMember({ state, env }: Turn, member: MemberId): void {
   const { strangers, knocks } = sliceOf(state, 'members');

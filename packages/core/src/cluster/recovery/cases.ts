@@ -210,11 +210,9 @@ export function maxBackoffMs({ state: { tuning } }: Pick<NodeContext, 'state'>):
  */
 export function dropRetiredMembersState({ state, env }: Turn): void {
   if (env.replica.checkpoint === undefined) return;
-  const { endedRegisters, accepted, seen, failedForgets, recoveries, errands } = sliceOf(
-    state,
-    'recovery',
-  );
-  for (const cache of [endedRegisters, accepted, seen, failedForgets]) {
+  const { endedRegisters, accepted, seen, failedForgets, knownStarts, recoveries, errands } =
+    sliceOf(state, 'recovery');
+  for (const cache of [endedRegisters, accepted, seen, failedForgets, knownStarts]) {
     for (const member of cache.keys()) if (isRetired(env.replica, member)) cache.delete(member);
   }
   for (const cases of [recoveries, errands]) {

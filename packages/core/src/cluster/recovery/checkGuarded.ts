@@ -41,6 +41,7 @@ import {
   missingOrderRefusal,
   preconditionProblem,
 } from './forgetProblems.ts';
+import { noteKnownStarts } from './knownStarts.ts';
 import { reportForgetResult } from './serving.ts';
 import { canSettleGrant, settleGrant } from './settleGrants.ts';
 
@@ -289,6 +290,8 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
     return reportForgetResult(turn, member, preconditionProblem(turn, member) ?? refusal);
   }
   const problem = forgetProblem(turn, member);
+  if (problem === undefined && !(input.isRetry && turn.state.knownStarts.has(member)))
+    noteKnownStarts(turn, member);
   if (
     problem === undefined &&
     startRecovery(turn, member, 'forget', { now, order, releaseDurable })

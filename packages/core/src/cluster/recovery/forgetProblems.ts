@@ -28,6 +28,7 @@ export function forgetRefusal<Cause extends keyof ForgetRefusalArguments>(
 const unforceableCauses: ReadonlySet<string> = new Set<keyof ForgetRefusalArguments>([
   'still-running',
   'connected',
+  'restarted',
   'not-operator',
   'starting',
   'durable',
@@ -36,8 +37,8 @@ const unforceableCauses: ReadonlySet<string> = new Set<keyof ForgetRefusalArgume
 ]);
 
 /**
- * True if a force-forget would not help with this refusal of a `forget`. The member still runs or has durable
- * addresses, the order is not an operator's, or the asked node is starting or quarantined.
+ * True if a force-forget would not help with this refusal of a `forget`. The member still runs, has restarted or has
+ * durable addresses, the order is not an operator's, or the asked node is starting or quarantined.
  */
 export function isForceForgetUseless({ cause }: ForgetRefusal): boolean {
   return cause !== undefined && unforceableCauses.has(cause);

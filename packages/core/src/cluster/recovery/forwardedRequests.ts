@@ -3,7 +3,7 @@
  * grants the owner accepted, to collect transfers to this node, or to forget the owner.
  *
  * Guarantees: a value from a guardian counts only with a quorum's votes; if a guardian fails or does not answer,
- * another is asked.
+ * another is asked; an order to forget is sent only right after a read shows that the owner has not started since.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -15,6 +15,7 @@ import { mayBeReachable } from '../members/index.ts';
 import { estateOf, type ForwardedRequest, send, sliceOf, type Turn } from '../state/index.ts';
 import { isSelfGuardian, knownGuardians, maxBackoffMs, startRecovery } from './cases.ts';
 import type { ForgetRefusal } from './forgetProblems.ts';
+import { laterStartRefusal, promptReadMs } from './knownStarts.ts';
 import {
   collectOwnTransfers,
   type RegisterRead,
@@ -40,7 +41,7 @@ export function sendForwardedRequests(turn: Turn): void {
 
 function sendRequest(turn: Turn, request: ForwardedRequest): void {
   const { state, env } = turn;
-  const { owner, kind, now, order, releaseDurable, tried } = request;
+  const { owner, kind, tried } = request;
   const to = pickGuardian(turn, request);
   request.nextAtMs = env.nowMs + state.tuning.registerMaxMs * (0.75 + env.random() / 2);
   if (to === undefined) {
@@ -53,20 +54,45 @@ function sendRequest(turn: Turn, request: ForwardedRequest): void {
   }
   if (request.asked !== to) request.askedAtMs = env.nowMs;
   request.asked = to;
+  request.readAtMs ??= env.nowMs;
   const accepted = estateOf(state).in[owner] ?? 0;
+  if (kind === 'forget' && env.replica.registers.isGone(owner)) sendOrder(turn, request, to);
+  else send(turn, to, { type: 'errand', owner, errand: { want: 'read', accepted } });
+}
+
+/**
+ * Sends the order to forget to the guardian that has read the owner's register, unless the owner has started since the
+ * order. The guardian cannot check that, because it does not know for how long the order has waited here.
+ */
+function onReadBeforeOrder(
+  turn: Turn,
+  request: ForwardedRequest,
+  from: MemberId,
+  estate: Estate,
+): void {
+  const { nowMs } = turn.env;
+  if (request.readAtMs === undefined || estate.member !== request.owner) return;
+  const refusal = laterStartRefusal(turn, estate);
+  if (refusal !== undefined) return closeRequest(turn, request, refusal);
+  // A late answer may have waited out a partition. Ask only once more, because the network may just be slow.
+  request.isReread = !request.isReread && nowMs - request.readAtMs >= promptReadMs;
+  request.readAtMs = undefined;
+  if (request.isReread) request.nextAtMs = nowMs;
+  else sendOrder(turn, request, from);
+}
+
+function sendOrder(turn: Turn, request: ForwardedRequest, to: MemberId): void {
+  const { owner, now, order, releaseDurable, failures } = request;
   send(turn, to, {
     type: 'errand',
     owner,
-    errand:
-      kind === 'forget'
-        ? {
-            want: 'forget',
-            now,
-            ...(order === undefined ? {} : { order }),
-            ...(releaseDurable ? { releaseDurable } : {}),
-            ...(request.failures === 0 ? {} : { anyway: true }),
-          }
-        : { want: 'read', accepted },
+    errand: {
+      want: 'forget',
+      now,
+      ...(order === undefined ? {} : { order }),
+      ...(releaseDurable ? { releaseDurable } : {}),
+      ...(failures === 0 ? {} : { anyway: true }),
+    },
   });
 }
 
@@ -132,8 +158,10 @@ export function onForwardedResult(
       if (request.kind === 'forget') closeRequest(turn, request, undefined, result.heir);
       return;
     case 'read': {
+      if (request.kind === 'forget')
+        return onReadBeforeOrder(turn, request, from, result.cell.value);
       const read = verifyRegisterRead(turn, owner, result);
-      if (read !== undefined && request.kind !== 'forget') processRegisterRead(turn, request, read);
+      if (read !== undefined) processRegisterRead(turn, request, read);
     }
   }
 }

@@ -42,6 +42,7 @@ import {
   missingOrderRefusal,
   sealProblem,
 } from './forgetProblems.ts';
+import { laterStartRefusal } from './knownStarts.ts';
 import {
   collectOwnTransfers,
   isOwnerBack,
@@ -130,7 +131,9 @@ function sealOrReclaim(
   const mayReclaim = isOwnerSilent && hasOwnQuorum(state) && !isOwnRegisterSealed(turn);
   if (!isForget && !mayReclaim && !mayReclaimFromDeletedMember(turn, recovery.owner))
     return undefined;
-  const problem = isForget ? sealProblem(turn, recovery) : undefined;
+  const problem = isForget
+    ? (laterStartRefusal(turn, estate) ?? sealProblem(turn, recovery))
+    : undefined;
   if (problem !== undefined) return { kind: 'refused', reason: problem };
   const awaitReportsStep = isForget ? awaitContactReports(turn, recovery) : undefined;
   if (awaitReportsStep !== undefined) return awaitReportsStep;

@@ -19,6 +19,7 @@ import {
   stillRunningRefusal,
   whyNoHeir,
 } from './forgetProblems.ts';
+import { noteKnownStarts } from './knownStarts.ts';
 import { type RegisterRead, withCertificate } from './ownTransfers.ts';
 import { buildAckChange } from './settleGrants.ts';
 
@@ -60,6 +61,11 @@ export function onForwardedRequest(
   if (noHeirReason !== undefined) return answer({ outcome: 'failed', message: noHeirReason });
   // Drop an invalid order, or the running `forget` would keep it in place of a later valid one.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
+  // The sender repeats its request while it waits, which is no new confirmation that the owner is off.
+  const isWaiting = [state.recoveries, state.errands].some(
+    (work) => work.get(owner)?.kind === 'forget',
+  );
+  if (!isWaiting) noteKnownStarts(turn, owner);
   if (startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway }))
     sliceOf(state, 'recovery').recoveries.get(owner)?.operators.add(from);
 }
@@ -172,7 +178,10 @@ export function reportForgetResult(
   const heirName = heir === turn.state.member ? 'this host' : heir;
   const doneMessage =
     heirName === undefined ? 'it was already forgotten' : `${heirName} now owns its addresses`;
-  emitForgotten(turn, member, outcome, problem?.message ?? doneMessage, heir);
+  emitForgotten(turn, member, outcome, problem?.message ?? doneMessage, {
+    ...(heir !== undefined && { heir }),
+    ...(problem?.cause === 'restarted' && { hasRestarted: true }),
+  });
 }
 
 /** Emits the event `forgotten`, which reports how a `forget` ended. `heir` is the new owner of the space, if known. */
@@ -181,9 +190,9 @@ export function emitForgotten(
   member: MemberId,
   outcome: 'done' | 'refused',
   message: string,
-  heir?: MemberId,
+  details: { readonly heir?: MemberId; readonly hasRestarted?: true } = {},
 ): void {
-  const event = { type: 'forgotten' as const, member, outcome, message };
+  const event = { type: 'forgotten' as const, member, outcome, message, ...details };
   settleForgetConfirmation(turn, member, outcome === 'done');
-  turn.effects.push({ type: 'event', event: heir === undefined ? event : { ...event, heir } });
+  turn.effects.push({ type: 'event', event });
 }

@@ -14,6 +14,7 @@ import {
   markConnected,
   markDisconnected,
   recordNonMember,
+  recordPeerStart,
 } from '../members/index.ts';
 import { compareNameTables } from '../names/index.ts';
 import { resetFailedForgets } from '../recovery/index.ts';
@@ -180,6 +181,7 @@ export function applyMembershipProof(turn: Turn, from: MemberId, { network, proo
 export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.network !== turn.state.network) return;
   if (message.asks) sendHello(turn, from);
+  recordPeerStart(turn, from, message.bootNonce);
   checkHelloCounters(turn, from, message);
   recordHelloForCopyCheck(turn, from, message);
   sendDrainOrderIfInForce(turn, from);

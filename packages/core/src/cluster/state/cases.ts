@@ -63,6 +63,15 @@ export interface RecoveryCase {
   readonly operators: Set<MemberId>;
 }
 
+/** The starts of a member that precede the latest order to forget it. */
+export interface KnownStarts {
+  readonly orderedAtMs: number;
+  /** Their boot nonces. */
+  nonces: readonly (string | undefined)[];
+  /** The boot nonce that this node last read in the member's register. The next order covers that start. */
+  lastRead: string | undefined;
+}
+
 /** A request about a register that this node has forwarded to one of its guardians. */
 export interface ForwardedRequest {
   readonly owner: MemberId;
@@ -74,6 +83,10 @@ export interface ForwardedRequest {
   /** The guardian that is handling the request, and when it was first asked. */
   asked: MemberId | undefined;
   askedAtMs: number;
+  /** For a `forget`: since when this node has waited for the read that precedes the order. */
+  readAtMs?: number | undefined;
+  /** For a `forget`: true if that read was repeated, because the previous answer came late. */
+  isReread?: boolean;
   /** The guardians that failed to carry out the request, or did not answer. */
   readonly tried: Set<MemberId>;
   nextAtMs: number;

@@ -21,6 +21,7 @@ import type {
   BlockReclaim,
   CensusState,
   ForwardedRequest,
+  KnownStarts,
   RecoveryCase,
   SealedRegister,
 } from './cases.ts';
@@ -341,6 +342,8 @@ export interface PublicSlices {
     readonly seen: Map<MemberId, { readonly epoch: number; readonly seen: Seen<Estate> }>;
     /** Members whose last `forget` failed, although a quorum of their guardians may seem reachable. */
     readonly failedForgets: Set<MemberId>;
+    /** For each member that this node was ordered to forget, the starts that the order covers. */
+    readonly knownStarts: Map<MemberId, KnownStarts>;
   };
   readonly names: {
     /** The table of sticky names. It is absent unless a pool's addresses follow names between nodes. */

@@ -127,6 +127,7 @@ export function createNode(options: NodeOptions): NodeState {
     called: new Map(),
     ...initialSupply(),
     failedForgets: new Set(),
+    knownStarts: new Map(),
     wakeAtMs: Number.POSITIVE_INFINITY,
   };
   return state;

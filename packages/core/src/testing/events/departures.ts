@@ -4,7 +4,7 @@ import { canInheritDurableAddresses } from '../../cluster/members/index.ts';
 import { durableAddressCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
-import { isForgetPending } from '../machine/internal.ts';
+import { noteForgetOrdered, noteSwitchedOn } from '../machine/internal.ts';
 import { canLose, isOff } from '../truth/index.ts';
 import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
@@ -86,7 +86,7 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   const { replicas, givenUp } = heir.cluster;
   const [first, ...others] = lost.map((member) => replicas.giveUp(member, heir.member));
   if (first === undefined) return;
-  for (const member of lost) givenUp.members.add(member);
+  for (const member of [...lost, ...unknownDeadMembers(heir.cluster)]) givenUp.members.add(member);
   const { state, replica } = heir;
   const durableAtRiskCount = state && replica ? countDurableAtRisk(state, { replica }, lost) : 0;
   heir.take({
@@ -95,6 +95,19 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
     now,
     releaseDurable: durableAtRiskCount,
   });
+}
+
+/**
+ * The dead members whose admission only other dead members knew of. No operator can name them, and a census undoes their
+ * admission, so they count as force-forgotten too.
+ */
+function unknownDeadMembers({ nodes }: World): readonly string[] {
+  const survivors = nodes.filter(({ isDead }) => !isDead);
+  const isUnknown = (member: string): boolean =>
+    survivors.every(({ replica }) => replica?.admissions.wasAdmitted(member) === false);
+  return nodes
+    .filter(({ isDead, member }) => isDead && isUnknown(member))
+    .map(({ member }) => member);
 }
 
 /** An operator forgets a dead machine. */
@@ -152,6 +165,7 @@ export function tellForget(
   const [releaseDurable] = releasesDurable
     ? cluster.registers.of(member).map(durableAddressCount)
     : [];
+  noteForgetOrdered(cluster, member);
   node.take({ type: 'forget', member, now, releaseDurable, ...order });
 }
 
@@ -212,8 +226,7 @@ export const reviveNodeEvent: FaultEvent = defineFault(
     node.neglect.isLeftOn = true;
     node.neglect.keepsContainers = true;
     cluster.returned.add(node.member);
-    // A `forget` that has not finished now applies to a running node, and succeeds if that loses contact with its guardians.
-    if (isForgetPending(cluster, node.member)) cluster.wronglyForgotten.add(node.member);
+    noteSwitchedOn(node);
     node.start();
     for (let count = 0; count <= containerCount; count += 1) node.containers.add();
     return `${node.name} is switched on again`;

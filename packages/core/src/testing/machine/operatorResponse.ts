@@ -57,17 +57,41 @@ export function isForgetUnderWay(cluster: World, member: string): boolean {
   return isForgetOrdered(cluster, member) || isSealAccepted(cluster, member);
 }
 
-/** True while a node has a `forget` of the member running or queued, and no guardian has accepted the seal. */
-export function isForgetPending(cluster: World, member: string): boolean {
-  return isForgetOrdered(cluster, member) && !isSealAccepted(cluster, member);
+/** The machines that were switched on during their `forget`, and have not completed a start since. */
+const startingDuringForget = new WeakSet<Machine>();
+
+/**
+ * Applies the limit for a running node to a machine that is switched on while its `forget` waits, until it completes a
+ * start. An order that is still queued on a suspended agent counts as given to a running node.
+ */
+export function noteSwitchedOn(node: Machine): void {
+  const { cluster, member } = node;
+  if (!isForgetOrdered(cluster, member) || isSealAccepted(cluster, member)) return;
+  if (!cluster.wronglyForgotten.has(member) && !isForgetQueued(cluster, member))
+    startingDuringForget.add(node);
+  cluster.wronglyForgotten.add(member);
 }
 
-function isForgetOrdered({ nodes }: World, member: string): boolean {
-  return nodes.some(
-    ({ state, late }) =>
-      state?.recoveries.get(member)?.kind === 'forget' ||
-      state?.errands.get(member)?.kind === 'forget' ||
-      [...late].some((input) => input.type === 'forget' && input.member === member),
+/** Ends the exemption of `noteSwitchedOn`, because the machine's register has a new boot nonce. */
+export function noteStartCompleted(node: Machine): void {
+  if (startingDuringForget.delete(node)) node.cluster.wronglyForgotten.delete(node.member);
+}
+
+/** Keeps the exemption of `noteSwitchedOn`, because the member is forgotten again while it runs. */
+export function noteForgetOrdered(cluster: World, member: string): void {
+  for (const node of cluster.nodesOf(member)) if (!node.isDead) startingDuringForget.delete(node);
+}
+
+function isForgetOrdered(cluster: World, member: string): boolean {
+  const isRunningOn = ({ state }: Machine): boolean =>
+    state?.recoveries.get(member)?.kind === 'forget' ||
+    state?.errands.get(member)?.kind === 'forget';
+  return cluster.nodes.some(isRunningOn) || isForgetQueued(cluster, member);
+}
+
+function isForgetQueued({ nodes }: World, member: string): boolean {
+  return nodes.some(({ late }) =>
+    [...late].some((input) => input.type === 'forget' && input.member === member),
   );
 }
 

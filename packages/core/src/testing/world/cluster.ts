@@ -27,6 +27,7 @@ import {
   type World,
 } from '../contract/index.ts';
 import { firstWallMs, ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
+import { noteStartCompleted } from '../machine/internal.ts';
 import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
 import { type CheckerHook, checkClusterOptions, groupByHook, mustBe } from './checkRun.ts';
@@ -266,6 +267,7 @@ export class Cluster implements World<SimNode> {
 
   /** @internal */ registered(node: Machine, before: Estate | undefined, after: Estate): void {
     this.say(() => `${node.name} owns ${estateText(after)}`);
+    if (before?.bootNonce !== after.bootNonce) noteStartCompleted(node);
     for (const each of this.checkersByHook.register) {
       this.reportProblem(each, each.register?.(node, before, after));
     }

@@ -59,6 +59,7 @@ const forgetOptionKinds = {
   unsafe: 'an object?',
   order: 'an object?',
   releaseDurable: 'a number?',
+  isRetry: 'true or false?',
 } as const;
 
 /** Creates the agent's methods for `forget` and `leave`. */
@@ -73,11 +74,11 @@ export function departureMethods(
     forget(member: string, ...flags: readonly unknown[]) {
       const parsedFlags = parseFlags<ForgetOptions>(flags, forgetOptionKinds);
       if (!parsedFlags.ok) return parsedFlags;
-      const { now = false, unsafe, order, releaseDurable } = parsedFlags.value;
+      const { now = false, unsafe, order, releaseDurable, isRetry } = parsedFlags.value;
       // Callers written for 0.1.0 pass `unsafe.others`. Tell them that signed orders are required now.
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
         return refuse('input', missingOrdersMessage);
-      return guardedForget(member, now, unsafe, order, releaseDurable);
+      return guardedForget(member, now, unsafe, order, releaseDurable, isRetry);
     },
     leave: guard((node: DepartureDeps, options?: LeaveOptions) => leave(node, tasks, options), {
       options: 'an object?',
@@ -144,6 +145,7 @@ export function forget(
   unsafe?: Unsafe,
   order?: Order,
   releaseDurable?: number,
+  isRetry?: boolean,
 ): Result<ForgetReport> {
   if (releaseDurable !== undefined && releaseDurable !== releaseDurable >>> 0)
     return refuse('bad-option', '`releaseDurable` must be a whole number of addresses.');
@@ -168,7 +170,7 @@ export function forget(
   }
   parts.departures.forgets.set(member, undefined);
   const orderField = order === undefined ? {} : { order };
-  parts.shell.dispatch({ type: 'forget', member, now, releaseDurable, ...orderField });
+  parts.shell.dispatch({ type: 'forget', member, now, releaseDurable, isRetry, ...orderField });
   return ok(forgetReport(parts, member));
 }
 
@@ -210,6 +212,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
+    ...(finalEvent?.hasRestarted && { hasRestarted: true }),
     ...(message === undefined ? {} : { message: withMemberNames(parts, message) }),
     ...(finalEvent?.heir === undefined ? {} : { heir: namedMember(env, finalEvent.heir) }),
   };

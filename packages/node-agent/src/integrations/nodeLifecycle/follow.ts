@@ -34,7 +34,7 @@ import {
 } from './view.ts';
 
 /** What following the Nodes needs. */
-interface FollowOptions extends RemovalContext, HealthContext {
+interface FollowOptions extends Omit<RemovalContext, 'restartedAtMs'>, HealthContext {
   readonly rosterSecret: string;
   readonly deletedMeansDestroyed: boolean;
   /** If set, the manager forgets the members of Nodes that were deleted this long ago, and obeys requests to leave. */
@@ -54,7 +54,7 @@ interface NodeLoops {
   finishOwnDrain(): Promise<void>;
 }
 
-interface LoopState extends FollowOptions {
+interface LoopState extends FollowOptions, RemovalContext {
   /** The watched Nodes, or undefined while no watch is open. */
   nodes(): Nodes | undefined;
   readonly logDrains: DrainLog;
@@ -101,6 +101,7 @@ export function followNodes(options: FollowOptions): NodeLoops {
     leavingOutsiders: new Set(),
     wake: new AbortController(),
     removingSinceMs: undefined,
+    restartedAtMs: new Map(),
   };
   signal.addEventListener('abort', () => state.wake.abort());
   const loops = [

@@ -17,6 +17,7 @@ async function ordersWith(
   state: ApiState,
   more: Partial<ForgetReport> = {},
   steps = [removalStep('forget', ['b']), force],
+  restartedAtMs = new Map<string, number>(),
 ): Promise<unknown> {
   const runDir = mkdtempSync(join(tmpdir(), 'hedgerow-'));
   const owned = [{ pool: 'default', prefix: '10.244.1.0/24', size: 256 }];
@@ -48,7 +49,7 @@ async function ordersWith(
   const signForceForget = async (_: unknown, ids: readonly string[]) =>
     ok(ids.map((id) => ({ member: id, heir: 'a', by: 'key', signature: 'AAAA' })));
   await removeDeletedMembers(
-    { client: clientOf(state), runDir, log, signForceForget, revoke: vi.fn() },
+    { client: clientOf(state), runDir, log, signForceForget, revoke: vi.fn(), restartedAtMs },
     twoLost,
   );
   return forget.mock.calls;
@@ -63,6 +64,20 @@ test('automatic removal force-forgets without a hold-down, although pods of the 
 
 test('automatic removal uses an ordinary forget while another silent member still has its Node', async () => {
   expect(await ordersWith({ uids: ['a', 'c'] })).toEqual([['b', { now: true }]]);
+});
+
+test('automatic removal pauses for five minutes after a member has started during its forget', async () => {
+  const restartedAtMs = new Map<string, number>();
+  const orders = () =>
+    ordersWith(
+      { uids: ['a', 'c'] },
+      { state: 'refused', hasRestarted: true },
+      [removalStep('forget', ['b'])],
+      restartedAtMs,
+    );
+  expect([await orders(), await orders()]).toEqual([[], []]);
+  restartedAtMs.set('b', (restartedAtMs.get('b') as number) - 300_000);
+  expect(await orders()).toEqual([['b', { now: true }]]);
 });
 
 test.each([

@@ -27,6 +27,8 @@ export interface RemovalContext {
   readonly client: KubernetesClient;
   readonly runDir: string;
   readonly log: Log;
+  /** When the manager learned that a member had started during its removal. */
+  readonly restartedAtMs: Map<MemberId, number>;
   /** Signs an authority's orders to force-forget these members, with the agent of `status` as the heir. */
   signForceForget(
     status: Status,
@@ -73,16 +75,38 @@ export async function removeDeletedMembers(
   return ok(results.flatMap((result) => (result.ok ? [] : result.error.message)));
 }
 
+/** After a member has started during its removal, it gets this long to reconnect before the next order. Milliseconds. */
+const restartPauseMs = 300_000;
+
+/** True while the member's last order was refused for a restart, and the pause after that is not over. */
+function isPausedAfterRestart(
+  { restartedAtMs }: RemovalContext,
+  { member, hasRestarted }: ForgetReport,
+): boolean {
+  if (!hasRestarted) {
+    restartedAtMs.delete(member);
+    return false;
+  }
+  const sinceMs = restartedAtMs.get(member) ?? performance.now();
+  const isPaused = performance.now() - sinceMs < restartPauseMs;
+  if (isPaused) restartedAtMs.set(member, sinceMs);
+  else restartedAtMs.delete(member);
+  return isPaused;
+}
+
 async function forget(
-  { runDir, log }: RemovalContext,
+  context: RemovalContext,
   member: MemberId,
   live: readonly PodAddress[],
 ): Promise<Result<unknown>> {
+  const { runDir, log } = context;
   const report = await checkRemovable(runDir, member, live);
   if (!report.ok) return report;
   const { state, preview, name, message } = report.value;
   if (state === 'running') return report;
   if (preview?.obstacle !== undefined) return removalRefusal(report.value, preview.obstacle);
+  if (isPausedAfterRestart(context, report.value))
+    return removalRefusal(report.value, 'it may have started since its removal was ordered');
   const started = await callAgent(runDir, 'POST /v1/forget', { member, now: true });
   if (!started.ok) return started;
   if (state === 'refused') return removalRefusal(report.value, `${message}`);
