@@ -246,6 +246,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     starting: [{}],
     quarantined: [{}],
     connected: [{ member }],
+    restarted: [{ member }],
     'still-running': [{ member, seenBy }],
     'no-heir': [{ member, heir: 'cedar', ...counts }],
     'not-operator': [{ operators: ['alder'] }],
