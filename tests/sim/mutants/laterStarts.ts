@@ -98,16 +98,16 @@ export const laterStartSituations = {
 const knownStartsFile = 'cluster/recovery/knownStarts.ts';
 
 export const laterStartMutants: readonly Mutant[] = [
-  withSituation(
-    'returnsDuringForget',
-    mutant(
+  {
+    ...mutant(
       'bootNonceIgnored',
       'a waiting forget removes a member that has started since the order',
       knownStartsFile,
       'known.nonces.includes(bootNonce)',
       'true',
     ),
-  ),
+    mainMixWith: ['returnDuringForget'],
+  },
   withSituation(
     'returnsDuringForwardedForget',
     mutant(

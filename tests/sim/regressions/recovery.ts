@@ -3,7 +3,7 @@ import { mutantNamed, type Regression } from './regression.ts';
 
 export const recovery: readonly Regression[] = [
   { ...mutantNamed('outvoteReclaim'), fix: 'b49caee4' },
-  mutantNamed('bootNonceIgnored'),
+  { ...mutantNamed('bootNonceIgnored'), situation: 'returnsDuringForget' },
   mutantNamed('forwardedAfterStart'),
   {
     name: 'reclaimWithoutVotes',
