@@ -72,6 +72,7 @@ const seedShareByScriptedFeature = {
   pinnedBlocks: 0.35,
   slowHardware: 0.3,
   drains: 0.3,
+  returnDuringForget: 0.2,
 };
 
 type Feature =
@@ -216,7 +217,6 @@ export function mainMix(seed: number): ReturnType<Preset> {
     actions: [
       ...actions,
       ...(has('ranges') ? [] : durableActions(seed)),
-      ...(has('ranges') ? [] : returnDuringForgetActions(seed)),
       ...scriptedActions(has, seed, runDurationMs),
       ...(has('ranges') ? [] : slowScanActions(seed, nodes, runDurationMs)),
       ...joins,
@@ -261,6 +261,7 @@ function scriptedActions(
           }),
         ]
       : []),
+    ...(has('returnDuringForget') ? returnDuringForgetActions(new Random(seed, 83)) : []),
     ...(has('slowHardware') ? slowHardwareActions(new Random(seed, 66)) : []),
     ...(has('drains') ? drainActions(new Random(seed, 71), lastsMs) : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),

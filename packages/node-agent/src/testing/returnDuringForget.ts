@@ -7,12 +7,11 @@ import {
   action,
   type FaultEvent,
   type Machine,
-  Random,
+  type Random,
   type World,
 } from '@hedgerow/core/testing';
 import { isWorking, playAction } from './probes.ts';
 
-const seedShare = 0.2;
 const victimSearchRetryMs = 10_000;
 /** The times of the steps, in milliseconds after the machine has died. */
 const [orderAtMs, returnAtMs, stopAtMs, healAtMs] = [5_000, 10_000, 25_000, 30_000];
@@ -33,10 +32,8 @@ export const returnDuringForget: FaultEvent = {
   },
 };
 
-/** The event's action, for the seeds that have it. */
-export function returnDuringForgetActions(seed: number): readonly Action[] {
-  const random = new Random(seed, 111);
-  if (!random.chance(seedShare)) return [];
+/** Draws the event's action for one seed. */
+export function returnDuringForgetActions(random: Random): readonly Action[] {
   return [action(20_000 + random.below(200_000), returnDuringForget, { node: random.below(1024) })];
 }
 
