@@ -1,8 +1,9 @@
 /** S24: no other member gets a pinned block out of its hold-down, unless an operator has ended the pin. */
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Holding } from '../../estate/index.ts';
-import type { Checker, Machine } from '../contract/index.ts';
+import type { Checker, Limit, Machine } from '../contract/index.ts';
 import { changedHoldings, isWrittenOff } from '../truth/index.ts';
+import { excusesDoubleGrant } from '../truth/internal.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins, except those that only a peer's restored disk lists. */
@@ -20,12 +21,23 @@ export class ActivePins {
     this.forgetNowCommands.stepped(node, input);
   }
 
-  /** A member that runs on two machines has none, because either may end the pins of the other. */
-  pinnedBlocks(node: Machine): readonly number[] {
-    const { cluster, member, disk } = node;
+  /** The pins on a machine's disk that no operator has ended. */
+  claimedBlocks(node: Machine): readonly number[] {
+    const { member, disk } = node;
     if (disk.offline?.pinned === undefined || this.forgetNowCommands.has(member)) return [];
-    return cluster.nodesOf(member).length > 1 || cluster.liars.has(member) ? [] : pinsOnDisk(node);
+    return pinsOnDisk(node);
   }
+
+  /** The same, unless a limit voids them. */
+  pinnedBlocks(node: Machine): readonly number[] {
+    return limitOfPins(node) === undefined ? this.claimedBlocks(node) : [];
+  }
+}
+
+/** The limit under which a member's pins bind no other. Either copy of a cloned member may end the pins of the other. */
+function limitOfPins({ cluster, member }: Machine): Limit | undefined {
+  if (cluster.liars.has(member)) return 'a Byzantine member';
+  return cluster.nodesOf(member).length > 1 ? 'a cloned node' : undefined;
 }
 
 /** Checks each allocation between a machine's boot and the confirmation of its start. */
@@ -82,11 +94,12 @@ export function pinsRespected(): Checker {
     const { cluster, member, name } = node;
     const { from, to } = cluster.space.range(holding.pool, holding.prefix);
     for (const pinner of cluster.nodes.filter((each) => each.member !== member)) {
-      for (const block of pins.pinnedBlocks(pinner)) {
-        if (block < from || block >= to || cluster.tainted.has(block)) continue;
-        if (!undonePins.covers(node, holding, pinner, block))
+      for (const block of pins.claimedBlocks(pinner)) {
+        if (block < from || block >= to || excusesDoubleGrant(cluster, 'S24', block)) continue;
+        const limit = cluster.liars.has(member) ? 'a Byzantine member' : limitOfPins(pinner);
+        if (limit === undefined && !undonePins.covers(node, holding, pinner, block))
           return `${name} may use ${holding.prefix}, in which ${pinner.name} pins a block`;
-        cluster.excuse('S24', 'a change that only force-forgotten members knew');
+        cluster.excuse('S24', limit ?? 'a change that only force-forgotten members knew');
       }
     }
     return undefined;
@@ -96,7 +109,7 @@ export function pinsRespected(): Checker {
     says: 'no other member gets a pinned block out of its hold-down',
     stepped: (node, input) => void pins.stepped(node, input),
     register(node, before, after) {
-      if (before === undefined || node.cluster.liars.has(node.member)) return undefined;
+      if (before === undefined) return undefined;
       const { gone, come } = changedHoldings(before, after);
       const violation = come
         .filter(({ use }) => use === 'reserve' || use === 'committed')
