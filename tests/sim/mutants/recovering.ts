@@ -185,3 +185,48 @@ export const recoveryMutants: readonly Mutant[] = [
     ),
   ),
 ];
+
+const knownStartsFile = 'cluster/recovery/knownStarts.ts';
+
+export const laterStartMutants: readonly Mutant[] = [
+  {
+    ...mutant(
+      'bootNonceIgnored',
+      'a waiting forget removes a member that has started since the order',
+      knownStartsFile,
+      'known.nonces.includes(bootNonce)',
+      'true',
+    ),
+    mainMixWith: ['returnDuringForget'],
+  },
+  withSituation(
+    'returnsDuringForwardedForget',
+    mutant(
+      'forwardedAfterStart',
+      'a waiting forget is forwarded although the member has started since the order',
+      'cluster/recovery/forwardedRequests.ts',
+      'if (refusal !== undefined) return closeRequest(turn, request, refusal);',
+      '',
+    ),
+  ),
+  withSituation(
+    'returnsDuringForwardedForget',
+    mutant(
+      'missedStartRefused',
+      'a new forget is refused for a start that precedes it',
+      knownStartsFile,
+      'env.nowMs - known.orderedAtMs >= promptReadMs',
+      'true',
+    ),
+  ),
+  withSituation(
+    'retriedAfterStart',
+    mutant(
+      'retryCoversStart',
+      "a program's retry of a forget counts as a new confirmation",
+      'cluster/recovery/checkGuarded.ts',
+      'input.isRetry &&',
+      'false &&',
+    ),
+  ),
+];
