@@ -91,7 +91,13 @@ it('a member that refuses every epoch causes one extra reconfiguration per recla
     if (input.message.type !== 'registerAnswer' || input.message.answer.owner !== owner.member)
       return take(input);
     const { guardian, epoch } = input.message.answer;
-    const answer = { owner: owner.member, epoch, guardian, promised: seedBallot };
+    const answer = {
+      owner: owner.member,
+      epoch,
+      guardian,
+      ballot: seedBallot,
+      promised: seedBallot,
+    };
     const refusal = { ...answer, type: 'refused', of: 'enlist', because: 'abstains' } as const;
     take({ ...input, message: { type: 'registerAnswer', answer: refusal } });
   };
