@@ -190,7 +190,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['kernel table #', 'contract/routing.ts defaultExportTable'],
   ['blackholes are in table #', 'host/network/routes/blackholes.ts blackholeTable'],
   ['durable addresses \\| #', 'estate/durable.ts maxDurableAddresses'],
-  ["an owner's first #", 'contract/messages.ts maxHoldDowns'],
+  ['the first # that its owner has in hold-down', 'contract/messages.ts maxHoldDowns'],
   ['proto #', 'host/network/routes/kernel.ts routeProtocol'],
   ['datagrams? to port #', 'host/lan/kernel.ts discardPort'],
   ['answers again after #', 'host/lan/machines.ts confirmDelayMs'],
