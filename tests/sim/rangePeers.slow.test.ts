@@ -16,6 +16,10 @@ it('a range that is requested right after its return is reported only once it is
   expect(rangeSituations.requestedAfterReturn(testing)).toBe(undefined);
 });
 
+it('a restored peer opens without the range that it has returned since', () => {
+  expect(rangeSituations.restoredAfterReturn(testing)).toBe(undefined);
+});
+
 it('a script chooses a /64, returns it, and replaces a host, with public exports alone', () => {
   const { action, simulate } = testing;
   const actions = [

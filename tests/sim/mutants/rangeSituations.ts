@@ -164,7 +164,30 @@ function requestedAfterReturn(sim: Simulator): string | undefined {
   return findProblem(cluster);
 }
 
+/** A peer returns its range, and another takes it. The first is then restored from a snapshot that still lists it. */
+function restoredAfterReturn(sim: Simulator): string | undefined {
+  const { cluster, last } = setUp(sim, 7);
+  const [range = ''] = last.program?.ranges ?? [];
+  const writesAtBackup = last.disk.history.length;
+  last.program?.returnRange(range);
+  wait(cluster, minute);
+  const { program: taker } = nodeAt(cluster, 0);
+  taker?.requestRange(range);
+  wait(cluster, minute);
+  if (!taker?.ranges.includes(range)) return 'the transfer of the range does not come about';
+  last.crash('restore', false);
+  last.disk.rollBack(last.disk.history.length - writesAtBackup);
+  last.memory.forget();
+  wait(cluster, 6_000);
+  last.start();
+  wait(cluster, 2 * minute);
+  return (
+    findProblem(cluster) ?? (last.program?.own?.length === 0 ? undefined : 'own() is not empty')
+  );
+}
+
 export const rangeSituations = {
+  restoredAfterReturn,
   requestedAfterReturn,
   chosenWhileCutOff,
   chosenWhileOneIsOff,

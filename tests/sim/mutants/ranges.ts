@@ -22,8 +22,8 @@ export const ranges: readonly Mutant[] = [
     'const ranges = isDiskOlder',
     'const ranges = false',
   ),
-  mainMixMutant(
-    'restore',
+  situationMutant(
+    'restoredAfterReturn',
     'restoreKeepsReturned',
     'a restored peer keeps the ranges that it has returned since',
     keeperFile,
