@@ -158,6 +158,7 @@ function requestedAfterReturn(sim: Simulator): string | undefined {
   const { cluster, last } = setUp(sim, 7);
   const [range = ''] = last.program?.ranges ?? [];
   cutOff(cluster, [last]);
+  wait(cluster, 1_000);
   if (!last.program?.returnRange(range)) return 'the return does not come about';
   last.program.requestRange(range);
   wait(cluster, 5_000);

@@ -61,6 +61,7 @@ export {
   actionText,
   allFaultEvents,
   nodeAt,
+  type RangeEventName,
   rateOf,
   survivableFaultEvents,
   tellForget,

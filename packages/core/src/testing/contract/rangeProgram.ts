@@ -1,6 +1,5 @@
 /** The program on a machine that uses `openRanges`. */
 import type { Cidr } from '../../address/types.ts';
-import type { ListedRange } from '../../ranges/list.ts';
 
 /**
  * A program that uses its ranges on its host, also while its peer is down. A call returns false if it is refused at
@@ -12,7 +11,12 @@ export interface RangeProgram {
   /** The ranges that the program uses, oldest first. Each change creates a new list. */
   readonly ranges: readonly Cidr[];
   /** The ranges of all peers in address order, as this peer knows them. Empty while it is down. */
-  list(): readonly Pick<ListedRange, 'prefix' | 'member'>[];
+  list(): readonly {
+    /** The range. */
+    readonly prefix: Cidr;
+    /** The member id of the peer that has it. */
+    readonly member: string;
+  }[];
   /** Requests this range, or else one in each pool. The result appears in `ranges`, unless the call fails or times out. */
   requestRange(cidr?: Cidr): boolean;
   /** Stops using a range, and returns it. */

@@ -11,4 +11,5 @@ export { waitForAddress } from './containers.ts';
 export { tellForget, tellGiveUp } from './departures.ts';
 export { durableEvents } from './durable.ts';
 export { nodeAt, rateOf } from './pick.ts';
+export type { RangeEventName } from './ranges.ts';
 export { survivableFaultEvents } from './survivable.ts';
