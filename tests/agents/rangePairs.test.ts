@@ -1,8 +1,8 @@
 // What the methods of `openRanges` promise between two peers.
 import { signPins } from '@hedgerow/core/internal/offline';
 import { must } from '@hedgerow/node-agent';
-import { expect, it } from 'vitest';
-import { rangesOf } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
+import { expect, it, vi } from 'vitest';
+import { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
 import {
   backUp,
   listed,
@@ -56,19 +56,25 @@ it('a stopped peer keeps its range until remove() declares it destroyed, which n
 });
 
 it("list() ignores what a peer states about another's blocks, or about a part of its own", async () => {
+  const opened = vi.spyOn(OwnRanges, 'open');
   const a = await open('a', { create: true, pools: [pods], ranges: ['10.244.0.0/24'] });
   const b = await add('b', a, { ranges: ['10.244.1.0/24'] });
   await expect.poll(() => listed(a)).toEqual(['10.244.0.0/24', '10.244.1.0/24']);
   must(await a.requestRange({ ...patiently, cidr: '10.244.2.0/24' }));
-  const { signer } = rangesOf(b.agent).node.env;
   await stop(b, a);
-  const { shell, env } = rangesOf(a.agent).node;
+  const [{ shell, env }, other] = opened.mock.results.map(({ value }) => value.value.node);
+  opened.mockRestore();
   const stated = ['10.244.1.0/24', '10.244.1.128/25', '10.244.2.0/24'].map((prefix) => ({
     pool: 'pods',
     prefix,
   }));
   must(await a.returnRange('10.244.2.0/24'));
-  const statement = signPins(signer, shell.state.network, env.replica.pins?.of(b.id), stated);
+  const statement = signPins(
+    other.env.signer,
+    shell.state.network,
+    env.replica.pins?.of(b.id),
+    stated,
+  );
   shell.dispatch({ type: 'membership', entries: [statement as never] });
   await expect.poll(() => env.replica.pins?.of(b.id)?.blocks).toEqual(stated);
   expect(listed(a)).toEqual(['10.244.0.0/24', '10.244.1.0/24']);

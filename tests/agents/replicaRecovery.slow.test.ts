@@ -46,8 +46,8 @@ function move(at: number): void {
 /** Runs `action` on the next replica that opens, as soon as its agent has started. */
 function afterNextStart(action: (running: starting.RunningMember) => Promise<unknown>): void {
   const { startMember } = starting;
-  vi.spyOn(starting, 'startMember').mockImplementationOnce(async (options) => {
-    const started = await startMember(options);
+  vi.spyOn(starting, 'startMember').mockImplementationOnce(async (options, role) => {
+    const started = await startMember(options, role);
     await action(must(started));
     return started;
   });

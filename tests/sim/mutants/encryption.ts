@@ -19,7 +19,7 @@ export const encryption: readonly Mutant[] = [
     'tunnelLevelUnused',
     'a node gives up its way back to 0.4.0 although no member encrypts',
     offerFile,
-    'tunnel?.key !== undefined',
+    'host?.tunnel?.key !== undefined',
     'true',
   ),
   mutant(

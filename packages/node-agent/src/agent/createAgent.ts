@@ -3,57 +3,41 @@
  * change is stored before it is sent or used, so the node may crash at any point.
  */
 
-import { ok, type Result } from '@hedgerow/core';
-import type { BlockUsage } from '@hedgerow/core/cluster';
+import { must, ok, type Result } from '@hedgerow/core';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { checkCanListInterfaces } from '../host/machine/host.ts';
-import { noBootId, stopAddTimings } from '../rundir/index.ts';
+import { stopAddTimings } from '../rundir/addTimings.ts';
 import { type OpenedState, openState } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
+import { memberTasks, startTasks } from './memberTasks.ts';
 import { agentHandle } from './operations/handle.ts';
-import { assembleParts, runLocation } from './runtime/assemble.ts';
+import { assembleBase, type BaseParts, openNode } from './runtime/assemble.ts';
+import { chooseBootId } from './runtime/bootId.ts';
 import { createEventBuffer } from './runtime/eventBuffer.ts';
+import { runLocation } from './runtime/locations.ts';
 import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
-import { checkStateKind } from './runtime/ownRanges.ts';
-import type { Parts } from './runtime/parts.ts';
+import { checkStateKind, OwnRanges } from './runtime/ownRanges.ts';
+import type { LibraryRole, Parts } from './runtime/parts.ts';
 import { portSharingOf } from './runtime/portSharing.ts';
-import { endRouting } from './runtime/routing.ts';
-import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
-import { buildStartInput, loadBootNonces, type StartInput } from './setup/start.ts';
+import { buildStartInput, loadBootNonces } from './setup/start.ts';
 import { checkPoolsFitHost } from './status/largeRanges.ts';
-import { announceAddresses } from './tasks/announcing.ts';
-import { compareArchives } from './tasks/compareArchives.ts';
-import { maintainContacts } from './tasks/contacts.ts';
-import { watchClonesAndCopies } from './tasks/copies.ts';
-import { serveDnsNames } from './tasks/dns.ts';
-import { createDrainTask } from './tasks/draining.ts';
-import { createDurableTask } from './tasks/durable.ts';
-import { runEffects, startReducer } from './tasks/effects.ts';
-import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
-import { releaseFormerMemberPins } from './tasks/formerPins.ts';
-import { logAllocations } from './tasks/logAllocations.ts';
-import { watchStickyNames } from './tasks/names.ts';
-import { createOwnerHints } from './tasks/ownerHints.ts';
-import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
-import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
-import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
-import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
-import { replicateNames } from './tasks/sharedNames.ts';
-import { createStatusPublisher } from './tasks/statusPublisher.ts';
-import { sweepKilledProbes } from './tasks/sweepProbes.ts';
-import { watchDuplicates } from './tasks/watchDuplicates.ts';
-import { watchHost } from './tasks/watchHost.ts';
-import { watchKernel } from './tasks/watchKernel.ts';
-import { watchLan } from './tasks/watchLan.ts';
-import { watchHeldAddresses, watchOrphans } from './tasks/watchMigrations.ts';
-import { watchSlowness } from './tasks/watchSlowness.ts';
+import { startReducer } from './tasks/effects.ts';
 
 /**
  * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
  * `relative-path`, `state-...`, `storage-...`, `key-...`, `run-directory`, `interfaces`, `left`, `bad-pool`, and the codes for a failure to listen.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
+  const started = await startAgent(options);
+  return started.ok ? ok(started.value.agent) : started;
+}
+
+/** Like `createAgent`, but the library can state the member's kind, and gets a peer's ranges. */
+export async function startAgent(
+  options: AgentOptions,
+  role?: LibraryRole,
+): Promise<Result<{ readonly agent: Agent; readonly ranges: OwnRanges | undefined }>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
   const interfacesCheck = checkCanListInterfaces();
@@ -61,14 +45,15 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   const state = openState(options.stateDir);
   if (!state.ok) return state;
   await nextTurn();
-  const partsResult = await openParts(options, state.value);
+  const partsResult = await openParts(options, state.value, role);
   if (!partsResult.ok) {
     state.value.store.close();
     return partsResult;
   }
   const parts = partsResult.value;
+  const { host, ranges } = parts;
   const notLeftCheck = checkNotLeft(parts);
-  if (!notLeftCheck.ok) await parts.routes?.remove();
+  if (!notLeftCheck.ok) await host?.routes?.remove();
   const poolsCheck = notLeftCheck.ok ? checkPoolsFitHost(parts) : notLeftCheck;
   const startInput = poolsCheck.ok ? buildStartInput(parts) : poolsCheck;
   if (!startInput.ok) {
@@ -76,145 +61,84 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
     return startInput;
   }
   // Find and withhold the addresses that are live without a claim, before any member can request space.
-  parts.tasks.kernel.start?.();
-  await parts.tasks.kernel.check();
+  host?.tasks.kernel.start?.();
+  await host?.tasks.kernel.check();
   // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
-  if (parts.tunnel?.key !== undefined) await parts.routes?.settled();
+  if (host?.tunnel?.key !== undefined) await host?.routes?.settled();
   await nextTurn();
   await portSharingOf(options).release?.();
   const listenResult = await parts.transport.start();
-  const existingBlocks = listenResult.ok ? parts.runDirectory.discoverBlocks() : listenResult;
+  const existingBlocks = listenResult.ok
+    ? (host?.runDirectory.discoverBlocks() ?? ok([]))
+    : listenResult;
   if (!existingBlocks.ok) {
     await stopParts(parts, existingBlocks.error.message);
     return existingBlocks;
   }
   const eventBuffer = createEventBuffer(parts.events);
-  const stopTasks = startTasks(parts, startInput.value, existingBlocks.value);
-  eventBuffer.open();
-  return ok(
-    agentHandle(parts, eventBuffer, async () => {
-      stopTasks();
-      await stopParts(parts, stopReason(parts));
-    }),
+  const stopTasks = startTasks(parts, () =>
+    startReducer(parts, startInput.value, existingBlocks.value),
   );
+  eventBuffer.open();
+  const agent = agentHandle(parts, eventBuffer, async () => {
+    stopTasks();
+    await stopParts(parts, stopReason(parts));
+  });
+  return ok({ agent, ranges });
 }
 
-async function openParts(options: AgentOptions, state: OpenedState): Promise<Result<Parts>> {
+/** Builds the parts for the kind of this agent. Nothing runs yet. @internal */
+export async function openParts(
+  options: AgentOptions,
+  state: OpenedState,
+  role?: LibraryRole,
+): Promise<Result<Parts>> {
   const earlierStarts = loadBootNonces(state.store);
   if (!earlierStarts.ok) return earlierStarts;
-  const stateKindCheck = checkStateKind(options, state.store, earlierStarts.value.length > 0);
-  return stateKindCheck.ok ? assembleParts(options, state, createTasks) : stateKindCheck;
+  const hasRun = earlierStarts.value.length > 0;
+  const kindCheck = checkStateKind(options.stateDir, role?.kind === 'peer', state.store, hasRun);
+  if (!kindCheck.ok) return kindCheck;
+  const node = openNode(options, state, role?.kind);
+  if (!node.ok) return node;
+  const chosen = chooseBootId(node.value);
+  if (!chosen.ok) return chosen;
+  const bootId = chosen.value;
+  const place = bootId === undefined ? undefined : runLocation({ options, bootId });
+  const base = await assembleBase(node.value, place, () => must(parts));
+  if (!base.ok) return base;
+  const parts: Result<Parts> =
+    bootId === undefined
+      ? createReplicaOrPeer(base.value, role)
+      : await (await import('./createHost.ts')).createHost(base.value, bootId);
+  return parts;
 }
 
-/** Creates the tasks that other code reads or calls. @internal */
-export function createTasks(parts: Parts): Tasks {
-  const kernelWatcher = watchKernel(parts);
-  const statusPublisher = createStatusPublisher(parts);
-  const lanWatcher = watchLan(parts, { kernel: kernelWatcher, telling: statusPublisher });
-  const announcer = announceAddresses(parts);
-  const baseTasks = {
-    announcer,
-    kernel: kernelWatcher,
-    statusPublisher,
-    copies: watchClonesAndCopies(parts),
-    draining: createDrainTask(parts),
-    hints: createOwnerHints(parts),
-    lan: lanWatcher,
-    names: watchStickyNames(parts),
-    dns: serveDnsNames(parts),
-    durable: createDurableTask(parts),
-    host: watchHost(parts, {
-      onScan() {
-        lanWatcher.refresh();
-        announcer.check();
-      },
-      onDuplicates: () => statusPublisher.publishSoon(),
-      endRouting: () => endRouting(parts),
-    }),
-    orphans: watchOrphans(parts),
+function createReplicaOrPeer(base: BaseParts, role: LibraryRole | undefined): Result<Parts> {
+  const ranges = role?.kind === 'peer' ? OwnRanges.open(base, role.value) : ok(undefined);
+  if (!ranges.ok) return ranges;
+  const parts: Parts = {
+    ...base,
+    ...(ranges.value && { ranges: ranges.value }),
+    pools: [],
+    get tasks() {
+      return tasks;
+    },
   };
-  return {
-    ...baseTasks,
-    requests: answerRequests(parts, baseTasks),
-    effects: runEffects(parts, baseTasks),
-    contacts: maintainContacts(parts),
-    duplicates: watchDuplicates(parts, baseTasks),
-    migrationHolds: watchHeldAddresses(parts),
-    unreachable: watchUnreachable(parts),
-    isolation: watchIsolation(parts),
-  };
-}
-
-/** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */
-function startTasks(
-  parts: Parts,
-  start: StartInput,
-  existingBlocks: readonly BlockUsage[],
-): () => void {
-  const { tasks } = parts;
-  const boot = (): void => {
-    tasks.hints.changed();
-    startReducer(parts, start, existingBlocks);
-    tasks.names.check();
-  };
-  const startOrder: readonly Task[] = [
-    // The following tasks start first, because the reducer's first effect may need them.
-    logAllocations(parts),
-    keepPreviousAddresses(parts),
-    tasks.statusPublisher,
-    tasks.hints,
-    tasks.requests,
-    tasks.lan,
-    tasks.names,
-    tasks.durable,
-    replicateNames(parts, tasks),
-    tasks.effects,
-    { start: boot },
-    // The following tasks need a reducer that has started.
-    tasks.contacts,
-    tasks.copies,
-    tasks.draining,
-    tasks.dns,
-    tasks.host,
-    tasks.announcer,
-    tasks.migrationHolds,
-    tasks.orphans,
-    tasks.duplicates,
-    tasks.unreachable,
-    tasks.isolation,
-    probeHoldDowns(parts),
-    releaseFormerMemberPins(parts),
-    resendKeys(parts),
-    sweepKilledProbes(parts),
-    reserveDiskSpace(parts),
-    compareArchives(parts),
-    watchSlowness(parts),
-  ];
-  for (const task of startOrder) task.start?.();
-  // These tasks stop last, because the reducer's effects call them.
-  const lastToStop: readonly Task[] = [
-    tasks.statusPublisher,
-    tasks.hints,
-    tasks.names,
-    tasks.host,
-    tasks.lan,
-  ];
-  return () => {
-    for (const task of [...startOrder.filter((each) => !lastToStop.includes(each)), ...lastToStop])
-      task.stop?.();
-  };
+  const tasks = memberTasks(parts);
+  return ok(parts);
 }
 
 /** Stops all parts of the agent. From then on, plugins report `why` as the reason when no address is free. */
 async function stopParts(parts: Parts, why?: string): Promise<void> {
-  const { shell, transport, routes, runDirectory, deferredStore, votes, state } = parts;
+  const { shell, transport, host, ranges, deferredStore, votes, state } = parts;
   // Tell the guardians, so that they accept this member's next start without waiting for this one to time out.
   shell.dispatch({ type: 'stopping' });
   shell.stop();
-  parts.tasks.kernel.stop?.();
-  runDirectory.stop(why);
-  if (parts.bootId !== noBootId) stopAddTimings(runLocation(parts));
-  await routes?.stop();
+  host?.tasks.kernel.stop?.();
+  host?.runDirectory.stop(why);
+  if (host) stopAddTimings(runLocation(host));
+  ranges?.notify();
+  await host?.routes?.stop();
   await transport.stop();
   deferredStore.flush();
   votes.save();

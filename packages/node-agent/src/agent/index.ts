@@ -18,10 +18,9 @@ export {
 export { joinCluster } from './setup/joinCluster.ts';
 export { openLossHandler } from './setup/openLoss.ts';
 export {
-  archiveMember,
   findStoredMember,
-  finishStateReplacement,
   joinAsNewMember,
   liveContainerNames,
   liveHolders,
 } from './setup/rejoin.ts';
+export { archiveMember, finishStateReplacement } from './setup/storedMember.ts';

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { internalState } from '@hedgerow/core/internal/state';
-import { rangesOf } from '../agent/runtime/ownRanges.ts';
+import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { formatList, nameOrId } from '../support/text.ts';
@@ -17,8 +17,12 @@ const pollIntervalMs = 25;
 const maxPeersInWarning = 8;
 
 /** Returns once the peer has synchronized with another one. Warns if it reaches none. */
-export async function catchUp(agent: Agent, { join, signal }: IpamOptions): Promise<void> {
-  const { shell, env } = rangesOf(agent).node;
+export async function catchUp(
+  agent: Agent,
+  ranges: OwnRanges,
+  { join, signal }: IpamOptions,
+): Promise<void> {
+  const { shell, env } = ranges.node;
   const others = agent
     .members()
     .filter(({ member, name, isGone }) => member !== agent.member && name !== '' && !isGone);

@@ -1,7 +1,10 @@
 /** Starts an embedded agent together with the servers that its options ask for. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
+import type { startAgent } from '../agent/createAgent.ts';
 import { createEventBuffer } from '../agent/runtime/eventBuffer.ts';
+import type { LibraryRole } from '../agent/runtime/parts.ts';
 import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { mkdirDurably } from '../support/disk.ts';
@@ -14,11 +17,22 @@ import { nextTurn } from '../support/turns.ts';
  * servers, `already-running`, `socket` and `http`.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
+  const started = await startWithServers(options);
+  return started.ok ? ok(started.value.agent) : started;
+}
+
+/** Like `createAgent`, for any kind of agent. @internal */
+export async function startWithServers(
+  options: AgentOptions,
+  role?: LibraryRole,
+): ReturnType<typeof startAgent> {
   // Load the agent on demand. It is most of the library's code, so a static import would stall the program longer.
-  const { createAgent: startAgent } = await import('../agent/createAgent.ts');
+  const loaded = await import('../agent/createAgent.ts');
   await nextTurn();
-  const started = await startAgent(options);
-  return started.ok ? withServers(started.value, options) : started;
+  const started = await loaded.startAgent(options, role);
+  if (!started.ok) return started;
+  const served = await withServers(started.value.agent, options);
+  return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
 
 /** Starts the servers that the options ask for, and returns the agent whose `stop` closes them. A refusal stops the agent. @internal */

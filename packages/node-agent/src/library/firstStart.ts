@@ -10,19 +10,18 @@ import { withPublicCode } from './errors.ts';
 import { type Invitation, storeAuthorityKey } from './invitation.ts';
 import type { Settings } from './options.ts';
 import { claimFounding } from './soleFounder.ts';
-import { libraryWordingFor } from './terms.ts';
 
 /** Joins the cluster of the invitation or, with `create`, founds one. A founder may hold its port for its agent. */
 export async function joinOrFoundCluster(
   options: IpamOptions,
-  { pools, invitation, agent }: Settings,
+  { pools, invitation, role }: Settings,
 ): Promise<Result<PortSharing>> {
   const { stateDir, create, cluster = 'ipam' } = options;
   if (invitation !== undefined) {
     const joined = await joinInvited(options, invitation);
     return joined.ok ? ok({}) : joined;
   }
-  const { noun } = libraryWordingFor(agent);
+  const noun = role.kind;
   if (!create)
     return refuse(
       'state-missing',

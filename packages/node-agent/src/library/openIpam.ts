@@ -19,7 +19,7 @@ export async function openIpam<Value = unknown>(
 ): Promise<IpamResult<Ipam<Value>>> {
   const settings = parseSettings(options, parseDurablePools);
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
-  const running = await openMember(settings.value, options);
+  const running = await openMember({ ...settings.value, role: { kind: 'replica' } }, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
   const { agent, membership } = running.value;
   warnOfIgnoredPools(running.value, durablePoolKind, options.pools ?? []);

@@ -1,8 +1,7 @@
 /** Founds, joins or reopens a replica of `openIpam` or a peer of `openRanges`, whichever its state directory needs. */
 import { type Result, refuse } from '@hedgerow/core';
-import { isOpenedByOpenRanges, rangesOf } from '../agent/runtime/ownRanges.ts';
 import { withPortSharing } from '../agent/runtime/portSharing.ts';
-import type { Agent, AgentOptions } from '../contract/agent.ts';
+import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { nodeName } from '../host/machine/announcement.ts';
 import { checkCanListInterfaces } from '../host/machine/host.ts';
@@ -14,7 +13,7 @@ import { becomeOperator } from './invitation.ts';
 import type { Settings } from './options.ts';
 import { withStartLock } from './startLock.ts';
 import { type RunningMember, startMember } from './startMember.ts';
-import { libraryWordingFor } from './terms.ts';
+import { openFunctions } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
@@ -35,8 +34,8 @@ export async function openMember(
   if (options.signal?.aborted) return refuseAborted();
   const running = await withStartLock(settings.agent.stateDir, () => start(settings, options));
   if (!running.ok) return running;
-  const { agent, membership } = running.value;
-  if (isOpenedByOpenRanges(settings.agent) && !rangesOf(agent).isNew) await catchUp(agent, options);
+  const { agent, membership, ranges } = running.value;
+  if (ranges && !ranges.isNew) await catchUp(agent, ranges, options);
   if (options.signal?.aborted) {
     await agent.stop();
     return refuseAborted();
@@ -44,12 +43,12 @@ export async function openMember(
   // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
   becomeOperator(agent, membership);
   warnOfNeedlessCreate(agent, settings, options);
-  warnOfRewrittenName(settings.agent);
+  warnOfRewrittenName(settings);
   return running;
 }
 
 async function start(settings: Settings, options: IpamOptions): Promise<Result<RunningMember>> {
-  const { list, agent, invitation } = settings;
+  const { list, agent, role, invitation } = settings;
   if (list !== undefined) {
     // This module loads the network code, which a static import would add to the start of every program.
     const { openListedReplica } = await import('./replicas/open.ts');
@@ -57,23 +56,27 @@ async function start(settings: Settings, options: IpamOptions): Promise<Result<R
   }
   return checkStateDirUnused(agent.stateDir).ok
     ? startNewMember(settings, options)
-    : startMember(agent, invitation);
+    : startMember(agent, role, invitation);
 }
 
 async function startNewMember(
   settings: Settings,
   options: IpamOptions,
 ): Promise<Result<RunningMember>> {
-  const { invitation, agent: agentOptions } = settings;
+  const { invitation, role, agent: agentOptions } = settings;
   const initialized = await joinOrFoundCluster(
     { ...options, stateDir: agentOptions.stateDir },
     settings,
   );
   if (!initialized.ok) return initialized;
-  const started = await startMember(withPortSharing(agentOptions, initialized.value), invitation);
+  const started = await startMember(
+    withPortSharing(agentOptions, initialized.value),
+    role,
+    invitation,
+  );
   await initialized.value.release?.();
   // A peer of `openRanges` has no vote to wait for.
-  if (!started.ok || isOpenedByOpenRanges(agentOptions)) return started;
+  if (!started.ok || role.kind === 'peer') return started;
   const { agent } = started.value;
   const ready = await waitUntilVoting(agent, options.signal);
   if (!ready.ok) {
@@ -100,23 +103,20 @@ async function waitUntilVoting(
 
 function warnOfNeedlessCreate(
   agent: Agent,
-  settings: Settings,
+  { role: { kind } }: Settings,
   { create, join }: IpamOptions,
 ): void {
   if (!create || join || agent.members().length < 2) return;
-  const { openFunction, noun } = libraryWordingFor(settings.agent);
   process.emitWarning(
-    `${openFunction}: this ${noun} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
+    `${openFunctions[kind]}: this ${kind} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
     { code: 'HEDGEROW_CREATE' },
   );
 }
 
-function warnOfRewrittenName(options: AgentOptions): void {
-  const { name } = options;
+function warnOfRewrittenName({ agent: { name }, role: { kind } }: Settings): void {
   if (!name || nodeName(name) === name) return;
-  const { openFunction, noun } = libraryWordingFor(options);
   process.emitWarning(
-    `${openFunction}: the others know this ${noun} as "${nodeName(name)}", not as ${JSON.stringify(name)}, and remove() does not find it by the latter. Choose a \`name\` of at most 253 printable ASCII characters, without spaces.`,
+    `${openFunctions[kind]}: the others know this ${kind} as "${nodeName(name)}", not as ${JSON.stringify(name)}, and remove() does not find it by the latter. Choose a \`name\` of at most 253 printable ASCII characters, without spaces.`,
     { code: 'HEDGEROW_NAME' },
   );
 }

@@ -1,8 +1,10 @@
 /** Checks all options of `openIpam` and `openRanges` before they change anything. */
+
 import { resolve } from 'node:path';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import { checkStrictOptions } from '../agent/operations/guard.ts';
+import type { LibraryRole } from '../agent/runtime/parts.ts';
 import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
@@ -16,6 +18,7 @@ import { withoutUndefined } from './withoutUndefined.ts';
 /** The parsed options. */
 export interface Settings {
   readonly agent: AgentOptions;
+  readonly role: LibraryRole;
   readonly pools: readonly Pool[];
   readonly invitation: Invitation | undefined;
   readonly list: ReplicaList | undefined;
@@ -49,7 +52,7 @@ export function parseSettings(
   options: IpamOptions,
   parsePools: (specs: readonly string[]) => Result<readonly Pool[]>,
   extraKinds: Partial<OptionKinds<AgentOptions>> = {},
-): Result<Settings> {
+): Result<Omit<Settings, 'role'>> {
   // The general check would quote the value.
   if (options?.secret !== undefined && typeof options.secret !== 'string')
     return refuse('bad-option', '`secret` must be a string.');

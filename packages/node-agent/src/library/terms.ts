@@ -1,13 +1,8 @@
 /** The words that differ between the messages of `openIpam` and those of `openRanges`. */
-import { isOpenedByOpenRanges } from '../agent/runtime/ownRanges.ts';
-import type { AgentOptions } from '../contract/agent.ts';
+import type { LibraryKind } from '../wording/libraryAdvice.ts';
 
-/** The function that opened the member, and its word for a member. */
-export function libraryWordingFor(options: AgentOptions): {
-  readonly openFunction: string;
-  readonly noun: string;
-} {
-  return isOpenedByOpenRanges(options)
-    ? { openFunction: 'openRanges', noun: 'peer' }
-    : { openFunction: 'openIpam', noun: 'replica' };
-}
+/** The function that opens each kind of member. */
+export const openFunctions: Readonly<Record<LibraryKind, string>> = {
+  replica: 'openIpam',
+  peer: 'openRanges',
+};

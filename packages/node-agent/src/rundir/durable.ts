@@ -53,7 +53,11 @@ import { VacatedBlocks } from './vacatedBlocks.ts';
 
 const notePrefix = 'durable ';
 
-interface Context extends Pick<BlockContext, 'files' | 'place'> {
+type ClaimDirectory = Pick<BlockContext, 'files' | 'place'>;
+
+interface Context {
+  /** Where the claims are. Only a host has any. */
+  readonly runDir: ClaimDirectory | undefined;
   readonly notes: NoteStore;
   readonly state: NodeState;
   readonly dispatch: (input: Input) => void;
@@ -105,23 +109,24 @@ export class DurableAddresses {
 
   /** Loads the durable allocations that earlier starts left. Call it once, with the stored register. */
   load(estate: Estate): Result<void> {
-    const { files, place, notes } = this.#context;
+    const { runDir, notes } = this.#context;
     const names = notes.notes(notePrefix);
     if (!names.ok) return names;
     for (const [note, text] of names.value)
       this.#names.set(note.slice(notePrefix.length), [JSON.parse(text)].flat()[0]);
     for (const id of this.#names.keys()) this.recheck(id);
     this.onRegisterStored(estate, false);
-    for (const entry of namesIn(files, networkPath(place, durableNetwork)))
-      this.#recover(entry.replace(/:.*/, ''));
+    if (runDir === undefined) return ok(undefined);
+    for (const entry of namesIn(runDir.files, networkPath(runDir.place, durableNetwork)))
+      this.#recover(runDir, entry.replace(/:.*/, ''));
     return ok(undefined);
   }
 
   /** Restores a durable allocation to the register if its claim is newer than the database, as after a rollback. */
-  #recover(id: string): void {
+  #recover(runDir: ClaimDirectory, id: string): void {
     this.recheck(id);
     const isInterrupted = this.#names.has(id) && !this.#bindings.has(id);
-    const [binding, label = ''] = isInterrupted ? [] : readClaim(this.#context, id);
+    const [binding, label = ''] = isInterrupted ? [] : readClaim(runDir, id);
     if (!binding || (this.#names.has(id) && isSameAddress(binding, this.#bindings.get(id)))) return;
     this.#possiblyLost.set(id, [binding, label]);
     if (!this.#bindings.has(id)) this.queueChange('bindDurable', binding);
@@ -237,25 +242,28 @@ export class DurableAddresses {
    * if the block may open again.
    */
   restore({ prefix }: BlockRef): boolean {
-    const { files, place } = this.#context;
+    const { runDir } = this.#context;
+    if (runDir === undefined) return false;
     const holding = this.blocks.get(prefix);
     this.#vacated.reset(prefix);
     return (holding ? bindingsOf(holding) : []).every(
       (binding) =>
-        ensureClaim(this.#context, binding, this.#label(binding)) ||
-        holderAt(files, place, locateBinding(binding)) !== undefined,
+        ensureClaim(runDir, binding, this.#label(binding)) ||
+        holderAt(runDir.files, runDir.place, locateBinding(binding)) !== undefined,
     );
   }
 
   /** Writes the claims of a block into its directory, before that is moved into place. */
   prepare({ prefix }: BlockRef, directory: string): FileError {
+    const { runDir } = this.#context;
+    if (runDir === undefined) return undefined;
     const holding = this.blocks.get(prefix);
     const pending = [...this.#pending.values()].filter(({ block }) => block === prefix);
     this.#vacated.reset(prefix);
-    clearPreparedBlock(this.#context.files, directory);
+    clearPreparedBlock(runDir.files, directory);
     let error: FileError;
     for (const binding of [...(holding ? bindingsOf(holding) : []), ...pending])
-      error ??= prepareClaim(this.#context, directory, binding, this.#label(binding));
+      error ??= prepareClaim(runDir, directory, binding, this.#label(binding));
     return error;
   }
 
@@ -290,11 +298,12 @@ export class DurableAddresses {
     if (former && !isSameAddress(former, binding))
       this.#reportLost(former, label, 'is no longer stored');
     else if (label) this.storeName([id], labelToName(label));
+    const { runDir } = this.#context;
+    if (runDir === undefined) return true;
     if (binding && this.#vacated.has(binding))
-      return dropClaims(this.#context, id, undefined, binding) === undefined;
-    if (dropClaims(this.#context, id, binding, this.#toReconcile.get(id)) !== undefined)
-      return false;
-    if (!binding || ensureClaim(this.#context, binding, this.#label(binding))) return true;
+      return dropClaims(runDir, id, undefined, binding) === undefined;
+    if (dropClaims(runDir, id, binding, this.#toReconcile.get(id)) !== undefined) return false;
+    if (!binding || ensureClaim(runDir, binding, this.#label(binding))) return true;
     if (!this.#contestedIds.has(id))
       this.#reportLost(binding, this.#label(binding), 'cannot be claimed');
     this.#contestedIds.add(id);

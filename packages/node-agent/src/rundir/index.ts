@@ -1,4 +1,3 @@
-export { absentRunDirectory, noBootId } from './absent.ts';
 export { drainAddTimings, stopAddTimings } from './addTimings.ts';
 export { auditAllocationLog } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';

@@ -47,6 +47,8 @@ export interface RunDirAddresses {
   podUse(): Promise<readonly PodUse[]>;
   /** All claims, read in slices. */
   readonly claims: ClaimLister;
+  /** See `blocksByClaimedAddress`. */
+  claimedBlocks(): Steps<ReadonlyMap<string, PoolBlock>>;
   /** Returns the attachment that holds this address on this node. */
   holder(location: AddressInBlock): AddressHolder | undefined;
   /** True if the address is allocated on this node. This check is cheaper than `holder`. */
@@ -69,6 +71,7 @@ export function createRunDirAddresses(
     listAddresses: (filter) => runInTurns(listAddressesInSteps(files, place, durable, filter)),
     podUse: () => countPodAddresses(claims),
     claims,
+    claimedBlocks: () => blocksByClaimedAddress(files, place),
     holder: (location) => holderOf(files, place, namespaces, location, durable),
     isAllocated: (location) => holderAt(files, place, location) !== undefined,
     release: (location, isForced) =>

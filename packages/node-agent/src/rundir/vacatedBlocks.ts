@@ -17,7 +17,8 @@ import type { BlockContext, BlockRef } from './blocks.ts';
  */
 const keepClaimsAfterCloseMs = 2_000;
 
-interface Context extends Pick<BlockContext, 'files' | 'place'> {
+interface Context {
+  readonly runDir: Pick<BlockContext, 'files' | 'place'> | undefined;
   readonly state: NodeState;
   readonly nowMs: () => number;
 }
@@ -67,8 +68,10 @@ export class VacatedBlocks {
   }
 
   #isClosed(block: BlockRef): boolean {
-    const { files, place, state } = this.#context;
-    if (!isWithdrawingForLeave(state, block)) return false;
-    return blockState(files, place, block.pool, prefixOf(block.prefix)) === 'draining';
+    const { runDir, state } = this.#context;
+    if (!runDir || !isWithdrawingForLeave(state, block)) return false;
+    return (
+      blockState(runDir.files, runDir.place, block.pool, prefixOf(block.prefix)) === 'draining'
+    );
   }
 }

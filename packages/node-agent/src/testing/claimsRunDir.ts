@@ -391,7 +391,7 @@ export class ClaimsRunDir implements RunDir {
         },
       };
       this.durable = new DurableAddresses({
-        ...this.context,
+        runDir: this.context,
         notes,
         state,
         dispatch: (input) => node.take(input),

@@ -3,6 +3,9 @@
  * other members write some of the messages, and cannot know who reads them.
  */
 
+/** A member of `openIpam` or of `openRanges`. */
+export type LibraryKind = 'replica' | 'peer';
+
 const openEmptyAdvice = 'open an empty `stateDir` with `replicas` or `join`';
 const forceRemoveAdvice =
   'call remove() with all lost replicas and `force`, and erase their volumes';

@@ -26,16 +26,16 @@ import {
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
-import { nodeFiles } from '../../rundir/index.ts';
-import { addressLocation, effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
+import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
+import { addressLocation, effectiveCooldownMs, runLocation } from '../runtime/locations.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
 import { showDurableOnlyAddress } from './sharedViews.ts';
 
 /** The parts of the agent that the reports on an address or a block read. */
-export type ViewSources = PoolSources & Pick<Parts, 'bootId' | 'runDirectory'>;
+export type ViewSources = PoolSources & Pick<Parts, 'host' | 'ranges'>;
 
 interface LocatedAddress {
   readonly address: Address;
@@ -54,17 +54,12 @@ export function showAddress(
   if (pool === undefined) return ok({ address: formatted });
   if (pool.durable) return ok(showDurableOnlyAddress(parts, pool, address));
   const place = addressLocation(pool, address);
-  const state = blockState(nodeFiles, runLocation(parts), pool.name, place.block);
-  const holder = parts.runDirectory.holder(place);
-  const cooldownPolicy = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
-  const cooldownLeftMs = restLeft(
-    nodeFiles,
-    runLocation(parts),
-    cooldownPolicy,
-    address,
-    Date.now(),
-  );
-  const stickyLeftMs = stickyRemainingMs(parts, pool, address);
+  const {
+    state,
+    holder,
+    cooldownLeftMs = 0,
+    stickyLeftMs = 0,
+  } = parts.host ? claimOf(parts.host, pool, address) : {};
   const stickyName = stickyBindingAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const holdDownMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
   const owner = findOwner(parts, pool, address);
@@ -94,6 +89,18 @@ export function showAddress(
     ...(stickyName === undefined ? {} : { keptFor: stickyName }),
     ...(owner === undefined ? {} : { owner }),
   });
+}
+
+/** What the run directory says about an address. */
+function claimOf(host: HostParts, pool: Pool, address: Address) {
+  const [place, location] = [runLocation(host), addressLocation(pool, address)];
+  const cooldown = { name: pool.name, restMs: effectiveCooldownMs(host.options, pool) };
+  return {
+    state: blockState(nodeFiles, place, pool.name, location.block),
+    holder: host.runDirectory.holder(location),
+    cooldownLeftMs: restLeft(nodeFiles, place, cooldown, address, Date.now()),
+    stickyLeftMs: stickyRemainingMs(host, pool, address),
+  };
 }
 
 /** Why an address is refused even on request, as a clause. Undefined if a request for it succeeds. */
@@ -132,7 +139,7 @@ function explainUnavailable(pool: Pool, unavailable: UnavailablePrefix): string 
  * For how much longer a sticky address is kept. If the pool's addresses follow their names across nodes, the reducer's
  * table of names has the answer; otherwise the run directory does.
  */
-export function stickyRemainingMs(parts: ViewSources, pool: Pool, address: Address): number {
+export function stickyRemainingMs(parts: HostParts, pool: Pool, address: Address): number {
   if (!isClusterSticky(pool))
     return keptLeft(nodeFiles, runLocation(parts), pool, address, Date.now());
   const block = formatPrefix(addressLocation(pool, address).block);
@@ -165,7 +172,7 @@ export function findOwner(
 
 type Holders = ReadonlyMap<string, NonNullable<BlockAddress['holder']>>;
 
-function holdersOf({ runDirectory }: ViewSources, block: Prefix): Holders {
+function holdersOf({ runDirectory }: HostParts, block: Prefix): Holders {
   const allocated = runDirectory.addresses((_, prefix) => covers(block, prefix));
   return new Map(allocated.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
 }
@@ -176,12 +183,15 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
   if (!parsed.ok) return refuse('block', parsed.error.message);
   const prefix = parsed.value;
   const pool = parts.pools.find((each) => covers(prefixOf(each.prefix), prefix));
+  const { host } = parts;
+  if (host === undefined)
+    return refuse('block', 'This member serves no containers, so it has no blocks to show.');
   if (pool === undefined || pool.blockLength !== prefix.length) {
     const blocks = parts.pools.map((each) => `/${each.blockLength} in ${each.prefix}`);
     return refuse('block', `${text} is not a block of any pool. Blocks are ${blocks.join(', ')}.`);
   }
   const block = formatPrefix(prefix);
-  const place = runLocation(parts);
+  const place = runLocation(host);
   const isPublished = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
   const ownHolding = containing(
     parts.shell.state.register.value.estate.holdings,
@@ -190,7 +200,7 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
   );
   if (!isPublished && ownHolding === undefined)
     return ok({ pool: pool.name, block, addresses: [] });
-  const holders = holdersOf(parts, prefix);
+  const holders = holdersOf(host, prefix);
   const unavailable = unavailableOnNode(parts, pool).filter((each) =>
     overlaps(each.prefix, prefix),
   );

@@ -17,40 +17,31 @@ import type {
 import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
-import { noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { runInTurns } from '../../support/turns.ts';
 import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
-import { addressLocation } from '../runtime/assemble.ts';
-import { effectiveHeldAddresses, type HeldAddress } from '../runtime/findings.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import type { HeldAddress } from '../runtime/findings.ts';
+import { addressLocation } from '../runtime/locations.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
+import type { HostTasks } from '../runtime/tasks.ts';
+import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { findOwner, locateAddress, showAddress, showBlock } from './addressViews.ts';
 import { type MethodContext, parseFlags, refuseStopped } from './guard.ts';
 import { poolCounts } from './localTotals.ts';
 import { durableOnlyPoolCounts } from './sharedCounts.ts';
 
-/** The methods of background tasks that the release of an address calls. */
-interface ReleaseTasks {
-  readonly kernel: Pick<Tasks['kernel'], 'check' | 'release'>;
-  readonly lan: Pick<Tasks['lan'], 'forget'>;
-}
-
 /** Creates the agent's methods for addresses. */
-export function addressMethods(
-  { parts, stopSignal, guard }: MethodContext,
-  watchers: ReleaseTasks,
-): AddressMethods {
-  const { runDirectory } = parts;
+export function addressMethods({ parts, stopSignal, guard }: MethodContext): AddressMethods {
+  const runDirectory = parts.host?.runDirectory;
   const optionalBooleanKind = 'true or false?';
   const guardedRelease = guard(
-    (_, address: string, isForced?: boolean) => releaseAddress(parts, watchers, address, isForced),
+    (_, address: string, isForced?: boolean) => releaseAddress(parts, address, isForced),
     { address: 'a text', force: optionalBooleanKind },
   );
   return {
-    addresses: () => runDirectory.addresses(),
-    listAddresses: () => runDirectory.listAddresses(),
-    podUse: () => runDirectory.podUse(),
+    addresses: () => runDirectory?.addresses() ?? [],
+    listAddresses: async () => runDirectory?.listAddresses() ?? [],
+    podUse: async () => runDirectory?.podUse() ?? [],
     poolCounts: async () => [
       ...(await runInTurns(poolCounts(parts))),
       ...(await durableOnlyPoolCounts(parts)),
@@ -59,15 +50,18 @@ export function addressMethods(
       const { dryRun = false } = must(
         parseFlags<{ dryRun?: boolean }>([options], { dryRun: optionalBooleanKind }),
       );
-      return runDirectory.collect(dryRun);
+      return (
+        runDirectory?.collect(dryRun) ?? { dryRun, leaks: [], swept: { entries: 0, leftovers: 0 } }
+      );
     },
-    aboutLoss: () => runDirectory.loss.report(),
+    aboutLoss: async () => runDirectory?.loss.report() ?? { lost: [] },
     async acceptLoss(options?: unknown) {
       if (stopSignal.aborted) return refuseStopped();
       const result = parseFlags<{ ignoreBlind?: boolean }>([options], {
         ignoreBlind: optionalBooleanKind,
       });
-      return result.ok ? runDirectory.loss.accept(result.value.ignoreBlind) : result;
+      if (!result.ok) return result;
+      return runDirectory?.loss.accept(result.value.ignoreBlind) ?? ok({ lost: [] });
     },
     showAddress: guard(showAddress, { address: 'a text' }),
     showBlock: guard(showBlock, { block: 'a text' }),
@@ -87,12 +81,7 @@ export function addressMethods(
 }
 
 /** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseAllocation`. */
-function releaseAddress(
-  parts: Pick<Parts, 'pools' | 'env' | 'shell' | 'findings' | 'runDirectory' | 'probeExempt'>,
-  watchers: ReleaseTasks,
-  text: string,
-  isForced = false,
-): Result<ReleaseReport> {
+function releaseAddress(parts: Parts, text: string, isForced = false): Result<ReleaseReport> {
   const located = locateAddress(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
@@ -102,19 +91,22 @@ function releaseAddress(
       `Pool ${pool.name} has only durable addresses. Release the name with "hedgerow addr rm NAME".`,
     );
   if (pool !== undefined) {
-    const released = parts.runDirectory.release(addressLocation(pool, address), isForced);
+    const { host } = parts;
+    if (host === undefined) return refuse('free', 'This agent serves no containers.');
+    const watchers = host.tasks;
+    const released = host.runDirectory.release(addressLocation(pool, address), isForced);
     // The container may still be running. If so, this scan of the host finds its address and withholds it.
     if (released.ok) detach(watchers.kernel.check());
     if (released.ok || released.error.code !== 'free') return released;
-    const held = findHeldAddress(parts, address);
+    const held = findHeldAddress(host, address);
     const heldReleaseResult = held && releaseHeldAddress(watchers, held, isForced);
-    const foreignReport = findForeignReport(parts, address);
+    const foreignReport = findForeignReport(host, address);
     if (foreignReport !== undefined)
       return releaseForeignAddress(watchers, foreignReport, isForced);
     if (heldReleaseResult !== undefined) return heldReleaseResult;
     const { block } = addressLocation(pool, address);
     if (holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [block]) !== undefined)
-      return exemptFromProbe(parts, pool, address, isForced);
+      return exemptFromProbe(host, pool, address, isForced);
     const owner = findOwner(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
     const ownerHint = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that host`;
@@ -127,17 +119,11 @@ function releaseAddress(
   );
 }
 
-function findForeignReport(
-  { findings }: Pick<Parts, 'findings'>,
-  address: Address,
-): ForeignStatus | undefined {
+function findForeignReport({ findings }: HostParts, address: Address): ForeignStatus | undefined {
   return findings.foreign.reports.find((each) => each.address === formatAddress(address));
 }
 
-function findHeldAddress(
-  { env, findings }: Pick<Parts, 'env' | 'findings'>,
-  address: Address,
-): HeldAddress | undefined {
+function findHeldAddress({ env, findings }: HostParts, address: Address): HeldAddress | undefined {
   return effectiveHeldAddresses(env, findings.held).find(
     ({ text }) => text === formatAddress(address),
   );
@@ -148,7 +134,7 @@ function findHeldAddress(
  * or is on an unrelated network.
  */
 function releaseHeldAddress(
-  watchers: ReleaseTasks,
+  watchers: HostTasks,
   { pool, text, where }: HeldAddress,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -165,7 +151,7 @@ function releaseHeldAddress(
  * must exclude the address, so that no container gets it afterwards.
  */
 function exemptFromProbe(
-  parts: Pick<Parts, 'probeExempt'>,
+  parts: HostParts,
   pool: Pool,
   address: Address,
   isForced: boolean,
@@ -193,7 +179,7 @@ const emptyHolder = {
 
 /** Ends the withholding of an address whose machine is gone. */
 function releaseForeignAddress(
-  watchers: ReleaseTasks,
+  watchers: HostTasks,
   { address, pool, mac, device, lastSeen }: ForeignStatus,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -245,7 +231,7 @@ const containerOptions = ['fallbackPools', 'stickyName', 'pod', 'netns'];
 
 /** See `Agent.allocate`. `stopSignal`: aborted when the agent stops. */
 async function allocate(
-  parts: Pick<Parts, 'options' | 'bootId' | 'env'>,
+  parts: Pick<Parts, 'env' | 'host'>,
   options: AllocateRequest,
   stopSignal: AbortSignal,
 ): ReturnType<Agent['allocate']> {
@@ -258,12 +244,12 @@ async function allocate(
       'unknown-pool',
       `Pool ${pool} has durable=only, so it serves no containers. Use \`allocateDurable\`.`,
     );
-  if (parts.bootId === noBootId)
+  if (parts.host === undefined)
     return refuse(
       'unknown-pool',
       `This agent has no run directory, so it serves only durable=only pools, and ${pool} is none of them.`,
     );
-  const allocated = await allocateOn(allocatorContext(parts, request.attachment), {
+  const allocated = await allocateOn(allocatorContext(parts.host, request.attachment), {
     ...request,
     pools: [pool],
     signal: AbortSignal.any([signal, stopSignal]),
@@ -277,19 +263,20 @@ async function allocate(
 
 /** See `Agent.release`. */
 function release(
-  parts: Pick<Parts, 'options' | 'bootId'>,
+  { host }: Parts,
   request: Parameters<Agent['release']>[0],
 ): ReturnType<Agent['release']> {
   const checked = checkOptions(request, { attachment: 'a text or an object' });
   if (!checked.ok) return checked;
   warnOfUnknownOptions('release', request, ['attachment']);
   const { attachment } = request;
-  const releaseResult = releaseOn(allocatorContext(parts, attachment), { attachment });
+  if (host === undefined) return ok(undefined);
+  const releaseResult = releaseOn(allocatorContext(host, attachment), { attachment });
   return releaseResult.ok ? ok(undefined) : releaseResult;
 }
 
 function allocatorContext(
-  { options, bootId }: Pick<Parts, 'options' | 'bootId'>,
+  { options, bootId }: HostParts,
   attachment: AttachmentName,
 ): AllocatorContext {
   const network = typeof attachment === 'string' ? libraryNetwork : attachment.network;

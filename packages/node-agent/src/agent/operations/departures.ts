@@ -49,7 +49,7 @@ export type DepartureDeps = StatusSources &
   Pick<Parts, 'departures' | 'durable' | 'events' | 'log' | 'ranges'>;
 
 /** The tasks that `leave` calls. */
-export type LeaveTasks = Pick<Tasks, 'kernel' | 'durable'>;
+export type LeaveTasks = Pick<Tasks, 'durable'>;
 
 const missingOrdersMessage =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a host. Nothing was changed. Sign an order for each lost host with `signGiveUp` of @hedgerow/core/entries.';
@@ -274,7 +274,9 @@ export function leave(
     });
     if (!noteResult.ok) return noteResult;
     departures.leaveState = 'leaving';
-    detach(tasks.kernel.check().then(() => handOverVoteAndSpace(parts)));
+    detach(
+      Promise.resolve(parts.host?.tasks.kernel.check()).then(() => handOverVoteAndSpace(parts)),
+    );
   }
   if (mustRelease)
     for (const binding of bound.values()) parts.durable.queueChange('unbindDurable', binding);
@@ -312,7 +314,7 @@ function refuseDurableRelease(nodeName: string, count: number, where = ''): Resu
 function quarantineMessage(parts: DepartureDeps): string {
   const activeAlarms = alarmsOf(parts.shell.state);
   const alarms = activeAlarms.map((each) =>
-    withMemberNames(parts, rewordAlarm(parts.options, each).message),
+    withMemberNames(parts, rewordAlarm(parts, each).message),
   );
   const isForgotten = activeAlarms.some(({ code }) => code === 'forgotten');
   return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;

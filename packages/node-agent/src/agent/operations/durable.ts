@@ -32,17 +32,17 @@ import type {
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
-import { addressLocation } from '../runtime/assemble.ts';
+import { addressLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { type ClaimDeps, claimAddress } from './durableClaim.ts';
 import { checkStrictOptions, type MethodContext, refuseStopped } from './guard.ts';
 
 type Dependencies = ClaimDeps &
-  Pick<Parts, 'bootId' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'>;
+  Pick<Parts, 'host' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'>;
 
 /** The tasks that these operations call. */
-type TaskDependencies = Pick<Tasks, 'durable' | 'lan'>;
+type TaskDependencies = Pick<Tasks, 'durable'>;
 
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
@@ -182,9 +182,12 @@ async function allocate(call: CallContext, request: DurableRequest): DurableOutc
 }
 
 /** Stops treating adopted devices as foreign machines, which would raise the alarm for a duplicate address. */
-function forgetForeignMachines({ parts, tasks }: CallContext, slots: readonly NameInPool[]): void {
-  for (const { text } of parts.findings.foreign.machines)
-    if (slots.some(({ requested }) => requested.includes(text))) tasks.lan.forget(text);
+function forgetForeignMachines(
+  { parts: { host } }: CallContext,
+  slots: readonly NameInPool[],
+): void {
+  for (const { text } of host?.findings.foreign.machines ?? [])
+    if (slots.some(({ requested }) => requested.includes(text))) host?.tasks.lan.forget(text);
 }
 
 /** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */

@@ -1,5 +1,5 @@
 /** Claims the address of a new durable allocation in the run directory, as a plugin does for a container. */
-import type { Refusal, Result } from '@hedgerow/core';
+import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, parseAddress } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
@@ -8,13 +8,13 @@ import { allocate } from '../../allocator/allocate.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type { DurableRequest } from '../../contract/durable.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
-import { runLocation } from '../runtime/assemble.ts';
 import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
+import { runLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { adoptAdvice, needsAdoption } from './adoption.ts';
 
 /** The parts that `claimAddress` needs. */
-export type ClaimDeps = PoolSources & Pick<Parts, 'bootId' | 'poolFiles'>;
+export type ClaimDeps = PoolSources & Pick<Parts, 'host'>;
 
 /** Claims an address of `pool` for the allocation `id`. A refusal names the pool, so that the caller can try its fallback. */
 export async function claimAddress(
@@ -23,9 +23,12 @@ export async function claimAddress(
   pool: Pool,
   { name, adopt = false, fallbackPools, ...request }: DurableRequest,
 ): Promise<Result<Address, Refusal & { readonly pool?: string }>> {
+  const { host } = parts;
+  if (host === undefined)
+    return refuse('unknown-pool', `This agent does not serve pool ${pool.name}.`);
   const context: AllocatorContext = {
-    host: { ...nodeHost, bootId: () => parts.bootId },
-    root: runLocation(parts).root,
+    host: { ...nodeHost, bootId: () => host.bootId },
+    root: runLocation(host).root,
     network: durableNetwork,
     isDurable: true,
     isAdopting: adopt,
@@ -36,7 +39,7 @@ export async function claimAddress(
     allocate(context, { ...request, attachment: id, pod: nameToLabel(name), pools: [pool.name] });
   const requested = parseAddress(request.requested?.[0] ?? '');
   const allocated = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
-    ? parts.poolFiles.whileAdopting(requested.value, allocateAddress)
+    ? host.poolFiles.whileAdopting(requested.value, allocateAddress)
     : allocateAddress());
   if (allocated.ok) return parseAddress(allocated.value[0]?.address ?? '');
   const { code, message } = allocated.error;

@@ -4,7 +4,6 @@ import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
-import { withRanges } from '../runtime/ownRanges.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allocatesWithoutQuorum, isAllocatingState } from '../status/readiness.ts';
 import { addressMethods } from './addresses.ts';
@@ -47,7 +46,7 @@ export function agentHandle(
     network: parts.state.store.identity.network,
     listening: parts.transport.addresses(),
     ...statusMethods(context),
-    ...addressMethods(context, parts.tasks),
+    ...addressMethods(context),
     ...clusterView,
     ...allDurableMethods,
     ...durableFileMethods(context, { ...allDurableMethods, ...clusterView }),
@@ -72,7 +71,7 @@ export function agentHandle(
     stop: stopOnce,
     [Symbol.asyncDispose]: stopOnce,
   };
-  return withRanges(agent, parts.ranges);
+  return agent;
 }
 
 /** How often `untilReady` looks for the one case that has no event, in milliseconds. */

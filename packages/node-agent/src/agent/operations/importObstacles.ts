@@ -12,8 +12,8 @@ import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterV
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
 import { nameOrId } from '../../support/text.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { addressLocation } from '../runtime/assemble.ts';
 import { unavailableOnNode } from '../runtime/localPools.ts';
+import { addressLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import type { UnavailablePrefix } from '../runtime/unavailable.ts';
@@ -100,7 +100,7 @@ function localObstacle(
   if (pool.durable && pool.disabled && !checkValueSupport(parts).ok)
     return `pool ${pool.name} is disabled; enable it for the import`;
   if (pool.durable) return whyNotImportable(pool, parsed, options.adopt === true);
-  const holder = parts.runDirectory.holder(addressLocation(pool, parsed));
+  const holder = parts.host?.runDirectory.holder(addressLocation(pool, parsed));
   if (holder === undefined)
     return whyUnavailable(pool, unavailable, parsed, options.adopt === true);
   if (holder.container === durableId({ key: durableKey(name), pool: pool.name })) return undefined;

@@ -35,7 +35,7 @@ export function checkPoolDefinitions(
   parts: Parts,
   { rows, pools: selected }: ImportContent,
 ): Result<void, DurableImportRefusal> {
-  const adviceWording = adviceTexts(parts.options);
+  const adviceWording = adviceTexts(parts);
   const overrideAdvice = `To keep the pools as they are, pass ${adviceWording.ignoreDefinitions}.`;
   const repairs: PoolRepair[] = [];
   for (const text of rows.flatMap(({ poolDefinitions = [] }) => poolDefinitions)) {

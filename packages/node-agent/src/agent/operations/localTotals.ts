@@ -9,11 +9,11 @@ import { countAllocatable } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolCounts } from '../../contract/addresses.ts';
-import { blocksByClaimedAddress, nodeFiles } from '../../rundir/index.ts';
+import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import type { Steps } from '../../support/turns.ts';
-import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
 import { unavailableOnNode } from '../runtime/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
+import { effectiveCooldownMs, runLocation } from '../runtime/locations.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
 import {
   categoryOf,
   causesAt,
@@ -98,17 +98,19 @@ export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
 }
 
 function* poolInventories(parts: Sources): Steps<readonly PoolInventory[]> {
-  const claimedAddresses = [...(yield* blocksByClaimedAddress(nodeFiles, runLocation(parts)))];
+  const { host } = parts;
+  if (host === undefined) return [];
+  const claimedAddresses = [...(yield* host.runDirectory.claimedBlocks())];
   const all: PoolInventory[] = [];
   for (const pool of parts.pools) {
     const names = claimedAddresses.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
-    all.push(yield* inventoryOf(parts, pool, names));
+    all.push(yield* inventoryOf(host, pool, names));
   }
   return all;
 }
 
 function* inventoryOf(
-  parts: Sources,
+  parts: HostParts,
   pool: Pool,
   claimed: readonly string[],
 ): Steps<PoolInventory> {
@@ -189,7 +191,7 @@ function* countAddresses(pool: Pool, areas: readonly Prefix[]): Steps<bigint> {
 }
 
 /** The addresses that may be kept or in cooldown. */
-function* releasedAddresses(parts: Sources, { name }: Pool): Generator<Address> {
+function* releasedAddresses(parts: HostParts, { name }: Pool): Generator<Address> {
   for (const file of namesIn(nodeFiles, `${poolsPath(runLocation(parts))}/${name}/resting`)) {
     const address = parseAddressName(file);
     if (address) yield address;

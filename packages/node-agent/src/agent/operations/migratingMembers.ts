@@ -14,13 +14,11 @@ import {
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { MigrationStep } from '../../contract/migrations.ts';
-import { scanAddresses } from '../../host/leaks/index.ts';
 import { formatList } from '../../support/text.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from '../status/nodeSummary.ts';
 import { queryNode } from '../status/nodes.ts';
-import { holdOrphans, isImporting } from './migrationOrphans.ts';
 
 /** The feature level from which agents obey fences. */
 const fenceLevel = 1;
@@ -158,17 +156,9 @@ export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
   return encode(await scanForOrphans(parts));
 }
 
-async function scanForOrphans(parts: Parts): Promise<ScanAnswer> {
-  const pools = [...(parts.shell.state.fences?.keys() ?? [])];
-  const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
-    scanAddresses(),
-    ...pools.map((pool) => holdOrphans(parts, pool)),
-  ]);
-  await parts.tasks.kernel.check();
-  // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
-  // check may have found one first, and the operator may not have received that fence statement yet.
-  const stillMigratingPools = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
-  return [inspectionProblem.slice(0, maxProblemTextLength), stillMigratingPools];
+async function scanForOrphans({ host }: Parts): Promise<ScanAnswer> {
+  const [unseen = '', pools = []] = (await host?.tasks.orphans.scan()) ?? [];
+  return [unseen.slice(0, maxProblemTextLength), pools];
 }
 
 async function requestScan(parts: Parts, member: MemberId): Promise<ScanAnswer | undefined> {

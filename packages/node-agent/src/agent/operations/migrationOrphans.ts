@@ -13,10 +13,10 @@ import {
 } from '@hedgerow/core/internal/fence';
 import { scanAddresses } from '../../host/leaks/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
-import { addressLocation } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
+import { addressLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
 
-type Dependencies = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
+type Dependencies = Pick<HostParts, 'pools' | 'runDirectory' | 'shell'>;
 
 /** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
@@ -137,4 +137,18 @@ async function dispatchStep(
 async function untilStored({ shell }: Dependencies): Promise<void> {
   const untilMs = performance.now() + storeTimeoutMs;
   while (isFencePending(shell.state) && performance.now() < untilMs) await sleep(20);
+}
+
+/** See `HostTasks.orphans`. */
+export async function scanAllPools(parts: HostParts): Promise<[string, string[]]> {
+  const pools = [...(parts.shell.state.fences?.keys() ?? [])];
+  const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
+    scanAddresses(),
+    ...pools.map((pool) => holdOrphans(parts, pool)),
+  ]);
+  await parts.tasks.kernel.check();
+  // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
+  // check may have found one first, and the operator may not have received that fence statement yet.
+  const stillMigratingPools = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
+  return [inspectionProblem, stillMigratingPools];
 }

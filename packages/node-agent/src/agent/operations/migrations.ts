@@ -116,7 +116,7 @@ async function migrate(
   if (!result.ok) return refuse(result.error.code, withMemberNames(parts, result.error.message));
   if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitUntil);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
-  if (request.step === 'imported') await parts.tasks.kernel.check();
+  if (request.step === 'imported') await parts.host?.tasks.kernel.check();
   const report = migrationReport(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
@@ -159,7 +159,7 @@ async function recordStep(
     nodeState.booted &&
     !nodeState.isInDoubt &&
     !isFencePending(nodeState) &&
-    parts.poolFiles.isFencePublished();
+    parts.host?.poolFiles.isFencePublished() !== false;
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
   const nextStatement = statementAfterStep(migrationFactsOf(parts, pool), step);

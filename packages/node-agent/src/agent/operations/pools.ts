@@ -60,8 +60,8 @@ import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCountText, escapeInvisible } from '../../support/text.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
-import { effectiveCooldownMs } from '../runtime/assemble.ts';
 import { adviceTexts } from '../runtime/audience.ts';
+import { effectiveCooldownMs } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status/zones.ts';
@@ -70,7 +70,7 @@ import { checkAuthority } from './members.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'genesis' | 'options' | 'ranges' | 'runDirectory' | 'shell' | 'state'
+  'env' | 'genesis' | 'options' | 'ranges' | 'host' | 'library' | 'shell' | 'state'
 >;
 
 /** Creates the agent's methods for pools. */
@@ -260,16 +260,18 @@ function poolReport(parts: Dependencies, pool: Pool): PoolReport {
 
 /** Allocated addresses that the pool would no longer allocate. Blocks that cannot have one are not read. */
 function disallowedAllocations(
-  { runDirectory, options }: Dependencies,
+  { host, options }: Dependencies,
   pool: Pool,
 ): readonly AddressReport[] {
   const selectionPool = bookPool(pool);
-  return runDirectory.addresses((name, prefix) => {
-    if (name !== pool.name) return false;
-    if (!contains(selectionPool.prefix, prefix) || !servesZone(pool, options.zone)) return true;
-    if (sizeNumber(prefix) > 1) return usableCount(selectionPool, prefix) < sizeNumber(prefix);
-    return reservedReason(selectionPool, blockOf(selectionPool, prefix), prefix) !== undefined;
-  });
+  return (
+    host?.runDirectory.addresses((name, prefix) => {
+      if (name !== pool.name) return false;
+      if (!contains(selectionPool.prefix, prefix) || !servesZone(pool, options.zone)) return true;
+      if (sizeNumber(prefix) > 1) return usableCount(selectionPool, prefix) < sizeNumber(prefix);
+      return reservedReason(selectionPool, blockOf(selectionPool, prefix), prefix) !== undefined;
+    }) ?? []
+  );
 }
 
 /** The prefixes that the change stops excluding, but that no member owns because the pool was created without them. */
@@ -366,7 +368,7 @@ function planPoolAddition(
   if (!validated.ok) {
     const containedPool = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
     const growAdvice = containedPool
-      ? `, or ${adviceTexts(parts.options).grow(containedPool.name, pool.prefix)}`
+      ? `, or ${adviceTexts(parts).grow(containedPool.name, pool.prefix)}`
       : '';
     return refuseUnchanged({ ...validated.error, message: validated.error.message + growAdvice });
   }
@@ -420,8 +422,8 @@ function refuseUnchanged({ code, message }: Refusal): Result<never> {
 }
 
 /** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
-function describeKeystoneWait({ genesis, env, shell, state, options }: Dependencies): string {
-  const adviceWording = adviceTexts(options);
+function describeKeystoneWait({ genesis, env, shell, state, library }: Dependencies): string {
+  const adviceWording = adviceTexts({ library });
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);

@@ -1,7 +1,7 @@
 import type { StatusMethods } from '../../contract/status.ts';
-import { drainAddTimings } from '../../rundir/index.ts';
-import { runLocation } from '../runtime/assemble.ts';
+import { drainAddTimings } from '../../rundir/addTimings.ts';
 import { rewordStatus } from '../runtime/audience.ts';
+import { runLocation } from '../runtime/locations.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { queryHealth } from '../status/nodeHealth.ts';
 import { queryRoutes } from '../status/nodeRoutes.ts';
@@ -14,7 +14,7 @@ import type { MethodContext } from './guard.ts';
 
 /** Creates the agent's methods for status reports. */
 export function statusMethods({ parts, stopSignal }: MethodContext): StatusMethods {
-  const { state, env, journal, runDirectory } = parts;
+  const { state, env, journal, host } = parts;
   const { network } = state.store.identity;
   const { member } = state.key;
   return {
@@ -23,26 +23,26 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
       if (stopSignal.aborted) return { ...current, state: 'stopped' };
       // Update agent.json for plugins before returning, because a caller that sees `ready` may start a container at
       // once.
-      runDirectory.setReadiness(readinessOf(parts, current));
+      host?.runDirectory.setReadiness(readinessOf(parts, current));
       const fullStatus = {
         ...current,
         ...recoveryStatus(parts),
         checkpoint: checkpointReport(parts),
       };
-      return rewordStatus(parts.options, fullStatus);
+      return rewordStatus(parts, fullStatus);
     },
     nodes: () => nodeReports(parts),
     askNode: (member) => queryNode(parts, member),
     askRoutes: (member) => queryRoutes(parts, member),
     askHealth: (member) => queryHealth(parts, member),
     askAlarms: (member) => queryAlarms(parts, member),
-    dnsNames: () => parts.tasks.dns.list(),
+    dnsNames: () => host?.tasks.dns.list() ?? [],
     map: (pool) => {
       const { view, members } = env.replica;
       return mapReport({ network, member, pools: parts.pools, members, view }, pool);
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),
-    takeAdds: () => drainAddTimings(runLocation(parts)),
+    takeAdds: () => (host ? drainAddTimings(runLocation(host)) : []),
   };
 }

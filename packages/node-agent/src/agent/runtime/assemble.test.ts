@@ -5,10 +5,10 @@ import { must } from '@hedgerow/core';
 import { bytesOf } from '@hedgerow/core/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type OpenedState, openState } from '../../store/index.ts';
-import { createTasks } from '../createAgent.ts';
+import { openParts } from '../createAgent.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { assembleParts, effectiveCooldownMs, runLocation } from './assemble.ts';
-import type { Parts } from './parts.ts';
+import { effectiveCooldownMs, runLocation } from './locations.ts';
+import type { HostParts } from './parts.ts';
 
 const bootId = '01234567-89ab-cdef-0123-456789abcdef';
 let home = '';
@@ -25,11 +25,11 @@ afterEach(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
-async function assembled(): Promise<Parts> {
+async function assembled(): Promise<HostParts> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
   return must(
-    await assembleParts({ ...places, bootId, listen: [], name: 'alder' }, state, createTasks),
-  );
+    await openParts({ ...places, bootId, listen: [], name: 'alder' }, state),
+  ) as HostParts;
 }
 
 it('an assembled agent opens no block, relays no gossip and does not listen before it starts', async () => {

@@ -1,9 +1,10 @@
 /** Chooses the next step that a message advises: a command for an operator, or a call for a program that uses `openIpam`. */
+
 import type { Alarm } from '@hedgerow/core/cluster';
 import { adviceForUp } from '@hedgerow/core/internal/diagnostics';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
-import { rewordForLibrary } from '../../wording/libraryAdvice.ts';
+import { type LibraryKind, rewordForLibrary } from '../../wording/libraryAdvice.ts';
 
 interface AdviceTexts {
   readonly status: string;
@@ -32,11 +33,10 @@ const libraryAdvice: AdviceTexts = {
   forget: (member) => `call remove('${member}')`,
 };
 
-const libraryMarker = Symbol('opened by openIpam');
-
-/** Marks the options of an agent that `openIpam` starts, without adding a public option. */
-export function withLibraryMarker(options: AgentOptions): AgentOptions {
-  return Object.assign({ [libraryMarker]: true }, options);
+/** Who reads an agent's messages. */
+interface Reader {
+  readonly library?: LibraryKind | undefined;
+  readonly options?: AgentOptions;
 }
 
 const isSetUpByUpKey: unique symbol = Symbol('set up by up');
@@ -52,24 +52,25 @@ export function isSetUpByUp(options: AgentOptions & { [isSetUpByUpKey]?: () => b
 }
 
 /** The steps in the form that the user of this agent can take. */
-export function adviceTexts(options: AgentOptions | undefined): AdviceTexts {
-  return options !== undefined && libraryMarker in options ? libraryAdvice : cliAdvice;
+export function adviceTexts({ library }: Reader): AdviceTexts {
+  return library ? libraryAdvice : cliAdvice;
 }
 
 /** Phrases a message for the user of this agent. */
-export function rewordMessage(options: AgentOptions | undefined, message: string): string {
-  return adviceTexts(options) === libraryAdvice ? rewordForLibrary(message) : message;
+export function rewordMessage({ library }: Reader, message: string): string {
+  return library ? rewordForLibrary(message) : message;
 }
 
 /** Phrases an alarm for the user of this agent. */
-export function rewordAlarm(options: AgentOptions | undefined, alarm: Alarm): Alarm {
+export function rewordAlarm(reader: Reader, alarm: Alarm): Alarm {
+  const { options } = reader;
   const upAdvice = options && isSetUpByUp(options) ? adviceForUp(alarm).message : undefined;
-  return { ...alarm, message: upAdvice ?? rewordMessage(options, alarm.message) };
+  return { ...alarm, message: upAdvice ?? rewordMessage(reader, alarm.message) };
 }
 
 /** Formats the steps and remedies of a status as calls, unless the local API lets an operator run their commands. */
-export function rewordStatus(options: AgentOptions, status: Status): Status {
-  if (adviceTexts(options) === cliAdvice || options.api) return status;
+export function rewordStatus({ library, options }: Reader, status: Status): Status {
+  if (library === undefined || options?.api) return status;
   const { alarms, waiting, notices, warnings, recovery } = status;
   const withRewordedSteps = <T extends StatusAdvice>(each: T): T =>
     each.steps ? { ...each, steps: each.steps.map(rewordForLibrary) } : each;

@@ -1,33 +1,38 @@
 /**
- * Decides whether an agent has a run directory. An agent that last ran without one may start without one again, even if
+ * Decides whether an agent is a host, with a run directory. An agent that last ran without one may start without one again, even if
  * the cluster has since gained a pool for containers. An agent that may have served containers never starts without a
  * run directory.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';
-import { noBootId, readBootId } from '../../rundir/index.ts';
-import { checkPrivate, type Store } from '../../store/index.ts';
+import { readBootId } from '../../rundir/prepareRoot.ts';
+import { checkPrivate } from '../../store/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { isOpenedByOpenRanges } from './ownRanges.ts';
+import type { StoredNode } from './parts.ts';
+import { rangePools } from './poolKinds.ts';
 
 /** The note that is set if the latest start had no run directory. */
 const noRunDirNoteName = 'no run directory';
 
-/** Returns the boot id of the run directory, or `noBootId` for none. Codes: `run-directory`, `state-...`, `storage-...`. */
-export function chooseBootId(
-  options: AgentOptions,
-  store: Pick<Store, 'note' | 'putNotes'>,
-  hasContainerPools: boolean,
-): Result<string> {
-  if (isOpenedByOpenRanges(options)) return ok(noBootId);
+/** Returns the boot id of a host's run directory, or undefined for another kind. Codes: `run-directory`, `state-...`, `storage-...`. */
+export function chooseBootId(node: StoredNode): Result<string | undefined> {
+  const {
+    options,
+    library,
+    state: { store },
+  } = node;
+  if (library === 'peer') return ok(undefined);
   const noteResult = store.note(noRunDirNoteName);
   if (!noteResult.ok) return noteResult;
   const wasAbsent = noteResult.value !== undefined;
   const permissionCheck = checkPrivate(options.stateDir);
+  const hasContainerPools = rangePools(node).length > 0;
   if (hasContainerPools && !wasAbsent)
     return permissionCheck.ok ? requiredBootId(options) : permissionCheck;
-  const bootId = permissionCheck.ok ? optionalBootId(options) : noBootId;
-  const isAbsent = bootId === noBootId;
+  // `openIpam` takes `runDir` for its socket, so that option alone does not make it a host.
+  const mayBeHost = permissionCheck.ok && (hasContainerPools || library === undefined);
+  const bootId = mayBeHost ? optionalBootId(options) : undefined;
+  const isAbsent = bootId === undefined;
   if (isAbsent === wasAbsent) return ok(bootId);
   const stored = store.putNotes({ [noRunDirNoteName]: isAbsent ? 'yes' : undefined });
   return stored.ok ? ok(bootId) : stored;
@@ -44,8 +49,8 @@ function requiredBootId({ bootId }: AgentOptions): Result<string> {
   }
 }
 
-function optionalBootId(options: AgentOptions): string {
-  if (options.runDir === undefined) return noBootId;
+function optionalBootId(options: AgentOptions): string | undefined {
+  if (options.runDir === undefined) return undefined;
   const bootId = requiredBootId(options);
-  return bootId.ok ? bootId.value : noBootId;
+  return bootId.ok ? bootId.value : undefined;
 }

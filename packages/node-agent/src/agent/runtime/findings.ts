@@ -4,12 +4,8 @@
  */
 
 import { type Address, parseAddress } from '@hedgerow/core/address';
-import type { Env, Waiting } from '@hedgerow/core/cluster';
-import {
-  type Condition,
-  type WaitingArguments,
-  waiting,
-} from '@hedgerow/core/internal/diagnostics';
+import type { Env } from '@hedgerow/core/cluster';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
 import type { Log } from '../../contract/log.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
@@ -20,9 +16,8 @@ import {
   tunnelDeviceName,
   withCurrentAddresses,
 } from '../../host/network/index.ts';
-import { noBootId } from '../../rundir/index.ts';
 import type { OpenedState } from '../../store/index.ts';
-import { awaitsImport, isInMigration } from './unavailable.ts';
+import { isInMigration } from './unavailable.ts';
 
 const heldAddressesNoteName = 'held-addresses';
 
@@ -44,6 +39,8 @@ interface HostFindings {
 export interface FindingsStore extends HostFindings {
   /** Reads the addresses of this host's interfaces, without starting a program. */
   readAddresses(): void;
+  /** `localNetwork` with the addresses that the interfaces have now. */
+  currentNetwork(): LocalNetwork;
   setLocalNetwork(near: LocalNetwork): void;
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
@@ -57,15 +54,15 @@ export async function openFindings(
 ): Promise<FindingsStore> {
   const tunnel = tunnelDeviceName(state.store.identity.network);
   const emptyNetwork: LocalNetwork = { networks: [], addresses: [], routers: [], tunnel };
-  const localNetwork =
-    bootId === noBootId ? emptyNetwork : await readLocalNetwork(tunnel).catch(() => emptyNetwork);
+  const localNetwork = await readLocalNetwork(tunnel).catch(() => emptyNetwork);
   const findings = {
     localNetwork,
     addresses: localNetwork.addresses,
     foreign: loadForeignMachines(state, log),
     held: loadHeldAddresses(state, log, bootId),
+    currentNetwork: (): LocalNetwork => withCurrentAddresses(findings.localNetwork),
     readAddresses(): void {
-      findings.addresses = withCurrentAddresses(findings.localNetwork).addresses;
+      findings.addresses = findings.currentNetwork().addresses;
     },
     setLocalNetwork(found: LocalNetwork): void {
       findings.localNetwork = found;
@@ -131,20 +128,6 @@ export function storeHeldAddresses(
   if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
 }
 
-/**
- * Returns the held addresses, except those that `hedgerow import` must still be able to claim for their containers. The
- * fence protects the omitted addresses.
- */
-export function effectiveHeldAddresses(
-  { replica, signer }: Env,
-  held: readonly HeldAddress[],
-): readonly HeldAddress[] {
-  const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
-  return held.filter(
-    ({ pool, address }) => !awaitsImport(fences?.get(pool), signer.member, address),
-  );
-}
-
 const foreignMachinesNoteName = 'foreign-machines';
 
 /** The foreign machines that this node knows of. Replaced after each scan of the neighbour table. */
@@ -180,22 +163,4 @@ export function storeForeignMachines(
 /** True if the pool's current fence says that containers of the old allocator may have this address. */
 export function isMigrating({ replica, signer }: Env, pool: string, address: Address): boolean {
   return isInMigration(replica.fences?.of(signer.member).get(pool), address);
-}
-
-/**
- * Records why a safety check could not run. An undefined `detail` means that the check ran, and clears the failure.
- * `status` shows the failure while it lasts, and the agent logs its beginning and its end.
- */
-export function recordCheckFailure(
-  { failedChecks, log }: { readonly failedChecks: Map<string, Waiting>; readonly log: Log },
-  check: keyof WaitingArguments['blind'],
-  detail: string | undefined,
-): void {
-  if (detail === undefined) {
-    if (failedChecks.delete(check)) log.info({ check }, 'the safety check runs again');
-    return;
-  }
-  const entry = waiting('blind', check, { detail });
-  if (!failedChecks.has(check)) log.warn({ check }, entry.message);
-  failedChecks.set(check, entry);
 }

@@ -6,15 +6,18 @@ import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
-import type { Parts } from './parts.ts';
+import type { HostParts, Parts } from './parts.ts';
 import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
 
 /** The parts that know why an address is unavailable. */
-export type PoolSources = Pick<Parts, 'pools' | 'env' | 'shell' | 'findings' | 'options'>;
+export type PoolSources = Pick<Parts, 'pools' | 'env' | 'shell' | 'options'> & {
+  readonly host?: Pick<HostParts, 'findings'> | undefined;
+};
 
 /** The unavailable prefixes of a pool on this node. It reads only memory. */
 export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly UnavailablePrefix[] {
-  const { env, shell, findings, options } = sources;
+  const { env, shell, options } = sources;
+  const findings = sources.host?.findings;
   const { member: self, register, quarantined } = shell.state;
   const holdings = register.value.estate.holdings
     .filter((holding) => holding.pool === pool.name)
@@ -33,10 +36,10 @@ export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly Un
     zone: options.zone ?? '',
     fence: env.replica.fences?.of(self).get(pool.name),
     holdings,
-    hostAndRouters: [...findings.addresses, ...findings.localNetwork.routers],
+    hostAndRouters: findings ? [...findings.addresses, ...findings.localNetwork.routers] : [],
     memberHosts,
-    foreign: findings.foreign.machines,
-    held: findings.held,
+    foreign: findings?.foreign.machines ?? [],
+    held: findings?.held ?? [],
   });
 }
 
@@ -54,7 +57,7 @@ export function isBlockClosed(
  * machines for containers.
  */
 export function withHostsExcluded(sources: PoolSources, pools: readonly Pool[]): readonly Pool[] {
-  sources.findings.readAddresses();
+  sources.host?.findings.readAddresses();
   return pools.map((pool) =>
     withExclusions(
       pool,

@@ -23,11 +23,13 @@ export function stopReason({ departures }: Pick<Parts, 'departures'>): string | 
  * Refuses to start a member that has left. Closes any blocks that remain in the run directory, and tells plugins why.
  * Code: `left`.
  */
-export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pools'>): Result<void> {
-  const { state, runDirectory } = parts;
+export function checkNotLeft(parts: Pick<Parts, 'state' | 'host' | 'pools'>): Result<void> {
+  const { state, host } = parts;
   const hasLeftNote = state.store.note(hasLeftNoteName);
   if (!hasLeftNote.ok) return hasLeftNote;
   if (hasLeftNote.value === undefined) return ok(undefined);
+  if (host === undefined) return refuse('left', hasLeftMessage);
+  const { runDirectory } = host;
   const found = runDirectory.discoverBlocks();
   if (!found.ok) return found;
   const blocks = found.value;
@@ -75,12 +77,12 @@ export function onLeft({
   events,
   state,
   log,
-  routes,
-}: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'routes'>): void {
+  host,
+}: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'host'>): void {
   const noteResult = state.store.putNotes({ [hasLeftNoteName]: 'yes' });
   if (!noteResult.ok)
     log.warn({ problem: noteResult.error.message }, 'cannot record that this host left');
   departures.leaveState = 'left';
-  detach(routes?.remove());
+  detach(host?.routes?.remove());
   events.emit('left');
 }

@@ -64,14 +64,14 @@ export async function openTransport(
         detach(sendRevocation(env, transport, peer));
         if (preSharedKeys.encodedRing !== undefined)
           transport.sendKeys(preSharedKeys.encodedRing, peer);
-        parts().routes?.update();
-        parts().tunnel?.connected(peer);
-        parts().tasks.dns.connected(peer);
+        parts().host?.routes?.update();
+        parts().host?.tunnel?.connected(peer);
+        parts().host?.tasks.dns.connected(peer);
       },
       onDisconnected: (peer, isSilent) => {
         guests.disconnected(peer);
         shell.dispatch({ type: 'disconnected', peer, isSilent });
-        parts().tasks.dns.disconnected();
+        parts().host?.tasks.dns.disconnected();
       },
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       onDialFault: (fault) => reportDialFault(parts(), fault),
@@ -90,7 +90,9 @@ export async function openTransport(
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
         // Scan the host before answering a request for space, so that no block with a live address is granted.
-        if (message.type === 'request') detach(parts().tasks.kernel.check(true).then(dispatch));
+        const { host } = parts();
+        if (host && message.type === 'request')
+          detach(host.tasks.kernel.check(true).then(dispatch));
         else dispatch();
       },
       checkGossip: (from, update) =>
@@ -110,11 +112,12 @@ function onDemandAddresses(
   return env.replica.members.get(member)?.dial;
 }
 
-function reportDialFault({ transport, events, tasks, options }: Parts, fault: DialFault): void {
+function reportDialFault(parts: Parts, fault: DialFault): void {
+  const { transport, events, tasks } = parts;
   const failedDials = transport.dials().filter(({ refusal }) => refusal?.code === fault);
   for (const alarm of otherClusterAlarms(failedDials)) {
     tasks.statusPublisher.publishSoon();
-    events.emit('alarm', rewordAlarm(options, alarm));
+    events.emit('alarm', rewordAlarm(parts, alarm));
   }
 }
 
@@ -138,9 +141,10 @@ function requestHandlers(
  */
 function requestedBlockUsage(
   message: Message,
-  { shell, runDirectory: { countFree } }: Parts,
+  { shell, host }: Parts,
 ): ReturnType<RunDirectory['countFree']> | undefined {
   if (!('pool' in message) || !shell.state.pools.has(message.pool)) return undefined;
+  const countFree: RunDirectory['countFree'] = host?.runDirectory.countFree ?? (() => []);
   if (message.type === 'survey') return countFree(message.pool, message.excluded);
   const isRequested = message.type === 'request' && message.isRequested === true;
   return isRequested && message.block ? countFree(message.pool, [], message.block) : undefined;

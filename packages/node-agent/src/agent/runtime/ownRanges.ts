@@ -1,14 +1,14 @@
 /** The ranges of an agent that `openRanges` has started: the blocks that its program may use as it likes. */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env, Input } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import { RangeKeeper, type RangeRecord } from '@hedgerow/core/internal/ranges';
 import * as z from 'zod';
-import type { Agent, AgentOptions } from '../../contract/agent.ts';
-import { absentRunDirectory, type RunDirectory } from '../../rundir/index.ts';
+import type { AgentOptions } from '../../contract/agent.ts';
 import type { OpenedState, Store } from '../../store/index.ts';
+import type { Transport } from '../../transport/index.ts';
 import type { Shell } from './shell.ts';
+import type { BlockEffect } from './tasks.ts';
 
 /** The parts of the agent that ranges need. */
 interface Node {
@@ -18,6 +18,7 @@ interface Node {
   readonly options: AgentOptions;
   readonly shell: Shell;
   readonly state: OpenedState;
+  readonly transport: Transport;
 }
 
 /** The note that lists the ranges. It marks the state directory of a peer, and is `null` until that has its first ones. */
@@ -25,50 +26,29 @@ const rangesNoteName = 'ranges';
 const sequenceNoteName = 'ranges sequence';
 const rangesShape = z.array(z.object({ pool: z.string(), prefix: z.string() })).nullable();
 
-const openRangesMarker = Symbol('opened by openRanges');
-
-type MarkedOptions = AgentOptions & { [openRangesMarker]?: { readonly value: string | undefined } };
-
-/** Marks the options of an agent that `openRanges` starts, without adding a public option. It publishes `value`. */
-export function withRangesMarker(options: AgentOptions, value: string | undefined): AgentOptions {
-  return Object.assign({ [openRangesMarker]: { value } }, options);
-}
-
-/** True for options that `withRangesMarker` has marked. */
-export function isOpenedByOpenRanges(options: AgentOptions): boolean {
-  return openRangesMarker in options;
-}
-
-/** Attaches the ranges to their agent, without making them public. */
-export function withRanges(agent: Agent, ranges: OwnRanges | undefined): Agent {
-  return ranges === undefined ? agent : Object.assign({ [openRangesMarker]: ranges }, agent);
-}
-
-/** The ranges that `withRanges` has attached. */
-export function rangesOf(agent: Agent): OwnRanges {
-  const ranges = (agent as { [openRangesMarker]?: OwnRanges })[openRangesMarker];
-  if (ranges === undefined) throw new Error('openRanges did not start this agent');
-  return ranges;
-}
-
 /**
  * Lets only `openRanges` open the state directory of a peer, and lets it open no other. Each kind of agent would treat the
  * other's addresses as unused. `hasRun` says whether any agent has started in it. Codes: `state-kind`, `storage-...`.
  */
-export function checkStateKind(options: AgentOptions, store: Store, hasRun: boolean): Result<void> {
+export function checkStateKind(
+  stateDir: string,
+  isPeer: boolean,
+  store: Store,
+  hasRun: boolean,
+): Result<void> {
   const note = store.note(rangesNoteName);
   if (!note.ok) return note;
   const isRangesPeer = note.value !== undefined;
-  if (isRangesPeer === isOpenedByOpenRanges(options)) return ok(undefined);
+  if (isRangesPeer === isPeer) return ok(undefined);
   if (isRangesPeer)
     return refuse(
       'state-kind',
-      `${options.stateDir} belongs to a program that uses openRanges, whose ranges this agent would give away. Use another state directory.`,
+      `${stateDir} belongs to a program that uses openRanges, whose ranges this agent would give away. Use another state directory.`,
     );
   if (hasRun)
     return refuse(
       'state-kind',
-      `${options.stateDir} belongs to an agent or to openIpam, whose addresses may be in use. Give openRanges its own \`stateDir\`.`,
+      `${stateDir} belongs to an agent or to openIpam, whose addresses may be in use. Give openRanges its own \`stateDir\`.`,
     );
   return store.putNotes({ [rangesNoteName]: 'null' });
 }
@@ -84,27 +64,24 @@ export class OwnRanges extends RangeKeeper {
   readonly value: string | undefined;
   /** True once the program needs every member to read large ranges and values. */
   needsLevel = false;
-  /** The version of the direct protocol in use with a peer, once the agent has a transport. */
-  protocolOf: (member: MemberId) => number | undefined = () => undefined;
   /** Why the last attempt to settle could not store its result. */
   settleFailure: Refusal | undefined;
   #isWakeQueued = false;
 
-  private constructor(node: Node, record: RangeRecord | undefined) {
+  private constructor(node: Node, value: string | undefined, record: RangeRecord | undefined) {
     const { shell, env, state } = node;
     const dispatch = (input: Input): void => shell.dispatch(input);
     const store = (next: RangeRecord): Result<void> => storeRecord(state.store, next);
     super({ state: shell.state, env, dispatch, store }, record);
     this.node = node;
-    this.value = (node.options as MarkedOptions)[openRangesMarker]?.value;
+    this.value = value;
   }
 
-  /** Loads the ranges. Returns undefined for any other kind of agent. Codes: `state-damaged`, `storage-...`. */
-  static open(node: Node): Result<OwnRanges | undefined> {
-    if (!isOpenedByOpenRanges(node.options)) return ok(undefined);
+  /** Loads the ranges. Codes: `state-damaged`, `storage-...`. */
+  static open(node: Node, value: string | undefined): Result<OwnRanges> {
     const { store, key } = node.state;
     const record = loadRecord(store, node.env.replica.pins?.of(key.member)?.sequence ?? 0);
-    return record.ok ? ok(new OwnRanges(node, record.value)) : record;
+    return record.ok ? ok(new OwnRanges(node, value, record.value)) : record;
   }
 
   /** Call it when the reducer has processed its inputs. The work waits until the shell accepts inputs again. */
@@ -121,23 +98,16 @@ export class OwnRanges extends RangeKeeper {
     });
   }
 
-  /** Takes the place of the run directory. A block opens without any file, and a range always counts as in use. */
-  asRunDirectory(onEvent: (event: Input) => void): RunDirectory {
-    const publish: RunDirectory['publish'] = (block) => onEvent({ ...block, type: 'published' });
-    const notify = (): void => {
-      for (const listener of this.listeners) listener();
-    };
-    const isChosen = ({ prefix }: Piece): boolean =>
-      this.chosen.some((each) => each.prefix === prefix);
-    return {
-      ...absentRunDirectory(() => [], onEvent),
-      publish,
-      reopen: publish,
-      defer: (_, block) => () => publish(block),
-      withdraw: (block) => onEvent({ ...block, type: isChosen(block) ? 'published' : 'withdrawn' }),
-      setReadiness: notify,
-      stop: notify,
-    };
+  /** What an effect on a block leads to. A block opens without any file, and a range always counts as in use. */
+  outcomeOf({ type, prefix }: BlockEffect): 'published' | 'withdrawn' | undefined {
+    if (type === 'closeBlock') return undefined;
+    const isChosen = this.chosen.some((each) => each.prefix === prefix);
+    return type === 'withdrawBlock' && !isChosen ? 'withdrawn' : 'published';
+  }
+
+  /** Calls the listeners. */
+  notify(): void {
+    for (const listener of this.listeners) listener();
   }
 }
 

@@ -12,9 +12,12 @@ import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { Route, RouteProblem } from '../../host/network/index.ts';
+import type { RouteMode } from '../../host/network/modes/mode.ts';
+import type { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
 import type { OpenedState } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
+import type { LibraryKind } from '../../wording/libraryAdvice.ts';
 import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
@@ -25,7 +28,7 @@ import type { SharedNames } from './sharedNames.ts';
 import type { Shell } from './shell.ts';
 import type { DeferredStore, StoredSet } from './storedSet.ts';
 import type { TaskReports } from './taskReports.ts';
-import type { Tasks } from './tasks.ts';
+import type { HostTasks, Tasks } from './tasks.ts';
 
 /** The parts that need only the options and the state directory. */
 export interface StoredNode {
@@ -45,26 +48,36 @@ export interface StoredNode {
   readonly evictUpdate: StoredSet['evictUpdate'];
   readonly compact: StoredSet['compact'];
   readonly votes: VerifiedVoteCache;
-  /**
-   * The machine's boot id. It is `noBootId` if this agent has no run directory, in which case the agent neither
-   * inspects nor changes its host.
-   */
-  readonly bootId: string;
-  /** Present if `openRanges` started this agent. It then serves no containers. */
-  readonly ranges?: OwnRanges | undefined;
+  /** The kind that the library opened. Undefined if an operator or `createAgent` started this agent. */
+  readonly library: LibraryKind | undefined;
 }
 
-/** All parts of an agent. */
-export interface Parts extends StoredNode {
+/** How the library opens a member. A peer publishes `value`, a JSON text. */
+export type LibraryRole =
+  | { readonly kind: 'replica' }
+  | { readonly kind: 'peer'; readonly value: string | undefined };
+
+/** All parts of an agent. Only a host inspects or changes its machine, and only a peer has ranges. */
+export type Parts = HostParts | ReplicaParts | PeerParts;
+
+interface ReplicaParts extends MemberParts {
+  readonly host?: undefined;
+  readonly ranges?: undefined;
+}
+
+interface PeerParts extends MemberParts {
+  readonly host?: undefined;
+  readonly ranges: OwnRanges;
+}
+
+/** The parts that every kind of agent has. */
+export interface MemberParts extends StoredNode {
   /** The current pools whose containers this agent serves; see also `poolKinds.ts`. An authority may change them at any time. */
   readonly pools: readonly Pool[];
   readonly transport: Transport;
   readonly preSharedKeys: PreSharedKeys;
   readonly guests: GuestTracker;
   readonly pollMembers: MemberPoll;
-  readonly runDirectory: RunDirectory;
-  readonly routes: Routes | undefined;
-  readonly tunnel?: Tunnel;
   readonly events: EventEmitter<AgentEvents>;
   readonly journal: Journal;
   /** When the agent started, by `performance.now()`. */
@@ -74,6 +87,21 @@ export interface Parts extends StoredNode {
   readonly reports: TaskReports;
   readonly durable: DurableAddresses;
   readonly sharedNames: SharedNames;
+  /** The safety checks that could not run, by name. */
+  readonly failedChecks: Map<string, Waiting>;
+}
+
+/** The parts of an agent that serves containers. `createHost.ts` builds them, and no other kind loads their code. */
+export interface HostParts extends MemberParts {
+  /** These same parts. Code for all kinds reaches the machine only through this field. */
+  readonly host: HostParts;
+  readonly ranges?: undefined;
+  readonly bootId: string;
+  readonly runDirectory: RunDirectory;
+  readonly routeMode: RouteMode;
+  readonly routes: Routes | undefined;
+  readonly tunnel?: Tunnel;
+  readonly tasks: Tasks & HostTasks;
   readonly findings: FindingsStore;
   readonly poolFiles: PoolFiles;
   /** Returns the reasons why some prefixes got no route when the agent last updated the kernel. */
@@ -83,8 +111,6 @@ export interface Parts extends StoredNode {
    * the machine which answers there is not a container of the forgotten member.
    */
   readonly probeExempt: Map<string, Address>;
-  /** The safety checks that could not run, by name. */
-  readonly failedChecks: Map<string, Waiting>;
 }
 
 /**
@@ -119,6 +145,8 @@ interface Departures {
 export interface Routes {
   /** Call it when ownership, pools or a node address have changed. */
   update(): void;
+  /** Call it when the reducer has run. */
+  onIdle(): void;
   /** Resolves when the agent has compared and repaired the kernel in a round that began after this call. */
   settled(): Promise<void>;
   /** Resolves when the agent has first tried to write its firewall rules. That round may last much longer. */
@@ -146,6 +174,8 @@ export interface Tunnel {
   route(prefix: string, member: string, host: string, key?: string): Route;
   /** Waits until these routes, which are in the kernel, can carry a probe to hosts that run. */
   awaitHosts(routes: readonly Route[], signal: AbortSignal): Promise<void>;
+  /** Chooses the addresses of this host at which other members reach the tunnel. */
+  readonly announcedEndpoints: typeof announcedEndpoints;
   /** Call it when a member's agent has connected. */
   connected(member: string): void;
   /** The host address at which the member was last known to be reachable. */

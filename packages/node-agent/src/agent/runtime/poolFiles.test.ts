@@ -43,6 +43,9 @@ function published(spec: string, found: Found): string {
         fences: { of: () => new Map([['p', fence]]) },
       },
     },
+    get host() {
+      return this;
+    },
     findings: {
       readAddresses: () => undefined,
       addresses: own.map(addressOf),

@@ -16,7 +16,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { type PoolSources, unavailableOnNode, withExclusions } from './localPools.ts';
-import type { Parts, PoolFiles } from './parts.ts';
+import type { HostParts, PoolFiles } from './parts.ts';
 import { prefixesWithCause, type UnavailablePrefix } from './unavailable.ts';
 
 /** The most prefixes of hosts, routers and foreign machines in one file. Plugins parse them at each ADD. */
@@ -36,7 +36,7 @@ export interface PoolPublication {
 
 /** Creates the writer of the pool files. Creating it writes nothing. */
 export function createPoolFiles(
-  sources: () => PoolSources & Pick<Parts, 'runDirectory'>,
+  sources: () => PoolSources & Pick<HostParts, 'findings' | 'runDirectory'>,
 ): PoolFiles {
   let [isComplete, isFencePublished] = [false, true];
   /** The withheld and held addresses that were last reported to the reducer, by pool name. */
@@ -94,8 +94,8 @@ function withAdoptions(
 
 /** Reads this host's addresses again, and computes what plugins and the reducer must know about each pool. */
 export function publicationsOf(sources: PoolSources): readonly PoolPublication[] {
-  const { pools, findings, shell, options } = sources;
-  findings.readAddresses();
+  const { pools, host, shell, options } = sources;
+  host?.findings.readAddresses();
   const blocks = shell.state.register.value.estate.holdings
     .filter(({ use }) => use === 'committed')
     .map(({ prefix }) => prefixOf(prefix));

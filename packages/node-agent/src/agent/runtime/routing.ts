@@ -45,18 +45,17 @@ import {
 } from '../../host/network/index.ts';
 import { watchKernelEvents } from '../../host/network/kernel/kernelEvents.ts';
 import { tunnelKeyOf } from '../../identity/keys/index.ts';
-import { noBootId } from '../../rundir/index.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { Transport } from '../../transport/index.ts';
 import { clusterKernelInputs } from './kernelInputs.ts';
-import type { Routes, StoredNode, Tunnel } from './parts.ts';
+import type { HostParts, Routes, StoredNode, Tunnel } from './parts.ts';
 import { TunnelTracker } from './tunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses, usedBeforeRemoval } from './tunnelAddresses.ts';
 import { Underlay } from './underlay.ts';
 import { cloneEvidenceOf, WireguardSessions } from './wireguardSessions.ts';
 
 interface Dependencies
-  extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
+  extends Pick<HostParts, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
@@ -82,8 +81,7 @@ export function openRoutes(deps: Dependencies): {
     options.forwarding !== undefined ||
     options.dns !== undefined ||
     scriptState(options.stateDir) !== 'absent';
-  if (!managesKernel || deps.bootId === noBootId)
-    return { routes: undefined, routeProblems: () => [] };
+  if (!managesKernel) return { routes: undefined, routeProblems: () => [] };
   // Remove the desired state that the previous agent left in the run directory. Otherwise `up` would confirm the old
   // settings before this agent has applied the new ones.
   publishState(options.runDir ?? defaultRunDir, undefined);
@@ -96,6 +94,7 @@ class RouteManager implements Routes {
   readonly tunnel: TunnelTracker | undefined;
   problems: readonly RouteProblem[] = [];
   readonly firewallWritten: Promise<void>;
+  readonly onIdle: () => void;
   readonly #deps: Dependencies;
   readonly #bridgeWatch: { close(): void };
   readonly #loop: KernelLoop;
@@ -110,6 +109,7 @@ class RouteManager implements Routes {
 
   constructor(deps: Dependencies) {
     this.#deps = deps;
+    this.onIdle = createRouteRefresher(this, deps.shell);
     this.#underlay = new Underlay(deps);
     const {
       options,
@@ -294,10 +294,7 @@ class RouteManager implements Routes {
  * Returns a function to call after the reducer has run. That function updates the routes after a change of this node's
  * holdings, its fences, a drain, whether it may be a copy, or its flags `booted`, `isLeaving` and `quarantined`.
  */
-export function createRouteRefresher({
-  routes,
-  shell,
-}: Pick<StoredNode, 'shell'> & { readonly routes: Routes | undefined }): () => void {
+function createRouteRefresher(routes: Routes, shell: StoredNode['shell']): () => void {
   let lastInputs: readonly unknown[] = [];
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
@@ -312,7 +309,7 @@ export function createRouteRefresher({
       cloneEvidence,
       ...drainInputs,
     ];
-    if (currentInputs.some((each, at) => each !== lastInputs[at])) routes?.update();
+    if (currentInputs.some((each, at) => each !== lastInputs[at])) routes.update();
     lastInputs = currentInputs;
   };
 }
@@ -322,7 +319,7 @@ export function createRouteRefresher({
  * firewall rules. Resolves to the number of removed routes, and rejects if the removal fails.
  */
 export async function endRouting(
-  node: Pick<StoredNode, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
+  node: Pick<HostParts, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
 ): Promise<number> {
   publishState(node.options.runDir ?? defaultRunDir, undefined);
   const { written, failures } = await applyState(

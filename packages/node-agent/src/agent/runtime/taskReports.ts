@@ -1,10 +1,15 @@
 /** What background tasks contribute to the status. Each field has one task that writes it. */
 
 import type { Result } from '@hedgerow/core';
-import type { Alarm } from '@hedgerow/core/cluster';
+import type { Alarm, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import {
+  type Condition,
+  type WaitingArguments,
+  waiting,
+} from '@hedgerow/core/internal/diagnostics';
 import type { NameBinding } from '@hedgerow/core/internal/nameLog';
+import type { Log } from '../../contract/log.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 
 /** The latest result of each task. */
@@ -39,4 +44,22 @@ export interface TaskReports {
 /** The reports before any task has run. */
 export function emptyReports(): TaskReports {
   return { hostWarnings: [], duplicates: [], registerWrites: 0 };
+}
+
+/**
+ * Records why a safety check could not run. An undefined `detail` means that the check ran, and clears the failure.
+ * `status` shows the failure while it lasts, and the agent logs its beginning and its end.
+ */
+export function recordCheckFailure(
+  { failedChecks, log }: { readonly failedChecks: Map<string, Waiting>; readonly log: Log },
+  check: keyof WaitingArguments['blind'],
+  detail: string | undefined,
+): void {
+  if (detail === undefined) {
+    if (failedChecks.delete(check)) log.info({ check }, 'the safety check runs again');
+    return;
+  }
+  const entry = waiting('blind', check, { detail });
+  if (!failedChecks.has(check)) log.warn({ check }, entry.message);
+  failedChecks.set(check, entry);
 }

@@ -13,6 +13,9 @@ export interface Task {
   stop?(): void;
 }
 
+/** An effect of the reducer on one block. */
+export type BlockEffect = Extract<Effect, { pool: string }>;
+
 /** The tasks that other code reads or calls. */
 export interface Tasks {
   readonly draining: Task & {
@@ -25,6 +28,41 @@ export interface Tasks {
     /** Acts on the detection of a clone, or on the confirmation of a copy. */
     check(): void;
   };
+  /** Reports the status to plugins, listeners and the journal. `publishSoon` waits briefly, to batch changes. */
+  readonly statusPublisher: Task & {
+    publishNow(): void;
+    publishSoon(): void;
+    publishLater(): void;
+  };
+  /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
+  readonly requests: Task & { handlers(): RequestHandlers | undefined };
+  readonly durable: Task & {
+    /** Advances the changes of durable allocations. Call it after each reducer step, and after queuing a change. */
+    check(): void;
+    /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
+    until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
+  };
+  readonly contacts: Task & {
+    setToken(contacts: TokenContacts): void;
+    /** See `Agent.setRoster`. */
+    setRoster(members: readonly RosterMember[]): readonly MemberId[];
+  };
+  /** See `Agent.findDuplicates`. */
+  readonly duplicates: Task & { compareAll(): Promise<DuplicateReport> };
+  readonly effects: Task;
+  readonly announcer: Task & {
+    /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
+    announceLevels(): void;
+    /**
+     * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
+     * members accept only announced senders.
+     */
+    check(): void;
+  };
+}
+
+/** The tasks that only a host has. */
+export interface HostTasks {
   readonly kernel: Task & {
     /**
      * Looks for live addresses without a claim. With `mayReuse`, it may use a very recent reading of the namespaces.
@@ -33,24 +71,14 @@ export interface Tasks {
     /** Releases a held address on an operator's confirmation. */
     release(address: string): void;
   };
-  /** Reports the status to plugins, listeners and the journal. `publishSoon` waits briefly, to batch changes. */
-  readonly statusPublisher: Task & {
-    publishNow(): void;
-    publishSoon(): void;
-    publishLater(): void;
-  };
-  /**
-   * Writes the owner hints. Call `changed` when ownership or a node name changes, and `check` after each reducer step.
-   */
-  readonly hints: Task & { changed(): void; check(): void };
-  /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
-  readonly requests: Task & { handlers(): RequestHandlers | undefined };
+  /** Writes the owner hints. Call `check` after each reducer step. */
+  readonly hints: Task & { check(): void };
   readonly lan: Task & {
     /**
      * Calls `open` after a scan of this host's containers, and of the block's network if that is shared. Never calls it
      * after `stop`.
      */
-    openAfterScans(effect: Extract<Effect, { pool: string }>, open: () => void): void;
+    openAfterScans(effect: BlockEffect, open: () => void): void;
     /** Call when the networks of this host may have changed. */
     refresh(): void;
     forget(address: string): void;
@@ -64,12 +92,6 @@ export interface Tasks {
     /** Call when the reducer's table of sticky names has changed. */
     changed(): void;
   };
-  readonly durable: Task & {
-    /** Advances the changes of durable allocations. Call it after each reducer step, and after queuing a change. */
-    check(): void;
-    /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
-    until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
-  };
   readonly dns: Task & {
     /** Asks a member that has just connected for the names of its containers. */
     connected(member: MemberId): void;
@@ -82,32 +104,25 @@ export interface Tasks {
     /** See `Agent.dnsNames`. */
     list(): readonly DnsName[];
   };
-  readonly contacts: Task & {
-    setToken(contacts: TokenContacts): void;
-    /** See `Agent.setRoster`. */
-    setRoster(members: readonly RosterMember[]): readonly MemberId[];
-  };
-  /** See `Agent.findDuplicates`. */
-  readonly duplicates: Task & { compareAll(): Promise<DuplicateReport> };
-  readonly effects: Task;
   readonly host: Task & {
     /** Inspects this host's networks now, if the task is running. */
     check(): void;
   };
-  readonly announcer: Task & {
-    /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
-    announceLevels(): void;
-    /**
-     * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
-     * members accept only announced senders.
-     */
-    check(): void;
-  };
-  readonly migrationHolds: Task;
   /** Watches for orphaned addresses. Call `changed` when a fence has changed. */
-  readonly orphans: Task & { changed(): void };
-  readonly unreachable: Task;
-  readonly isolation: Task;
+  readonly orphans: Task & {
+    changed(): void;
+    /** Scans now. Returns what it could not inspect, and the pools whose old allocator may still run. */
+    scan(): Promise<[unseen: string, pools: string[]]>;
+  };
+  /** Creates the host's remaining tasks, and orders all but `kernel`. */
+  order(): TaskOrder;
+}
+
+/** When tasks start and stop. The reducer's effects may call those in `beforeReducer` and `lastToStop`. */
+export interface TaskOrder {
+  readonly beforeReducer: readonly Task[];
+  readonly afterReducer: readonly Task[];
+  readonly lastToStop: readonly Task[];
 }
 
 /** The handlers for other members' requests that bypass the reducer. They take and return encoded bytes. */

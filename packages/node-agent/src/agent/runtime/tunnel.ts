@@ -1,4 +1,5 @@
 /** Tracks the tunnel's state as of the agent's last update of the kernel, for status reports and probes. */
+
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import {
@@ -8,6 +9,7 @@ import {
   tunnelDeviceName,
   tunnelRouteBuilder,
 } from '../../host/network/index.ts';
+import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import type { StoredNode, Tunnel } from './parts.ts';
 import type { Underlay } from './underlay.ts';
 import type { WireguardSessions } from './wireguardSessions.ts';
@@ -15,6 +17,7 @@ import type { WireguardSessions } from './wireguardSessions.ts';
 /** Tracks the tunnel's state. It reports no addresses until the agent has first applied its desired state. */
 export class TunnelTracker implements Tunnel {
   readonly key: string | undefined;
+  readonly announcedEndpoints: Tunnel['announcedEndpoints'] = announcedEndpoints;
   readonly #env: StoredNode['env'];
   readonly #sessions: WireguardSessions | undefined;
   readonly #network: string;

@@ -15,10 +15,10 @@ import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type { Held } from '../../contract/allocator.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { tunnelNetwork } from '../../support/holderNames.ts';
-import type { StoredNode } from './parts.ts';
+import type { HostParts } from './parts.ts';
 
-type RunDirDeps = Pick<StoredNode, 'options' | 'bootId'>;
-type Dependencies = RunDirDeps & Pick<StoredNode, 'shell'> & { readonly pools: readonly Pool[] };
+type RunDirDeps = Pick<HostParts, 'options' | 'bootId'>;
+type Dependencies = RunDirDeps & Pick<HostParts, 'shell'> & { readonly pools: readonly Pool[] };
 
 function allocatorContext({ options, bootId }: RunDirDeps): AllocatorContext {
   const host = { ...nodeHost, bootId: () => bootId };

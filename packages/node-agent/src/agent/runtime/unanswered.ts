@@ -1,16 +1,19 @@
 /** Explains why the name log did not answer a call. */
+
 import { type Result, refuse } from '@hedgerow/core';
 import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { startAloneAdvice } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { AgentOptions } from '../../contract/agent.ts';
+import type { LibraryKind } from '../../wording/libraryAdvice.ts';
 import { adviceTexts, rewordAlarm } from './audience.ts';
 
 interface Dependencies {
   readonly env: Env;
   readonly shell: { readonly state: NodeState };
   readonly options?: AgentOptions;
+  readonly library?: LibraryKind | undefined;
 }
 
 const outcomeTexts = {
@@ -28,7 +31,7 @@ export function refuseNameLogUnanswered(
   const outcome = outcomeTexts[code];
   const localCauseText = quarantineText(node) ?? unconfirmedCopyText(node, log);
   if (localCauseText !== undefined) return refuse(code, `${localCauseText}. ${outcome}`);
-  const { status } = adviceTexts(node.options);
+  const { status } = adviceTexts(node);
   const text = {
     'not-ready': `This host reaches no quorum of the hosts that store the names of this pool. ${outcome} ${status} shows why.`,
     unconfirmed: `${outcome} Repeat the request; ${status} shows what this host waits for.`,
@@ -38,15 +41,16 @@ export function refuseNameLogUnanswered(
   return refuse(code, unreachable === '' ? text : `${text} Unreachable: ${unreachable}.`);
 }
 
-function quarantineText({ shell: { state }, options }: Dependencies): string | undefined {
+function quarantineText(node: Dependencies): string | undefined {
+  const { state } = node.shell;
   if (!state.isInDoubt) return undefined;
   // The original raises `seen-by-guardian`, and is not quarantined for it.
   const clone = alarmsOf(state).find(
     ({ code, cause }) => code === 'clone' && cause !== 'seen-by-guardian',
   );
   return clone === undefined
-    ? `This host is quarantined. The alarms in ${adviceTexts(options).status} show why`
-    : `This host is quarantined: ${rewordAlarm(options, clone).message}`;
+    ? `This host is quarantined. The alarms in ${adviceTexts(node).status} show why`
+    : `This host is quarantined: ${rewordAlarm(node, clone).message}`;
 }
 
 function unconfirmedCopyText(

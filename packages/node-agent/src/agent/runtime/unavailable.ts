@@ -2,6 +2,7 @@
  * Why this node does not allocate an address. The pool file, the reducer's input and every view read the result of
  * `unavailablePrefixes`. Allocations and cooldowns are not part of it: the run directory has those.
  */
+
 import {
   type Address,
   contains,
@@ -11,6 +12,7 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
+import type { Env } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Holding } from '@hedgerow/core/estate';
 import { clipToPool, type Fence, stageOf } from '@hedgerow/core/internal/fence';
@@ -173,4 +175,17 @@ export function awaitsImport(fence: Fence | undefined, self: MemberId, address: 
 
 function anyContains(prefixes: readonly Prefix[], address: Address): boolean {
   return prefixes.some((prefix) => contains(prefix, address));
+}
+
+/**
+ * Returns the held addresses, except those that `hedgerow import` must still be able to claim for their containers. The
+ * fence protects the omitted addresses.
+ */
+export function effectiveHeldAddresses<
+  Held extends { readonly pool: string; readonly address: Address },
+>({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
+  const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
+  return held.filter(
+    ({ pool, address }) => !awaitsImport(fences?.get(pool), signer.member, address),
+  );
 }

@@ -7,7 +7,6 @@ import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
-import { readMasqueradedPools } from '../../host/network/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 
@@ -77,11 +76,9 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
     if (mode !== 'on' && mode !== 'off')
       return refuse('bad-option', `${name} is "${mode}", but must be on or off.`);
   }
-  const { forwarding = 'off', masqueradeNetwork, stateDir, runDir } = options;
+  const { forwarding = 'off', stateDir, runDir } = options;
   if (!['on', 'accept', 'off'].includes(forwarding))
     return refuse('bad-option', `forwarding is "${forwarding}", but must be on, accept or off.`);
-  const masqueraded = masqueradeNetwork ? readMasqueradedPools(masqueradeNetwork) : undefined;
-  if (masqueraded?.ok === false) return masqueraded;
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
 }

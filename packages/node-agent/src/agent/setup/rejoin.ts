@@ -1,7 +1,6 @@
 /** Replaces an ended member with a new one, once no container uses its addresses. */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Attachment,
@@ -15,18 +14,19 @@ import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';
-import {
-  archiveDamagedState,
-  checkStateDirUnused,
-  damagedState,
-  moveState,
-  openState,
-} from '../../store/index.ts';
+import { checkStateDirUnused, damagedState } from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { formatList } from '../../support/text.ts';
-import { type MembershipEnd, readMembershipEnd } from '../runtime/memberEnd.ts';
+import type { MembershipEnd } from '../runtime/memberEnd.ts';
 import { type Born, readExistingMember } from './createMember.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
+import {
+  archiveMember,
+  finishStateReplacement,
+  readStoredMember,
+  type StoredMember,
+  stagingPath,
+} from './storedMember.ts';
 
 /** How a member ended. A `damaged` member has an unusable database, although the cluster may still count it. */
 type EndReason = MembershipEnd | 'damaged';
@@ -39,11 +39,6 @@ interface MemberLookupOptions extends RunDirOptions {
   readonly replaceableEnds: readonly EndReason[];
 }
 
-/** The member of a state directory. `end` is set if its membership has ended. */
-interface StoredMember extends Born {
-  readonly end?: MembershipEnd;
-}
-
 /** A refusal names at most this many containers. */
 const maxNamedContainers = 8;
 
@@ -54,24 +49,13 @@ const maxNamedContainers = 8;
  */
 export function findStoredMember(options: MemberLookupOptions): Result<StoredMember | undefined> {
   const { stateDir, replaceableEnds } = options;
-  const finished = finishStateReplacement(stateDir);
-  if (!finished.ok) return finished;
-  if (checkStateDirUnused(stateDir).ok) return ok(undefined);
-  const state = openState(stateDir);
-  if (!state.ok) {
+  const stored = readStoredMember(stateDir);
+  if (!stored.ok) {
     const isDamaged = replaceableEnds.includes('damaged') && damagedState(stateDir) !== undefined;
-    return isDamaged ? checkNotInUse(options, 'damaged') : state;
+    return isDamaged ? checkNotInUse(options, 'damaged') : stored;
   }
-  const { key, store } = state.value;
-  const { member } = key;
-  const { network } = store.identity;
-  const membershipEnd = readMembershipEnd(state.value);
-  store.close();
-  if (!membershipEnd.ok) return membershipEnd;
-  if (membershipEnd.value === undefined) return ok({ member, network });
-  if (!replaceableEnds.includes(membershipEnd.value))
-    return ok({ member, network, end: membershipEnd.value });
-  return checkNotInUse(options, membershipEnd.value);
+  const end = stored.value?.end;
+  return end && replaceableEnds.includes(end) ? checkNotInUse(options, end) : stored;
 }
 
 function checkNotInUse(options: MemberLookupOptions, end: EndReason): Result<undefined> {
@@ -104,36 +88,6 @@ export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born
   const archived = archiveMember(stateDir);
   const moved = archived.ok ? finishStateReplacement(stateDir) : archived;
   return moved.ok ? newMember : moved;
-}
-
-/** The folder that keeps the state of a replaced member. */
-export function formerStatePath(stateDir: string): string {
-  return join(stateDir, 'former');
-}
-
-/** Moves an ended or damaged member out of the state directory. Codes: those of `moveState`. */
-export function archiveMember(stateDir: string): Result<void> {
-  const damaged = damagedState(stateDir);
-  if (damaged !== undefined) return archiveDamagedState(stateDir, damaged);
-  const former = formerStatePath(stateDir);
-  removeDurably(former, { recursive: true });
-  return moveState(stateDir, former);
-}
-
-function stagingPath(stateDir: string): string {
-  return join(stateDir, 'next');
-}
-
-/** Completes a replacement that was interrupted after the old state was archived, by moving the new one into place. */
-export function finishStateReplacement(stateDir: string): Result<void> {
-  const stagingDir = stagingPath(stateDir);
-  if (!existsSync(stagingDir) || !checkStateDirUnused(stateDir).ok) return ok(undefined);
-  const newMember = readExistingMember(stagingDir);
-  const moved =
-    newMember.ok && newMember.value !== undefined ? moveState(stagingDir, stateDir) : newMember;
-  if (!moved.ok) return moved;
-  removeDurably(stagingDir, { recursive: true });
-  return ok(undefined);
 }
 
 function inUseText(end: EndReason, liveContainers: readonly string[]): string {

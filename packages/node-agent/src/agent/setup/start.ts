@@ -8,8 +8,8 @@ import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachineIds } from '../../host/machine/machine.ts';
 import { loadClones, repeatedRecoveryFlags, type Store } from '../../store/index.ts';
-import { recordCheckFailure } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { recordCheckFailure } from '../runtime/taskReports.ts';
 
 /** The input that starts the reducer. */
 export type StartInput = Extract<Input, { type: 'start' }>;

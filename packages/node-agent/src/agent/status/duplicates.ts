@@ -8,15 +8,19 @@ import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { ForeignMachines } from '../runtime/findings.ts';
 import { hostsInPools } from '../runtime/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
 
 /** The alarms `duplicate` of all causes. */
 export function duplicateAlarms({
-  findings,
+  host,
   reports,
-}: Pick<Parts, 'findings' | 'reports'>): readonly Alarm[] {
+}: Pick<Parts, 'host' | 'reports'>): readonly Alarm[] {
   const { duplicates, allocatedTwice = [] } = reports;
-  return [...foreignConflictAlarms(findings.foreign), ...duplicates, ...allocatedTwice];
+  return [
+    ...(host ? foreignConflictAlarms(host.findings.foreign) : []),
+    ...duplicates,
+    ...allocatedTwice,
+  ];
 }
 
 /**
@@ -40,7 +44,7 @@ interface HostInOwnBlock {
   readonly prefix: Prefix;
 }
 
-type Dependencies = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
+type Dependencies = Pick<HostParts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
 
 /** One alarm for each container that got the address of a member's host before this agent knew of that host. */
 export function hostConflictAlarms(parts: Dependencies): readonly Alarm[] {

@@ -1,7 +1,6 @@
 /** What an agent for containers says about a pool whose blocks are too large for its run directory. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { noBootId } from '../../rundir/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { largeRangePools } from '../runtime/poolKinds.ts';
 
@@ -20,9 +19,9 @@ function warningsOf(parts: Pick<Parts, 'env'>): readonly Condition[] {
  * Refuses a host's first start in a cluster with such a pool. A host that has run may have containers in other pools, so
  * it starts, and warns. Code: `bad-pool`.
  */
-export function checkPoolsFitHost(parts: Pick<Parts, 'bootId' | 'env' | 'register'>): Result<void> {
+export function checkPoolsFitHost(parts: Pick<Parts, 'host' | 'env' | 'register'>): Result<void> {
   const [first] = warningsOf(parts);
-  const isNewHost = parts.bootId !== noBootId && parts.register.estate.bootNonce === '';
+  const isNewHost = parts.host !== undefined && parts.register.estate.bootNonce === '';
   if (first === undefined || !isNewHost) return ok(undefined);
   return refuse(
     'bad-pool',

@@ -16,12 +16,11 @@ import {
   stageOf,
 } from '@hedgerow/core/internal/fence';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
-import { addressesOfHost } from '../../host/leaks/index.ts';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from './peers.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'host' | 'shell'>;
 
 /** See `Agent.migrations`. */
 export function migrationReports(parts: Dependencies): readonly MigrationReport[] {
@@ -42,7 +41,7 @@ export function migrationsInForce(parts: Dependencies): {
 
 /** Reports a pool's latest migration. Returns undefined if the pool has had none. */
 export function migrationReport(
-  { env, shell }: Dependencies,
+  { env, host, shell }: Dependencies,
   pool: string,
 ): MigrationReport | undefined {
   const { fence, prefix, members, hasDeparted } = migrationState(shell.state, env, pool);
@@ -64,13 +63,13 @@ export function migrationReport(
       ...namedMember(env, member),
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
-      ...(prefix && heldByHostField({ env, shell }, prefix, fence, member)),
+      ...(prefix && heldByHostField({ env, host, shell }, prefix, fence, member)),
     })),
   };
 }
 
 function heldByHostField(
-  { env, shell }: Dependencies,
+  { env, host, shell }: Dependencies,
   pool: Prefix,
   fence: Fence,
   member: MemberId,
@@ -79,7 +78,8 @@ function heldByHostField(
   if (held.length === 0) return {};
   const announced =
     body === undefined ? [] : announcedAddressesInPool({ prefix: formatPrefix(pool) }, body);
-  const ownHostAddresses = new Set(member === shell.state.member ? addressesOfHost() : []);
+  const ownNetwork = member === shell.state.member ? host?.findings.currentNetwork() : undefined;
+  const ownHostAddresses = new Set(ownNetwork?.addresses.map(formatAddress));
   const heldHostAddresses = held.filter(
     (each) =>
       ownHostAddresses.has(formatAddress(each)) ||

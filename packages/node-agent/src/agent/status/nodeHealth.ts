@@ -3,7 +3,6 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeHealth } from '../../contract/status.ts';
-import { routeModeOf } from '../../host/network/index.ts';
 import { answersTcp } from '../../support/answersTcp.ts';
 import { outagesOf } from '../../wording/nodeOutages.ts';
 import { overlapOutage } from '../../wording/overlapOutage.ts';
@@ -29,7 +28,7 @@ const healthSchema = z.object({
 
 /** Encodes this node's reply to `queryHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
 export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
-  const { writesRoutes } = routeModeOf(parts.options);
+  const writesRoutes = parts.host?.routeMode.writesRoutes;
   const sampledAddresses = writesRoutes ? sampledContainers(parts) : [];
   const answers = await Promise.all(
     sampledAddresses.slice(0, maxItems).map((each) => answersTcp(each)),

@@ -4,10 +4,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeRoutes } from '../../contract/status.ts';
-import { routeModeOf } from '../../host/network/index.ts';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 import { probeNetwork } from '../../support/holderNames.ts';
-import { addressLocation } from '../runtime/assemble.ts';
+import { addressLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from './nodeSummary.ts';
 
@@ -19,10 +18,12 @@ const routesSchema = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-type Dependencies = Pick<Parts, 'options' | 'tunnel' | 'pools' | 'shell' | 'runDirectory'>;
+type Dependencies = Pick<Parts, 'options' | 'host' | 'pools' | 'shell'>;
 
 /** The addresses of two containers from the fullest blocks of each routed pool. */
-export function sampledContainers({ pools, shell, runDirectory }: Dependencies): readonly string[] {
+export function sampledContainers({ pools, shell, host }: Dependencies): readonly string[] {
+  if (host === undefined) return [];
+  const { runDirectory } = host;
   const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
   const containers = pools.flatMap((pool) => {
     if (pool.routes === 'none') return [];
@@ -46,11 +47,11 @@ export function sampledContainers({ pools, shell, runDirectory }: Dependencies):
 
 /** Encodes this node's reply to `queryRoutes`. As probe targets it lists the tunnel's addresses, and some containers. */
 export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
-  const { options, tunnel } = parts;
-  const { port, addresses: tunnelAddresses = [] } = tunnel?.status() ?? {};
+  const { options, host } = parts;
+  const { port, addresses: tunnelAddresses = [] } = host?.tunnel?.status() ?? {};
   const addresses = [...tunnelAddresses, ...sampledContainers(parts)].slice(0, maxAddresses);
   return encode({
-    mode: routeModeOf(options).name,
+    mode: options.routes ?? 'none',
     ...(port && { port }),
     canEncrypt: true,
     addresses,

@@ -11,10 +11,10 @@ import { isDiskFull } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { largeRangeWarnings } from './largeRanges.ts';
 import { slowWarnings } from './slowness.ts';
-import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
+import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { noPoolForZoneWarnings } from './zones.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'host' | 'options' | 'pools' | 'reports' | 'shell'>;
 
 /**
  * Builds the warnings and advice of the status. Those about membership are included only if `isFullStatus` is true, because
@@ -26,10 +26,10 @@ export function noticeFields(
   waiting: readonly Waiting[],
 ): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
   const notices = [
-    ...parts.reports.hostWarnings,
+    ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
     ...(parts.reports.dnsWarnings ?? []),
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
-    ...parts.findings.foreign.warnings,
+    ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),
     ...largeRangeWarnings(parts),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),

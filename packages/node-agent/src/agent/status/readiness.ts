@@ -28,12 +28,12 @@ const connectGraceMs = 5_000;
  */
 export function allocatesWithoutQuorum({
   shell: { state },
-  runDirectory,
+  host,
   startedMs,
-}: Pick<Parts, 'shell' | 'runDirectory' | 'startedMs'>): boolean {
+}: Pick<Parts, 'shell' | 'host' | 'startedMs'>): boolean {
   if (performance.now() - startedMs < connectGraceMs || !lacksPeersToConfirm(state)) return false;
   if (state.quarantined || state.isLeaving || isIsolated(state)) return false;
-  if (runDirectory.hasExpired()) return false;
+  if (host?.runDirectory.hasExpired()) return false;
   return [...state.blocks.values()].some(
     ({ phase, isPublishing }) => phase === 'found' && !isPublishing,
   );

@@ -48,6 +48,7 @@ function node({
         members,
         present: new Map([...members].filter(([id]) => !gone.includes(id))),
         view: { shares: () => new Map() },
+        pools: { current: new Map() },
         registers: { isGone: (id: string) => gone.includes(id) },
         admissions: {
           roots: { founders: [] },
@@ -63,6 +64,7 @@ function node({
     state: { store: { identity: { network: 'sha256:00' } } },
     transport: { dials: () => [] },
     sharedNames: { status: () => undefined },
+    routeMode: {},
     runDirectory: { hasExpired: () => false, problems: () => [] },
     routeProblems: () => [],
     failedChecks: new Map(),
@@ -76,6 +78,9 @@ function node({
   } as unknown as Parts;
 }
 
+const statusOfHost = (parts: Parts, only?: ReadonlySet<string>) =>
+  statusOf({ ...parts, host: parts } as Parts, only);
+
 describe('the status of a node', () => {
   it('raises an alarm for an entry that the name log refused', () => {
     const parts = node();
@@ -84,7 +89,7 @@ describe('the status of a node', () => {
     Object.assign(parts.sharedNames, {
       status: () => ({ state: 'serving', voters: [], invalidEntry }),
     });
-    expect(statusOf(parts).alarms).toMatchObject([
+    expect(statusOfHost(parts).alarms).toMatchObject([
       {
         code: 'names-invalid',
         message: expect.stringMatching(/birch.*entry 4 follows entry 2/),
@@ -98,7 +103,7 @@ describe('the status of a node', () => {
     const args = { address: '10.0.0.7', pool: 'default', container: 'web', member: 'Kb' };
     parts.reports.duplicates = [alarm('duplicate', 'member-host', args)];
     Object.assign(parts.shell.state, { alarms: new Map([['', alarm('revoked', 'revoked', {})]]) });
-    expect(statusOf(parts).alarms).toMatchObject([
+    expect(statusOfHost(parts).alarms).toMatchObject([
       {
         code: 'duplicate',
         message: expect.stringContaining('the host birch'),
@@ -109,7 +114,7 @@ describe('the status of a node', () => {
   });
 
   it('lists each pool with no holdings and no free addresses while the node is still joining', () => {
-    const status = statusOf(node());
+    const status = statusOfHost(node());
     expect(status).toMatchObject({ member: 'Ka', name: 'alder', state: 'joining', alarms: [] });
     expect(status.pools).toEqual([
       {
@@ -143,15 +148,15 @@ describe('the status of a node', () => {
     const blocks = new Map([[`default ${prefix}`, { phase, used: 5, usable: 62 }]]);
     const register = { ...state.register, value };
     const shell = { state: { ...state, register, blocks, isLeaving, booted: true } };
-    const [pool] = statusOf({ ...parts, shell } as unknown as Parts).pools;
+    const [pool] = statusOfHost({ ...parts, shell } as unknown as Parts).pools;
     expect(pool?.holdings[0]?.closed).toBe(closed);
   });
 
   it('lists peers by name, and a departed member only while it is connected', () => {
     const birch = { member: 'Kb', name: 'birch', connected: true, lastHeardMs: 40 };
     const cedar = { member: 'Kc', name: 'cedar', connected: false, lastHeardMs: null };
-    expect(statusOf(node({ connected: ['Kb'] })).peers).toEqual([birch, cedar]);
-    expect(statusOf(node({ gone: ['Kb', 'Kc'], connected: ['Kb'] })).peers).toEqual([
+    expect(statusOfHost(node({ connected: ['Kb'] })).peers).toEqual([birch, cedar]);
+    expect(statusOfHost(node({ gone: ['Kb', 'Kc'], connected: ['Kb'] })).peers).toEqual([
       { ...birch, gone: true },
     ]);
   });
@@ -177,7 +182,7 @@ describe('the status of a node', () => {
         { prefix: '', reason: 'not permitted', isRefused: true },
       ],
     } as unknown as Parts;
-    const told = statusOf(parts).waiting.slice(-5);
+    const told = statusOfHost(parts).waiting.slice(-5);
     expect(told).toMatchObject([
       { code: 'connection', args: { target: 'Kb', fault: 'refused' } },
       { code: 'connection', args: { target: '/dns4/x/tcp/1' } },
@@ -226,7 +231,7 @@ it('advice about membership is in membershipWarnings, and not in warnings', () =
     roots: { founders: [{ member: 'Ka' }] },
     mayOrder: (member: string) => member === 'Ka',
   });
-  expect(statusOf(parts)).toMatchObject({
+  expect(statusOfHost(parts)).toMatchObject({
     warnings: [],
     membershipWarnings: [
       expect.stringContaining('alder is the only operator'),
@@ -253,7 +258,7 @@ it('a command with --now has the id of a member whose name another has taken', (
 });
 
 describe('the readiness report for plugins', () => {
-  const status = { ...statusOf(node()), waiting: [], alarms: [] };
+  const status = { ...statusOfHost(node()), waiting: [], alarms: [] };
   const space = { code: 'space', pool: 'six', message: 'for a block of six' } as const;
 
   it("separates a pool's lack of space from the node's other problems", () => {

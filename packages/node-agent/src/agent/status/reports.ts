@@ -26,14 +26,15 @@ import type {
   StatusAdvice,
 } from '../../contract/status.ts';
 import { forwardingProblems } from '../../host/machine/forwarding.ts';
-import { type RouteProblem, routeModeOf } from '../../host/network/index.ts';
+import type { RouteProblem } from '../../host/network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { isSetUpByUp, rewordMessage } from '../runtime/audience.ts';
-import { effectiveHeldAddresses } from '../runtime/findings.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
-import type { Parts } from '../runtime/parts.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
+import { containerPools } from '../runtime/poolKinds.ts';
+import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { drainStatus } from './drains.ts';
 import { duplicateAlarms } from './duplicates.ts';
 import { migrationsInForce } from './migrations.ts';
@@ -51,21 +52,19 @@ export type StatusSources = Pick<
   Parts,
   | 'failedChecks'
   | 'env'
-  | 'findings'
+  | 'host'
+  | 'library'
+  | 'ranges'
   | 'genesis'
   | 'name'
   | 'options'
   | 'pools'
   | 'reports'
-  | 'routeProblems'
-  | 'routes'
-  | 'runDirectory'
   | 'sharedNames'
   | 'shell'
   | 'startedMs'
   | 'state'
   | 'transport'
-  | 'tunnel'
 >;
 
 /** The alarms of all subsystems, each with its advice. */
@@ -84,11 +83,11 @@ function collectAlarms(
 
 /** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
 export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): Status {
-  const { shell, env, genesis, pools, state, name, routeProblems } = parts;
+  const { shell, env, genesis, pools, state, name, host } = parts;
   const node = shell.state;
   const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
-  const foreignReports = parts.findings.foreign.reports;
+  const foreignReports = host?.findings.foreign.reports ?? [];
   const waitingEntries = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) =>
@@ -97,11 +96,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...waitingForNames(parts),
     ...waitingForHoldDowns(node),
     ...waitingForDials(dials, isLastMember(parts)),
-    ...parts.runDirectory.problems(),
-    ...routeProblems().map(waitingForRoute),
-    ...waitingForForwarding(parts),
-    ...waitingForMigrationScan(parts),
-    ...waitingForHeldAddresses(parts),
+    ...(host ? waitingForMachine(host) : waitingForRunDirectory(parts)),
     ...parts.failedChecks.values(),
   ];
   return {
@@ -113,8 +108,8 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     version,
     upMs: Math.round(performance.now() - parts.startedMs),
     listen: listenAddresses(parts.options),
-    routes: routeModeOf(parts.options).name,
-    ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
+    routes: parts.options.routes ?? 'none',
+    ...(host?.tunnel && { tunnel: host.tunnel.status() }),
     ...stateWithNameLog(parts, phaseOf(node, others + 1)),
     pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneField(parts, pool) })),
     guardians: guardianStatus(parts),
@@ -128,7 +123,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ...offlineStatus(parts),
     ...pinStatus(parts),
     ...(onlyPeers === undefined && drainStatus(parts)),
-    ...(parts.runDirectory.hasExpired() && { areBlocksExpired: true }),
+    ...(host?.runDirectory.hasExpired() && { areBlocksExpired: true }),
     ...(foreignReports.length === 0 ? {} : { foreign: foreignReports }),
   };
 }
@@ -137,12 +132,12 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
  * Corrects the waiting entry `quorum` if no pool serves containers, or plugins have already stopped allocating. Only
  * the run directory knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
  */
-function withAllocationState({ pools, runDirectory }: StatusSources, entry: Waiting): Waiting {
+function withAllocationState({ pools, host }: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum' || entry.cause !== 'unreachable') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
   if (pools.length === 0)
     return waiting('quorum', 'unreachable', { ...args, allocation: 'no-containers' });
-  if (args.allocation !== 'expires' || !runDirectory.hasExpired()) return entry;
+  if (args.allocation !== 'expires' || !host?.runDirectory.hasExpired()) return entry;
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }
 
@@ -180,6 +175,24 @@ function withAdvice<Entry extends Waiting>(
     ...upAdvice,
     message: withMemberNames(parts, upAdvice.message ?? entry.message),
   };
+}
+
+function waitingForMachine(parts: HostParts): readonly Waiting[] {
+  return [
+    ...parts.runDirectory.problems(),
+    ...parts.routeProblems().map(waitingForRoute),
+    ...waitingForForwarding(parts),
+    ...waitingForMigrationScan(parts),
+    ...waitingForHeldAddresses(parts),
+  ];
+}
+
+/** Reports the pools for containers that a replica's cluster has gained. */
+function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
+  if (parts.ranges) return [];
+  return containerPools(parts).map(({ name }) =>
+    waiting('run-directory', 'absent', { pool: name }),
+  );
 }
 
 function waitingForRoute({
@@ -238,12 +251,12 @@ function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): reado
   });
 }
 
-function waitingForMigrationScan({ reports }: StatusSources): Status['waiting'] {
+function waitingForMigrationScan({ reports }: HostParts): Status['waiting'] {
   const detail = reports.migrationProblem;
   return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForHeldAddresses({ env, findings, pools }: StatusSources): Status['waiting'] {
+function waitingForHeldAddresses({ env, findings, pools }: HostParts): Status['waiting'] {
   const all = effectiveHeldAddresses(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
@@ -253,12 +266,8 @@ function waitingForHeldAddresses({ env, findings, pools }: StatusSources): Statu
   });
 }
 
-function waitingForForwarding({
-  options,
-  pools,
-  routes: kernel,
-}: StatusSources): Status['waiting'] {
-  if (!routeModeOf(options).writesRoutes || kernel?.turnsOnForwarding()) return [];
+function waitingForForwarding({ routeMode, pools, routes: kernel }: HostParts): Status['waiting'] {
+  if (!routeMode.writesRoutes || kernel?.turnsOnForwarding()) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
 }
@@ -271,10 +280,10 @@ const memberIdPattern = /^12D3KooW\w{44}$/;
  * command stays whole. Also applies `reword`, which spells options as the agent's user knows them.
  */
 export function withMemberNames(
-  { env, options }: Pick<Parts, 'env' | 'options'>,
+  { env, options, library }: Pick<Parts, 'env' | 'library' | 'options'>,
   message: string,
 ): string {
-  const rewordedMessage = rewordMessage(options, options.reword?.(message) ?? message);
+  const rewordedMessage = rewordMessage({ library }, options.reword?.(message) ?? message);
   // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
   return rewordedMessage.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;

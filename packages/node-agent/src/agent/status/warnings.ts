@@ -1,5 +1,6 @@
 /** The warnings of `status` and `doctor` about membership, foreign machines and VMs. */
 
+import { existsSync } from 'node:fs';
 import { bitsOf, prefixOf } from '@hedgerow/core/address';
 import type { Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -11,6 +12,7 @@ import { hasSynchronized } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { ForeignStatus } from '../../contract/status.ts';
 import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
+import { databasePath } from '../../store/index.ts';
 import { shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -53,6 +55,15 @@ export function unconfirmedPeerWarnings(
     .map(([member, { name }]) => name || shortId(member))
     .sort();
   return members.length === 0 ? [] : [warning('peer-unconfirmed', 'machine-changed', { members })];
+}
+
+/** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */
+export function lostStateWarnings({
+  options: { stateDir },
+}: Pick<Parts, 'options'>): readonly Condition[] {
+  const path = databasePath(stateDir);
+  if (existsSync(path)) return [];
+  return [warning('state-removed', 'database', { path })];
 }
 
 type ArpProxy = Pick<ForeignStatus, 'pool' | 'device' | 'mac'>;

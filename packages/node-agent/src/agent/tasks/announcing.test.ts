@@ -40,8 +40,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     transport: { addresses: () => [] },
     events: new EventEmitter(),
     pools: [],
-    poolFiles: { write: () => true },
-    routes: { update: () => world.rounds++ },
+    host: { poolFiles: { write: () => true }, routes: { update: () => world.rounds++ } },
   } as unknown as Parts;
   const task = announceAddresses(
     parts,

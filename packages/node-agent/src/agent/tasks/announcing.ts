@@ -9,8 +9,6 @@ import type { Input } from '@hedgerow/core/cluster';
 import { dialAddresses } from '../../host/machine/announcement.ts';
 import { hostAddresses, maxAnnouncedAddresses } from '../../host/machine/host.ts';
 import { ownPoolAddresses } from '../../host/machine/poolAddresses.ts';
-import { withCurrentAddresses } from '../../host/network/index.ts';
-import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
@@ -22,18 +20,15 @@ type Dependencies = Pick<
   Parts,
   | 'env'
   | 'events'
-  | 'findings'
+  | 'host'
   | 'log'
   | 'name'
   | 'options'
-  | 'poolFiles'
   | 'pools'
   | 'ranges'
-  | 'routes'
   | 'shell'
   | 'state'
   | 'transport'
-  | 'tunnel'
 >;
 
 /** How often the addresses of this host are checked. */
@@ -48,7 +43,7 @@ export function announceAddresses(
   parts: Dependencies,
   readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
   readPoolAddresses: () => readonly Cidr[] = () =>
-    ownPoolAddresses(parts.pools, withCurrentAddresses(parts.findings.localNetwork)),
+    parts.host ? ownPoolAddresses(parts.pools, parts.host.findings.currentNetwork()) : [],
 ): Tasks['announcer'] {
   let isRunning = false;
   let hosts: readonly string[] = [];
@@ -80,8 +75,8 @@ export function announceAddresses(
     lastPoolAddresses = body.inPools ?? [];
     const { level, ...newerFields } = levelAnnouncement;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...newerFields }, level });
-    parts.routes?.update();
-    parts.poolFiles.write();
+    parts.host?.routes?.update();
+    parts.host?.poolFiles.write();
   };
   const timer = intervalTask(checkIntervalMs, announce);
   return {
@@ -150,9 +145,9 @@ function createRateLimit(): () => boolean {
 }
 
 /** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
-function withVpnAddresses({ tunnel }: Dependencies, hosts: readonly string[]): readonly string[] {
+function withVpnAddresses({ host }: Dependencies, hosts: readonly string[]): readonly string[] {
   if (hosts.length === 0) return hosts;
-  const vpnAddresses = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
+  const vpnAddresses = host?.tunnel?.status().vpn?.map(({ address }) => address) ?? [];
   return [...new Set([...hosts, ...vpnAddresses])].slice(0, maxAnnouncedAddresses);
 }
 
@@ -170,9 +165,9 @@ function buildAnnouncement(
   const lastAnnouncement = env.replica.members.get(state.key.member);
   const listen = listenAddresses(options);
   const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
-  const detectedEndpoints = parts.tunnel
-    ? announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses)
-    : hosts;
+  const detectedEndpoints =
+    parts.host?.tunnel?.announcedEndpoints(advertise, hosts, lastAnnouncement?.nodeAddresses) ??
+    hosts;
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
   const addressesInPools = isCutOff ? (lastAnnouncement?.inPools ?? []) : poolAddresses;

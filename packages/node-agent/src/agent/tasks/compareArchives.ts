@@ -29,7 +29,7 @@ export function compareArchives(parts: Parts): Task {
     writeArchives(options.stateDir, archivesOfMissingNames);
     report(archivesOfMissingNames);
     if (previousCount === undefined && count > 0)
-      events.emit('alarm', rewordAlarm(options, alarm('names-forked', 'archived', { count })));
+      events.emit('alarm', rewordAlarm(parts, alarm('names-forked', 'archived', { count })));
   }
 
   function report(missing: readonly Archive[]): void {

@@ -35,9 +35,9 @@ import { nameOrId } from '../../support/text.ts';
 import { TokenBucket } from '../../support/tokenBucket.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { findOwner, locateAddress } from '../operations/addressViews.ts';
-import { runLocation } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import { runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import type { HostTasks } from '../runtime/tasks.ts';
 import { namedMember } from '../status/peers.ts';
 import { NameExchange } from './dnsExchange.ts';
 import { localNames, servedMembers } from './dnsLocal.ts';
@@ -69,14 +69,14 @@ const connectGraceMs = 5000;
  * Creates the task that serves the DNS names of containers. While the option `dns` is off, it answers other members
  * with an empty list.
  */
-export function serveDnsNames(parts: Parts): Tasks['dns'] {
+export function serveDnsNames(parts: HostParts): HostTasks['dns'] {
   return new DnsNameService(parts);
 }
 
 type DnsJob = 'read' | 'write';
 
 class DnsNameService {
-  readonly #parts: Parts;
+  readonly #parts: HostParts;
   readonly #exchange: NameExchange;
   readonly #watches: readonly TreeWatch[];
   readonly #scheduleRead = this.#createScheduler('read', () => this.#readClaims());
@@ -99,7 +99,7 @@ class DnsNameService {
   /** dnsmasq starts with the first hosts file, which must wait for the rules that close its port to other machines. */
   #mayServe = false;
 
-  constructor(parts: Parts) {
+  constructor(parts: HostParts) {
     this.#parts = parts;
     this.#exchange = new NameExchange({
       self: parts.state.key.member,
@@ -337,7 +337,7 @@ function readDelayMs(path: string | undefined): number {
 }
 
 /** Lists this node, and then the other members that have neither ended nor been revoked, by id. */
-function currentMembers({ env, state }: Parts): readonly MemberId[] {
+function currentMembers({ env, state }: HostParts): readonly MemberId[] {
   const { members, admissions, registers } = env.replica;
   const self = state.key.member;
   const others = [...members.keys()].filter(
@@ -346,7 +346,7 @@ function currentMembers({ env, state }: Parts): readonly MemberId[] {
   return [self, ...others.sort()];
 }
 
-function ownerOf(parts: Parts, text: string): MemberId | undefined {
+function ownerOf(parts: HostParts, text: string): MemberId | undefined {
   const located = locateAddress(parts, text);
   if (!located.ok) return undefined;
   const { pool, address } = located.value;

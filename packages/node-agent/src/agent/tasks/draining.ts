@@ -8,9 +8,9 @@ const countIntervalMs = 100;
 
 /** Creates the task, which is idle until this node drains. */
 export function createDrainTask(
-  parts: Pick<Parts, 'log' | 'runDirectory' | 'sharedNames'>,
+  parts: Pick<Parts, 'log' | 'host' | 'sharedNames'>,
 ): Tasks['draining'] {
-  const timer = intervalTask(countIntervalMs, () => parts.runDirectory.countUsage());
+  const timer = intervalTask(countIntervalMs, () => parts.host?.runDirectory.countUsage());
   return {
     changed(isDraining) {
       parts.log.info({}, isDraining ? 'this host drains' : 'this host no longer drains');

@@ -1,22 +1,20 @@
 /** Performs the reducer's effects on the database, the network and the run directory. */
 
 import { refuse } from '@hedgerow/core';
-import type { BlockUsage, ClusterEvent, Effect } from '@hedgerow/core/cluster';
+import type { BlockUsage, ClusterEvent } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { bytesOf } from '@hedgerow/core/replica';
-import type { RunDirectory } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { rewordAlarm } from '../runtime/audience.ts';
 import { onLeft, recordMembershipEnd } from '../runtime/memberEnd.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
-import type { Parts } from '../runtime/parts.ts';
-import { createRouteRefresher } from '../runtime/routing.ts';
+import type { HostParts, Parts } from '../runtime/parts.ts';
 import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import type { BlockEffect, Tasks } from '../runtime/tasks.ts';
 import { type StartInput, storeOfflineBlocks } from '../setup/start.ts';
 import { withMemberNames } from '../status/reports.ts';
 import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
@@ -24,31 +22,13 @@ import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
 type Dependencies = DepartureDeps &
   Pick<
     Parts,
-    | 'compact'
-    | 'guests'
-    | 'journal'
-    | 'deferredStore'
-    | 'poolFiles'
-    | 'preSharedKeys'
-    | 'routes'
-    | 'evictUpdate'
-    | 'votes'
+    'compact' | 'guests' | 'journal' | 'deferredStore' | 'preSharedKeys' | 'evictUpdate' | 'votes'
   >;
 
 /** The other tasks that effects call. */
 type TaskDependencies = Pick<
   Tasks,
-  | 'announcer'
-  | 'copies'
-  | 'draining'
-  | 'durable'
-  | 'hints'
-  | 'host'
-  | 'kernel'
-  | 'lan'
-  | 'names'
-  | 'orphans'
-  | 'statusPublisher'
+  'announcer' | 'copies' | 'draining' | 'durable' | 'statusPublisher'
 >;
 
 const unpublishedFenceText =
@@ -58,7 +38,7 @@ const unpublishedFenceText =
  * Writes the fence to the pool files if they lack it, and returns true if they have it now. Until then the `persist`
  * effect fails, so that this node cannot confirm a fence that its plugins do not know.
  */
-function publishFence({ poolFiles }: Dependencies): boolean {
+function publishFence({ poolFiles }: HostParts): boolean {
   if (!poolFiles.isFencePublished()) poolFiles.write();
   return poolFiles.isFencePublished();
 }
@@ -76,7 +56,8 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
   const { state, deferredStore, log } = parts;
   return {
     persist: ({ register, update }) => {
-      if (!publishFence(parts)) return refuse('run-directory', unpublishedFenceText);
+      if (parts.host && !publishFence(parts.host))
+        return refuse('run-directory', unpublishedFenceText);
       const ownUpdates = update === undefined ? [] : [bytesOf(update)];
       // Store the queued updates of other members in the same transaction, because the register may depend on them.
       const stored = deferredStore.storeWith((queued) =>
@@ -125,9 +106,8 @@ function createShellPorts(
   tasks: TaskDependencies,
   failedVotes: FailedVotes,
 ): ShellPorts {
-  const { transport, runDirectory, log, events } = parts;
-  const { statusPublisher, hints, lan, names } = tasks;
-  const updateRoutes = createRouteRefresher(parts);
+  const { transport, host, log, events } = parts;
+  const { statusPublisher } = tasks;
   let isPruningDue = false;
   function pruneWhenIdle(): void {
     isPruningDue = true;
@@ -143,15 +123,16 @@ function createShellPorts(
     },
     peers: () => updateTransportPeers(parts),
     block: (effect) => {
-      if (!parts.poolFiles.isComplete()) parts.poolFiles.write();
+      if (host && !host.poolFiles.isComplete()) host.poolFiles.write();
       // Tell plugins when the offline blocks expire, before any such block is published.
       if (parts.shell.state.offline?.untilMs !== undefined) statusPublisher.publishNow();
-      runBlockEffect(runDirectory, lan, effect);
+      if (host) runBlockEffect(host, effect);
+      else answerBlockEffect(parts, effect);
     },
     event: (event) => {
       // The alarm may have closed the blocks, so plugins need the reason immediately.
       if (event.type === 'alarm') statusPublisher.publishNow();
-      if (event.type === 'names') names.changed();
+      if (event.type === 'names') host?.tasks.names.changed();
       if (event.type === 'checkpoint') {
         // Prune in a later turn of the event loop, because adopting has already made this one long.
         setTimeout(pruneWhenIdle).unref();
@@ -167,12 +148,12 @@ function createShellPorts(
       isPruningDue = false;
       if (isRoutine) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
-      hints.check();
+      host?.tasks.hints.check();
       tasks.durable.check();
       tasks.copies.check();
       tasks.announcer.announceLevels();
       parts.ranges?.onIdle();
-      updateRoutes();
+      host?.routes?.onIdle();
     },
     fail: (error) => {
       log.error(
@@ -190,7 +171,7 @@ function unvoidedRecordFilter({ env }: Dependencies): (record: SignedRecord) => 
 }
 
 function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEvent): void {
-  const { events, journal, routes } = parts;
+  const { events, journal, host } = parts;
   switch (event.type) {
     case 'ownership':
       journal.queueRecords(event.records.filter(unvoidedRecordFilter(parts)), (member) =>
@@ -199,29 +180,29 @@ function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEve
       events.emit('ownership', event.records);
       // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
-        detach(tasks.kernel.check(true));
-      routes?.update();
+        detach(host?.tasks.kernel.check(true));
+      host?.routes?.update();
       return;
     case 'members':
       events.emit('members', event.members);
       updateTransportPeers(parts);
-      routes?.update();
+      host?.routes?.update();
       return;
     case 'pools':
       // Write the files first, so that plugins stop allocating newly excluded addresses before the change is reported.
-      parts.poolFiles.write();
+      host?.poolFiles.write();
       journal.logPools(event.pools);
       events.emit('pools', event.pools);
-      routes?.update();
+      host?.routes?.update();
       return;
     case 'fences':
-      parts.poolFiles.write();
-      tasks.orphans.changed();
+      host?.poolFiles.write();
+      host?.tasks.orphans.changed();
       // Inspect the host again, because migrations decide which overlaps with its networks are expected.
-      return tasks.host.check();
+      return host?.tasks.host.check();
     case 'alarm':
       recordMembershipEnd(parts, event.alarm);
-      events.emit('alarm', rewordAlarm(parts.options, event.alarm));
+      events.emit('alarm', rewordAlarm(parts, event.alarm));
       return;
     case 'clones':
       return tasks.copies.store(event.record);
@@ -247,15 +228,18 @@ export function startReducer(
 }
 
 /** Performs an effect on a block in the run directory. */
-function runBlockEffect(
-  runDirectory: RunDirectory,
-  lan: Tasks['lan'],
-  effect: Extract<Effect, { pool: string }>,
-): void {
+function runBlockEffect({ runDirectory, tasks }: HostParts, effect: BlockEffect): void {
   if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
   if (effect.type === 'closeBlock') return runDirectory.close(effect);
   const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
-  lan.openAfterScans(effect, runDirectory.defer(goal, effect));
+  tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
+}
+
+/** Answers an effect on a block without a run directory. A replica opens no block. */
+function answerBlockEffect({ ranges, shell }: Dependencies, effect: BlockEffect): void {
+  const { pool, prefix } = effect;
+  const type = ranges ? ranges.outcomeOf(effect) : effect.type === 'withdrawBlock' && 'withdrawn';
+  if (type) queueMicrotask(() => shell.dispatch({ type, pool, prefix }));
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */

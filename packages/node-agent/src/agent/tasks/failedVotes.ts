@@ -18,9 +18,9 @@ export interface FailedVotes {
  * repeat a request that other guardians have decided, and an idle cluster sends no new one.
  */
 export function watchFailedVotes(
-  parts: Pick<Parts, 'events' | 'options' | 'reports' | 'state'>,
+  parts: Pick<Parts, 'events' | 'library' | 'options' | 'reports' | 'state'>,
 ): FailedVotes {
-  const { events, options, reports, state } = parts;
+  const { events, reports, state } = parts;
   let isStopped = false;
   const timer = intervalTask(retryMs, () => {
     // The value changes, because SQLite may skip a write that changes nothing.
@@ -36,7 +36,7 @@ export function watchFailedVotes(
       reports.failedVotes = [storageAlarm];
       timer.stop();
       timer.start();
-      if (isNew) events.emit('alarm', rewordAlarm(options, storageAlarm));
+      if (isNew) events.emit('alarm', rewordAlarm(parts, storageAlarm));
     },
     stop() {
       isStopped = true;

@@ -21,7 +21,7 @@ import {
 } from '../forgetting/unattended.ts';
 import { type DepartureDeps, forget } from '../operations/departures.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import type { Task } from '../runtime/tasks.ts';
 import { statusOf, withMemberNames } from '../status/reports.ts';
 import { intervalTask } from './schedule.ts';
 
@@ -45,7 +45,7 @@ interface ForgetTaskState {
 }
 
 /** Creates the task that forgets unreachable members. It does nothing without `forgetAfterMs`. */
-export function watchUnreachable(parts: DepartureDeps): Tasks['unreachable'] {
+export function watchUnreachable(parts: DepartureDeps): Task {
   const forgetAfterMs = parts.options.forgetAfterMs;
   if (forgetAfterMs === undefined) return {};
   const watchState = { gone: {}, forgotten: loadRecentForgets(parts) };
@@ -166,7 +166,7 @@ const quorumNote = 'last quorum';
 /** Creates the task that stops allocation after `forgetAfterMs` without a quorum, if that option is set. */
 export function watchIsolation(
   parts: Pick<Parts, 'log' | 'options' | 'reports' | 'shell' | 'state'>,
-): Tasks['isolation'] {
+): Task {
   const { shell, state, log } = parts;
   const forgetAfterMs = parts.options.forgetAfterMs;
   if (forgetAfterMs === undefined) {

@@ -7,7 +7,7 @@ import { loadKey, signerOf } from '../../identity/keys/index.ts';
 import { keyPath } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { formerStatePath } from '../setup/rejoin.ts';
+import { formerStatePath } from '../setup/storedMember.ts';
 import { intervalTask } from './schedule.ts';
 
 const intervalMs = 2_000;

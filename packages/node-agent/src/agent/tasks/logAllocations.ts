@@ -1,9 +1,9 @@
 /** Logs each allocation and release on this node within about two seconds. */
-import { AllocationLog, auditAllocationLog, noBootId } from '../../rundir/index.ts';
+import { AllocationLog, auditAllocationLog } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
-import { runLocation } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
+import { runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
@@ -14,8 +14,8 @@ import { intervalTask, skipIfRunning } from './schedule.ts';
 const auditIntervalSeconds = 20;
 
 /** Creates the task that logs allocations. It does nothing in an embedded agent without a logger. */
-export function logAllocations(parts: Parts): Task {
-  if (parts.options.log === undefined || parts.bootId === noBootId) return {};
+export function logAllocations(parts: HostParts): Task {
+  if (parts.options.log === undefined) return {};
   const place = runLocation(parts);
   const log = new AllocationLog(place, parts.log);
   let [seconds, lastAuditMs, isFailing] = [0, Date.now(), false];

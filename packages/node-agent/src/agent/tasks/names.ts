@@ -18,16 +18,16 @@ import {
 } from '@hedgerow/core/internal/names';
 import { nodeFiles, watchReleases } from '../../rundir/index.ts';
 import { oncePerTurn } from '../../support/turns.ts';
-import { runLocation } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import { runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import type { HostTasks } from '../runtime/tasks.ts';
 import { stickyNamesNote } from '../setup/start.ts';
 
 /** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */
 const storeDelayMs = 500;
 
 /** Creates the task that synchronizes sticky names. It does nothing until one of its methods is called. */
-export function watchStickyNames(parts: Parts): Tasks['names'] {
+export function watchStickyNames(parts: HostParts): HostTasks['names'] {
   const { shell, env } = parts;
   const place = runLocation(parts);
   let lastObservation: unknown;

@@ -14,7 +14,7 @@ import {
 import { membersBelowLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'log' | 'ranges' | 'shell' | 'state' | 'tunnel'>;
+type Dependencies = Pick<Parts, 'env' | 'log' | 'ranges' | 'shell' | 'state' | 'host'>;
 
 /** What a node may announce. */
 interface LevelAnnouncement {
@@ -32,7 +32,7 @@ export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement
     parts.log.warn({}, `cannot prepare for feature level ${level}: ${marked.error.message}`);
     return { level: featureLevel };
   }
-  const [tunnelKey, value] = [parts.tunnel?.key, parts.ranges?.value];
+  const [tunnelKey, value] = [parts.host?.tunnel?.key, parts.ranges?.value];
   return {
     level,
     ...(tunnelKey && allSupport(parts, encryptionLevel) && { tunnelKey }),
@@ -41,10 +41,10 @@ export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement
 }
 
 /** The highest level that this node, the replicated set or another member needs. */
-function wantedLevel({ env, ranges, tunnel }: Dependencies): number {
+function wantedLevel({ env, ranges, host }: Dependencies): number {
   const { levels, members } = env.replica;
   let level = Math.max(featureLevel, levels?.needed ?? 0);
-  if (tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
+  if (host?.tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
   if (ranges?.needsLevel) level = Math.max(level, rangesLevel);
   for (const member of members.keys()) level = Math.max(level, levels?.of(member) ?? 0);
   return Math.min(level, highestLevel);

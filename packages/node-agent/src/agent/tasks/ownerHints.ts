@@ -11,8 +11,8 @@ import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { departedPins } from '@hedgerow/core/internal/offline';
 import { internalState } from '@hedgerow/core/internal/state';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import type { HostTasks } from '../runtime/tasks.ts';
 
 /** The most owner hints in one pool's file. */
 const maxHints = 4096;
@@ -25,8 +25,8 @@ const maxTimeShare = 0.02;
  */
 const pauseMsPerMember = 10;
 
-/** Creates the task that writes the owner hints. It writes nothing until a change is reported. */
-export function createOwnerHints(parts: Parts): Tasks['hints'] {
+/** Creates the task that writes the owner hints. */
+export function createOwnerHints(parts: HostParts): HostTasks['hints'] {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
   // Write the hints at once when the reason why a requested block has not arrived changes, because a plugin is waiting.
@@ -47,9 +47,9 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
     pauseMs = Math.max(minPauseMs, costMs / maxTimeShare, present.size * pauseMsPerMember);
   }
   return {
-    changed: scheduleWrite,
     check: obstacles.check,
     start() {
+      scheduleWrite();
       for (const event of ['ownership', 'members'] as const) parts.events.on(event, scheduleWrite);
     },
     stop() {
@@ -105,7 +105,10 @@ interface ObstacleWatcher {
  * Watches the reasons why requested blocks have not arrived. It calls `changed` when they change, at most ten times a
  * second.
  */
-export function watchGrantObstacles({ shell, env }: Parts, changed: () => void): ObstacleWatcher {
+export function watchGrantObstacles(
+  { shell, env }: HostParts,
+  changed: () => void,
+): ObstacleWatcher {
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
@@ -139,7 +142,7 @@ export function watchGrantObstacles({ shell, env }: Parts, changed: () => void):
 
 /** The obstacle for a block that a forgotten member pins. It outlasts any other, so even the heir advises no retry. */
 function pinnedBlockObstacle(
-  env: Parts['env'],
+  env: HostParts['env'],
   pool: string,
   block: string,
 ): { readonly kind: 'hold-down'; readonly detail: string } | undefined {

@@ -1,6 +1,7 @@
 /** The exchanges with other members that bypass the reducer. */
 
-import { answerQuery } from '../operations/addressQueries.ts';
+import * as z from 'zod';
+import { answerQuery, decode } from '../operations/addressQueries.ts';
 import { handleLeaveOrder, type LeaveTasks } from '../operations/departures.ts';
 import { handleRevocation } from '../operations/members.ts';
 import { answerScanRequest } from '../operations/migratingMembers.ts';
@@ -13,10 +14,7 @@ import { encodeOwnAlarms } from '../status/nodes.ts';
 import { intervalTask } from './schedule.ts';
 
 /** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
-export function answerRequests(
-  parts: Parts,
-  tasks: LeaveTasks & Pick<Tasks, 'dns'>,
-): Tasks['requests'] {
+export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests'] {
   let handlers: RequestHandlers | undefined;
   return {
     handlers: () => handlers,
@@ -27,13 +25,22 @@ export function answerRequests(
         routes: () => encodeOwnRoutes(parts),
         health: () => encodeOwnHealth(parts),
         query: async (question, from) =>
-          tasks.dns.answer(question, from) ?? answerQuery(parts, question),
+          (parts.host
+            ? parts.host.tasks.dns.answer(question, from)
+            : answerWithoutNames(question)) ?? answerQuery(parts, question),
         scan: () => answerScanRequest(parts),
         handleOrder: (order) =>
           void (handleRevocation(parts, order) || handleLeaveOrder(parts, tasks, order)),
       };
     },
   };
+}
+
+const dnsQuestionSchema = z.object({ type: z.enum(['names', 'changed']) });
+
+/** Tells a host that this member has no containers with DNS names. Without a reply, the host would keep asking. */
+function answerWithoutNames(question: Uint8Array): Uint8Array | undefined {
+  return decode(dnsQuestionSchema, question) && Buffer.from('[]');
 }
 
 /**

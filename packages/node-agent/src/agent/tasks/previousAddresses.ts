@@ -6,14 +6,13 @@ import {
   blocksByClaimedAddress,
   claimsFingerprint,
   nodeFiles as files,
-  noBootId,
   PreviousAddresses,
   type PreviousAddressesContext,
 } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
-import { runLocation } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
+import { runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
@@ -23,8 +22,7 @@ const refreshIntervalMs = 60_000;
 const addressesPerSecond = 1_000;
 
 /** Creates the task that maintains the previous addresses of all pools. It must start before a block opens. */
-export function keepPreviousAddresses(parts: Parts): Task {
-  if (parts.bootId === noBootId) return {};
+export function keepPreviousAddresses(parts: HostParts): Task {
   const stopController = new AbortController();
   const context = contextOf(parts, stopController.signal);
   const { place, hasReserve } = context;
@@ -77,7 +75,7 @@ export function keepPreviousAddresses(parts: Parts): Task {
   };
 }
 
-function contextOf(parts: Parts, stopSignal: AbortSignal): PreviousAddressesContext {
+function contextOf(parts: HostParts, stopSignal: AbortSignal): PreviousAddressesContext {
   return {
     files,
     place: runLocation(parts),

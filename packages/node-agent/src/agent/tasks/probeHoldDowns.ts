@@ -48,13 +48,13 @@ import {
   routeModeOf,
 } from '../../host/network/index.ts';
 import { withHostsExcluded } from '../runtime/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
 import { intervalTask } from './schedule.ts';
 
 type Dependencies = Pick<
-  Parts,
+  HostParts,
   | 'options'
   | 'log'
   | 'state'
@@ -63,6 +63,7 @@ type Dependencies = Pick<
   | 'events'
   | 'pools'
   | 'findings'
+  | 'host'
   | 'routes'
   | 'tunnel'
   | 'probeExempt'

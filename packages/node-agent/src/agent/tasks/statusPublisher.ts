@@ -36,7 +36,8 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
     const startMs = performance.now();
     const changedMembers = takeChangedMembers();
     const status = statusOf(parts, changedMembers);
-    parts.runDirectory.setReadiness(readinessOf(parts, status));
+    parts.host?.runDirectory.setReadiness(readinessOf(parts, status));
+    parts.ranges?.notify();
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
     parts.journal.logChanges({ ...status, waiting }, parts.env.nowMs, changedMembers);

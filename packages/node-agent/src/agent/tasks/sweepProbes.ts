@@ -1,8 +1,9 @@
 /** Releases the addresses that a killed `doctor` or `up` had allocated for its packet probe. */
-import { defaultRunDir, runPlace } from '@hedgerow/core/claims';
+
 import { releaseKilledProbes } from '../../host/leaks/index.ts';
-import { noBootId, nodeFiles } from '../../rundir/index.ts';
-import type { Parts } from '../runtime/parts.ts';
+import { nodeFiles } from '../../rundir/index.ts';
+import { runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
@@ -11,9 +12,8 @@ const intervalMs = 5_000;
 /**
  * Creates the task that releases the addresses of killed packet probes. Each round reads one directory, usually empty.
  */
-export function sweepKilledProbes({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): Task {
-  const place = runPlace(options.runDir ?? defaultRunDir, bootId);
-  if (place === undefined || bootId === noBootId) return {};
+export function sweepKilledProbes(parts: Pick<HostParts, 'options' | 'bootId'>): Task {
+  const place = runLocation(parts);
   return intervalTask(
     intervalMs,
     skipIfRunning(() => releaseKilledProbes(nodeFiles, place)),

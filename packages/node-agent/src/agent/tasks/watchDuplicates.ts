@@ -90,7 +90,7 @@ function connectedDepartedMembers({ transport, env }: Dependencies): readonly Me
 /** On a removed host: the members that now own its addresses. In a large cluster, it is connected to them only once it asks. */
 async function heirsOfOwnAddresses(parts: Dependencies): Promise<readonly MemberId[]> {
   if (!parts.env.replica.registers.isGone(parts.shell.state.member)) return [];
-  const rows = await parts.runDirectory.listAddresses();
+  const rows = (await parts.host?.runDirectory.listAddresses()) ?? [];
   return rows
     .filter(({ network }) => network !== tunnelNetwork)
     .flatMap(({ pool, address }) => ownerOf(parts, pool, address) ?? []);

@@ -1,14 +1,8 @@
 /** Watches the networks of this host: removes old routes, warns of conflicts with pools, and keeps the pool files current. */
 
-import { existsSync } from 'node:fs';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
-import {
-  type Condition,
-  diagnosticKey,
-  warning,
-  warningText,
-} from '@hedgerow/core/internal/diagnostics';
+import { type Condition, diagnosticKey, warningText } from '@hedgerow/core/internal/diagnostics';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { isVmLauncher } from '@hedgerow/core/internal/podNames';
 import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
@@ -25,14 +19,13 @@ import {
   withCalicoRoutes,
   withDriverBridges,
 } from '../../host/network/index.ts';
-import { createOpenBlockCheck, noBootId } from '../../rundir/index.ts';
-import { databasePath } from '../../store/index.ts';
+import { createOpenBlockCheck } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { recordCheckFailure } from '../runtime/findings.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import { recordCheckFailure } from '../runtime/taskReports.ts';
+import type { HostTasks } from '../runtime/tasks.ts';
 import { hostConflictAlarms } from '../status/duplicates.ts';
-import { vmWarnings } from '../status/warnings.ts';
+import { lostStateWarnings, vmWarnings } from '../status/warnings.ts';
 import { intervalTask } from './schedule.ts';
 
 /** The interval between scans. Networks, and agents of other clusters, can appear while this agent runs. */
@@ -42,7 +35,7 @@ const scanIntervalMs = 60_000;
 const debounceMs = 100;
 
 type Dependencies = Pick<
-  Parts,
+  HostParts,
   | 'failedChecks'
   | 'bootId'
   | 'env'
@@ -73,7 +66,7 @@ interface Hooks {
  * Inspects the host at the start, when pools or networks change, and periodically. New announcements are compared with
  * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
-export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
+export function watchHost(parts: Dependencies, hooks: Hooks): HostTasks['host'] {
   const { reports } = parts;
   let isRunning = false;
   const presenceSockets = createPresenceSockets();
@@ -143,13 +136,6 @@ function affectsWithheldAddresses(
   );
 }
 
-/** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */
-function lostStateWarnings({ options: { stateDir } }: Dependencies): readonly Condition[] {
-  const path = databasePath(stateDir);
-  if (existsSync(path)) return [];
-  return [warning('state-removed', 'database', { path })];
-}
-
 async function removeLeftoverRoutes({ log }: Dependencies, { endRouting }: Hooks): Promise<void> {
   try {
     const routes = await endRouting();
@@ -161,7 +147,6 @@ async function removeLeftoverRoutes({ log }: Dependencies, { endRouting }: Hooks
 
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
 async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] | undefined> {
-  if (parts.bootId === noBootId) return [];
   try {
     const localNetwork = await readLocalNetwork(parts.findings.localNetwork.tunnel);
     const routes = (await hostRoutes()).filter(

@@ -15,16 +15,13 @@ import type { Pool } from '@hedgerow/core/pool';
 import { type AddressScan, describeNamespace, scanAddresses } from '../../host/leaks/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { runLocation } from '../runtime/assemble.ts';
-import {
-  effectiveHeldAddresses,
-  type HeldAddress,
-  recordCheckFailure,
-  storeHeldAddresses,
-} from '../runtime/findings.ts';
+import { type HeldAddress, storeHeldAddresses } from '../runtime/findings.ts';
 import { type PoolSources, withHostsExcluded } from '../runtime/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import { runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import { recordCheckFailure } from '../runtime/taskReports.ts';
+import type { HostTasks } from '../runtime/tasks.ts';
+import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { intervalTask, serializeRuns } from './schedule.ts';
 
 /** The interval between scans of the host while any address is held. */
@@ -43,7 +40,7 @@ const [pauseFactor, maxReuseMs] = [4, 1_000];
 const maxHeldAddresses = 1_024;
 
 type Dependencies = PoolSources &
-  Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log'>;
+  Pick<HostParts, 'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log'>;
 
 /** The state of the task that tracks held addresses. */
 interface KernelWatchState {
@@ -51,7 +48,7 @@ interface KernelWatchState {
 }
 
 /** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
-export function watchKernel(parts: Dependencies): Tasks['kernel'] {
+export function watchKernel(parts: Dependencies): HostTasks['kernel'] {
   const watch: KernelWatchState = { isRunning: false };
   /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];

@@ -21,16 +21,12 @@ import {
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { routeModeOf } from '../../host/network/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { addressLocation } from '../runtime/assemble.ts';
-import {
-  type ForeignMachines,
-  isMigrating,
-  recordCheckFailure,
-  storeForeignMachines,
-} from '../runtime/findings.ts';
+import { type ForeignMachines, isMigrating, storeForeignMachines } from '../runtime/findings.ts';
 import { type PoolSources, withHostsExcluded } from '../runtime/localPools.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import { addressLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import { recordCheckFailure } from '../runtime/taskReports.ts';
+import type { HostTasks, Tasks } from '../runtime/tasks.ts';
 import { foreignWarnings } from '../status/warnings.ts';
 import { intervalTask, serializeRuns } from './schedule.ts';
 
@@ -43,7 +39,8 @@ const maxBlockOpenDelayMs = 1_000;
 
 type Dependencies = PoolSources &
   Pick<
-    Parts,
+    HostParts,
+    | 'findings'
     | 'poolFiles'
     | 'runDirectory'
     | 'routes'
@@ -56,14 +53,17 @@ type Dependencies = PoolSources &
 
 /** The other tasks that `watchLan` calls. */
 interface TaskDependencies {
-  readonly kernel: Pick<Tasks['kernel'], 'check'>;
+  readonly kernel: Pick<HostTasks['kernel'], 'check'>;
   readonly telling: Pick<Tasks['statusPublisher'], 'publishSoon'>;
 }
 
 /**
  * Creates the task that looks for foreign machines. It starts before the reducer, so that it checks the first block.
  */
-export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependencies): Tasks['lan'] {
+export function watchLan(
+  parts: Dependencies,
+  { kernel, telling }: TaskDependencies,
+): HostTasks['lan'] {
   const { findings } = parts;
   let links = sharedLinks(parts.pools, findings.localNetwork);
   let isStopped = false;

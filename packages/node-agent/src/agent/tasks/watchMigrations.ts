@@ -11,15 +11,16 @@ import {
   holdRemainingOrphans,
   isImporting,
   oldAllocatorRange,
+  scanAllPools,
   tickMs,
 } from '../operations/migrationOrphans.ts';
-import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
-import type { Tasks } from '../runtime/tasks.ts';
+import { effectiveCooldownMs, runLocation } from '../runtime/locations.ts';
+import type { HostParts } from '../runtime/parts.ts';
+import type { HostTasks, Task } from '../runtime/tasks.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
 type Dependencies = Pick<
-  Parts,
+  HostParts,
   'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
 >;
 
@@ -34,7 +35,7 @@ const scanIntervalMs = 5_000;
  * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
  * the old allocator may still list the addresses.
  */
-export function watchHeldAddresses(parts: Dependencies): Tasks['migrationHolds'] {
+export function watchHeldAddresses(parts: Dependencies): Task {
   let absentSinceMs = new Map<string, number>();
   async function check(): Promise<void> {
     const poolsWithHolds = parts.pools.filter(({ name }) => heldPrefixes(parts, name).length > 0);
@@ -75,7 +76,7 @@ function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonl
  * Creates the task that looks for orphaned addresses. It scans periodically after `hedgerow import` has finished on
  * this node, and once more when the migration ends.
  */
-export function watchOrphans(parts: Dependencies): Tasks['orphans'] {
+export function watchOrphans(parts: HostParts): HostTasks['orphans'] {
   const watchedPrefixesByPool = new Map<string, readonly Prefix[]>();
   let lastScanMs = performance.now();
   async function check(): Promise<void> {
@@ -99,6 +100,7 @@ export function watchOrphans(parts: Dependencies): Tasks['orphans'] {
   const timer = intervalTask(tickMs, skipIfRunning(check));
   let isRunning = false;
   return {
+    scan: () => scanAllPools(parts),
     changed: () => void (isRunning && timer.start()),
     start() {
       isRunning = true;

@@ -64,7 +64,9 @@ export class LevelRequest {
     const isInUse = (env.replica.levels?.needed ?? 0) >= rangesLevel;
     const lacking = isInUse ? [] : membersBelowLevel(env, agent.member, rangesLevel);
     for (const member of new Set([...lacking, ...this.#older])) {
-      const protocol = lacking.includes(member) ? ranges.protocolOf(member) : firstCapableProtocol;
+      const protocol = lacking.includes(member)
+        ? ranges.node.transport.versionOf(member)
+        : firstCapableProtocol;
       if (protocol === undefined) continue;
       if (protocol < firstCapableProtocol) this.#older.add(member);
       else this.#older.delete(member);
@@ -81,7 +83,7 @@ export class LevelRequest {
   }
 
   #isConnected(member: MemberId): boolean {
-    return this.#peer.ranges.protocolOf(member) !== undefined;
+    return this.#peer.ranges.node.transport.versionOf(member) !== undefined;
   }
 
   #namesOf(list: readonly MemberId[]): string {

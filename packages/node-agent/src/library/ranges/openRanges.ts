@@ -2,7 +2,6 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parsePrefix } from '@hedgerow/core/address';
 import { wantOfPrefixes } from '@hedgerow/core/internal/ranges';
-import { rangesOf, withRangesMarker } from '../../agent/runtime/ownRanges.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
@@ -38,12 +37,17 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const json = value === undefined ? ok(undefined) : encodeValue(value);
   if (!json.ok) return json;
   const running = await openMember(
-    { ...settings.value, agent: peerOptions(settings.value.agent, json.value) },
+    {
+      ...settings.value,
+      agent: peerOptions(settings.value.agent),
+      role: { kind: 'peer', value: json.value },
+    },
     options,
   );
   if (!running.ok) return running;
-  const { agent } = running.value;
-  const peer = { ...running.value, ranges: rangesOf(agent) };
+  const { agent, ranges } = running.value;
+  if (ranges === undefined) throw new Error('a peer started without ranges');
+  const peer = { ...running.value, ranges };
   const allocations = await prepareRanges(peer, { ranges: cidrs, signal: options.signal });
   if (!allocations.ok) {
     await agent.stop();
@@ -56,7 +60,7 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
 /** Checks the option `ranges` before anything is stored. Only a founder knows the pools by then. */
 function checkFirstRanges(
   { ranges = [], create, zone = '' }: RangesOptions,
-  { agent, pools, invitation }: Settings,
+  { agent, pools, invitation }: Omit<Settings, 'role'>,
 ): Result<unknown> {
   if (!Array.isArray(ranges) || ranges.some((each) => typeof each !== 'string'))
     return refuse('bad-option', '`ranges` must be a list of prefixes, such as ["10.244.1.0/24"].');
@@ -69,7 +73,7 @@ function checkFirstRanges(
 }
 
 /** A peer opens no block ahead of need. It also sends no probe, because it knows nothing about its host's network. */
-function peerOptions(options: AgentOptions, value: string | undefined): AgentOptions {
+function peerOptions(options: AgentOptions): AgentOptions {
   const tuning = { lowFree: 1, highFree: 1, ...options.tuning };
-  return withRangesMarker({ ...options, tuning, holdDownProbe: 'off' }, value);
+  return { ...options, tuning, holdDownProbe: 'off' };
 }

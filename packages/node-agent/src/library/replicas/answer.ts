@@ -1,9 +1,8 @@
 /** Answers the polls of listed replicas. The transport has checked that they have the secret. */
 import { existsSync } from 'node:fs';
 import type { Result } from '@hedgerow/core';
-import { isOpenedByOpenRanges } from '../../agent/runtime/ownRanges.ts';
-import { formerStatePath } from '../../agent/setup/rejoin.ts';
-import type { Agent, AgentOptions } from '../../contract/agent.ts';
+import { formerStatePath } from '../../agent/setup/storedMember.ts';
+import type { Agent } from '../../contract/agent.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';
 import { withKeyAdvice } from '../errors.ts';
@@ -74,18 +73,18 @@ function hasDeparted(agent: Agent, member: string): boolean {
   return report.ok && report.value.isGone;
 }
 
-function hasQuorum(agent: Agent, options: AgentOptions): boolean {
+function hasQuorum(agent: Agent, { kind }: LocalReplica['role']): boolean {
   const { guardians, sharedNames } = agent.status();
-  if (isOpenedByOpenRanges(options)) return guardians.reachable >= guardians.quorum;
+  if (kind === 'peer') return guardians.reachable >= guardians.quorum;
   return sharedNames?.state === 'serving';
 }
 
 /** Creates the function that invites a replica, if the cluster has a quorum. */
-export function createInviter({ options }: LocalReplica): (running: RunningMember) => Offer {
+export function createInviter({ role }: LocalReplica): (running: RunningMember) => Offer {
   let last: Result<string> | undefined;
   let createdAtMs = 0;
   return ({ agent, membership }) => {
-    if (!hasQuorum(agent, options)) {
+    if (!hasQuorum(agent, role)) {
       const advice = needsAloneOption(agent) ? movedVolumeAdvice : lostMajorityAdvice;
       return { obstacle: `The cluster has no quorum. ${advice}` };
     }

@@ -1,6 +1,5 @@
 /** Makes a replica a member: it founds the cluster, or joins through any listed replica. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { isOpenedByOpenRanges } from '../../agent/runtime/ownRanges.ts';
 import { type InitOptions, initCluster } from '../../agent/setup/initCluster.ts';
 import { authorityKeyPath, prepareKey } from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
@@ -39,7 +38,7 @@ export async function enterCluster(
   const listenResult = await retryUntilDone<ReleasePort | undefined>(self, signal, async () => {
     const bound = await startOnOwnPort(self, (listen) => listenForPolls(listen, pollService(self)));
     if (bound.ok || bound.error.code !== 'not-listed') return bound;
-    if (!isOpenedByOpenRanges(self.options)) return bound.error.message;
+    if (self.role.kind !== 'peer') return bound.error.message;
     // An unlisted peer needs no port to join.
     const joined = await tryFoundOrJoin(self, initOptions, signal, startedAtMs);
     return typeof joined === 'string' || !joined.ok ? joined : ok(undefined);
@@ -68,12 +67,8 @@ function discardInterruptedAttempt({ notes, options }: LocalReplica): Result<voi
 }
 
 /** The list of `openIpam` names every replica, so only a peer of `openRanges` has such facts. */
-function peerFacts(
-  { options, offer }: LocalReplica,
-  poll: PollResults,
-  sinceMs: number,
-): PeerFacts {
-  if (!isOpenedByOpenRanges(options)) return {};
+function peerFacts({ role, offer }: LocalReplica, poll: PollResults, sinceMs: number): PeerFacts {
+  if (role.kind !== 'peer') return {};
   const waitedMs = performance.now() - sinceMs;
   const doAllResolve = [...poll.values()].every(
     (answer) => answer.ok || answer.error.code !== 'unreachable',

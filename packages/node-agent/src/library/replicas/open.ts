@@ -2,10 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
-import { isOpenedByOpenRanges } from '../../agent/runtime/ownRanges.ts';
 import { withPortSharing } from '../../agent/runtime/portSharing.ts';
 import { archiveNames } from '../../agent/setup/archivedNames.ts';
-import { archiveMember, findStoredMember } from '../../agent/setup/rejoin.ts';
+import { archiveMember, readStoredMember } from '../../agent/setup/storedMember.ts';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
@@ -52,7 +51,7 @@ async function tryOpenReplica(
   { cluster = 'ipam', signal = new AbortController().signal }: IpamOptions,
 ): Promise<Result<RunningMember>> {
   const { stateDir } = settings.agent;
-  const created = createLocalReplica(settings.agent, list);
+  const created = createLocalReplica(settings, list);
   if (!created.ok) return created;
   const self = created.value;
   await preloadLibp2p();
@@ -66,9 +65,10 @@ async function tryOpenReplica(
   if (!started.ok) return started;
   self.running = started.value;
   // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
-  const agent = isOpenedByOpenRanges(self.options)
-    ? startOffering(self, started.value)
-    : startReconciling(self, started.value);
+  const agent =
+    self.role.kind === 'peer'
+      ? startOffering(self, started.value)
+      : startReconciling(self, started.value);
   const mustWait = isNew || self.notes.value.isFounding;
   const ready = mustWait
     ? await retryUntilDone(self, signal, () => checkJoined(self, agent, signal))
@@ -79,7 +79,7 @@ async function tryOpenReplica(
     return ready;
   }
   // `openRanges` waits for guardians once the peer has its ranges.
-  if (mustWait && !isOpenedByOpenRanges(self.options)) await waitForGuardians(agent, signal);
+  if (mustWait && self.role.kind !== 'peer') await waitForGuardians(agent, signal);
   const served = await withServers(agent, settings.agent);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
@@ -87,7 +87,7 @@ async function tryOpenReplica(
 /** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
 async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promise<Result<void>> {
   const { stateDir } = self.options;
-  const stored = findStoredMember({ stateDir, replaceableEnds: [] });
+  const stored = readStoredMember(stateDir);
   if (!stored.ok) return stored;
   if (stored.value === undefined) return ok(undefined);
   const { member, end } = stored.value;
@@ -100,7 +100,7 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
   if (end === 'revoked')
     return refuse('left', 'This replica was revoked. To join as a new one, erase its `stateDir`.');
   const isListed = await isInReplicaList(self);
-  if (!isListed && isOpenedByOpenRanges(self.options)) return refusePeerRemoved();
+  if (!isListed && self.role.kind === 'peer') return refusePeerRemoved();
   if (!isListed)
     return refuse(
       'left',
@@ -135,12 +135,15 @@ async function start(
       listen,
       peers: [...otherAddresses, ...(options.peers ?? [])],
     };
-    return startMember(withPortSharing(agentOptions, { release, polls: pollService(self) }));
+    return startMember(
+      withPortSharing(agentOptions, { release, polls: pollService(self) }),
+      self.role,
+    );
   };
   const started = await startOnOwnPort(self, startAt);
   await release?.();
   const isUnlisted = !started.ok && started.error.code === 'not-listed';
-  return isUnlisted && isOpenedByOpenRanges(options) ? startAt(defaultListen) : started;
+  return isUnlisted && self.role.kind === 'peer' ? startAt(defaultListen) : started;
 }
 
 /** Succeeds once this replica votes, and the founding of its cluster is complete. Otherwise says what is missing. */
@@ -154,7 +157,7 @@ async function checkJoined(
   const voters = agent.status().sharedNames?.voters ?? [];
   const isSpare = entries.length > maxVoters && voters.length >= maxVoters;
   // The peers of `openRanges` have no name log, and so no voters.
-  const needsVote = !isOpenedByOpenRanges(self.options);
+  const needsVote = self.role.kind !== 'peer';
   if (needsVote && !voters.includes(agent.member) && !isSpare)
     return `This replica has joined, and a majority of the others must give it a vote. ${lostMajorityAdvice}`;
   if (!notes.value.isFounding) return ok(undefined);

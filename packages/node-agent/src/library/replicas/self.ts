@@ -1,9 +1,11 @@
 /** The state of one start of a listed replica. */
+
 import { hkdfSync, randomUUID } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import type { PollKeys } from '../../transport/types.ts';
+import type { Settings } from '../options.ts';
 import type { RunningMember } from '../startMember.ts';
 import type { ReplicaList } from './list.ts';
 import type { Offer } from './messages.ts';
@@ -12,6 +14,7 @@ import { openReplicaNotes, type ReplicaNotes } from './notes.ts';
 /** What the steps of a listed replica share. */
 export interface LocalReplica {
   readonly options: AgentOptions;
+  readonly role: Settings['role'];
   readonly entries: readonly string[];
   readonly keys: PollKeys;
   /** A random id, by which the replica recognizes its own answer. */
@@ -27,7 +30,7 @@ export interface LocalReplica {
 
 /** Reads the replica's notes, and derives its keys. Code: `state-io`. */
 export function createLocalReplica(
-  options: AgentOptions,
+  { agent: options, role }: Pick<Settings, 'agent' | 'role'>,
   { entries, secret }: ReplicaList,
 ): Result<LocalReplica> {
   const notes = openReplicaNotes(options.stateDir);
@@ -36,6 +39,7 @@ export function createLocalReplica(
     new Uint8Array(hkdfSync('sha256', secret, 'hedgerow/replicas/1', purpose, 32));
   return ok({
     options,
+    role,
     entries,
     keys: { psk: derive('psk'), mac: derive('mac') },
     start: randomUUID(),

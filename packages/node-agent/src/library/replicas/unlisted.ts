@@ -4,7 +4,6 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLargeCluster } from '@hedgerow/core/cluster';
-import { rangesOf } from '../../agent/runtime/ownRanges.ts';
 import type { Agent } from '../../contract/agent.ts';
 import { reportBug } from '../../support/bugs.ts';
 import type { RunningMember } from '../startMember.ts';
@@ -32,8 +31,9 @@ async function offerLoop(
   running: RunningMember,
   signal: AbortSignal,
 ): Promise<void> {
-  const { agent } = running;
-  const { shell } = rangesOf(agent).node;
+  const { agent, ranges } = running;
+  if (ranges === undefined) return;
+  const { shell } = ranges.node;
   const invite = createInviter(self);
   let listedMembers: readonly string[] = [];
   let recheckAtMs = 0;

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
 import { rewordForLibrary } from '../../wording/libraryAdvice.ts';
-import { libraryWordingFor } from '../terms.ts';
+import { openFunctions } from '../terms.ts';
 import type { LocalReplica } from './self.ts';
 
 /** After this many milliseconds, a program without a logger gets process warnings. */
@@ -12,7 +12,7 @@ const maxPauseMs = 2_000;
 
 /** Calls `attempt` until it returns a result instead of a reason to wait. Codes: its own, and `aborted`. */
 export async function retryUntilDone<T>(
-  { log, options }: LocalReplica,
+  { log, options, role }: LocalReplica,
   signal: AbortSignal,
   attempt: () => Promise<Result<T> | string>,
 ): Promise<Result<T>> {
@@ -31,7 +31,7 @@ export async function retryUntilDone<T>(
       lastReason !== warnedReason &&
       performance.now() - startedAtMs > warnAfterMs
     ) {
-      process.emitWarning(`${libraryWordingFor(options).openFunction} is waiting. ${lastReason}`, {
+      process.emitWarning(`${openFunctions[role.kind]} is waiting. ${lastReason}`, {
         code: 'HEDGEROW_WAITING',
       });
       warnedReason = lastReason;

@@ -1,0 +1,66 @@
+/** The tasks that inspect or change the machine. Only a host loads this file. */
+import type { Result } from '@hedgerow/core';
+import { memberTasks } from './memberTasks.ts';
+import type { BaseParts } from './runtime/assemble.ts';
+import { assembleHost } from './runtime/assembleHost.ts';
+import type { HostParts } from './runtime/parts.ts';
+import { endRouting } from './runtime/routing.ts';
+import type { HostTasks, TaskOrder, Tasks } from './runtime/tasks.ts';
+import { serveDnsNames } from './tasks/dns.ts';
+import { logAllocations } from './tasks/logAllocations.ts';
+import { watchStickyNames } from './tasks/names.ts';
+import { createOwnerHints } from './tasks/ownerHints.ts';
+import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
+import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
+import { sweepKilledProbes } from './tasks/sweepProbes.ts';
+import { watchHost } from './tasks/watchHost.ts';
+import { watchKernel } from './tasks/watchKernel.ts';
+import { watchLan } from './tasks/watchLan.ts';
+import { watchHeldAddresses, watchOrphans } from './tasks/watchMigrations.ts';
+
+/** Makes a host of the parts that all kinds share. */
+export function createHost(base: BaseParts, bootId: string): Promise<Result<HostParts>> {
+  return assembleHost(base, bootId, (parts) => {
+    const tasks = memberTasks(parts);
+    return { ...tasks, ...hostTasks(parts, tasks) };
+  });
+}
+
+function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): HostTasks {
+  const kernel = watchKernel(parts);
+  const lan = watchLan(parts, { kernel, telling: statusPublisher });
+  return {
+    kernel,
+    lan,
+    hints: createOwnerHints(parts),
+    names: watchStickyNames(parts),
+    dns: serveDnsNames(parts),
+    host: watchHost(parts, {
+      onScan() {
+        lan.refresh();
+        announcer.check();
+      },
+      onDuplicates: () => statusPublisher.publishSoon(),
+      endRouting: () => endRouting(parts),
+    }),
+    orphans: watchOrphans(parts),
+    order: () => hostOrder(parts),
+  };
+}
+
+function hostOrder(parts: HostParts): TaskOrder {
+  const { hints, lan, names, dns, host, orphans } = parts.tasks;
+  return {
+    beforeReducer: [logAllocations(parts), keepPreviousAddresses(parts), hints, lan, names],
+    afterReducer: [
+      { start: names.check },
+      dns,
+      host,
+      watchHeldAddresses(parts),
+      orphans,
+      probeHoldDowns(parts),
+      sweepKilledProbes(parts),
+    ],
+    lastToStop: [hints, names, host, lan],
+  };
+}
