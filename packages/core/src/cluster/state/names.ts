@@ -19,7 +19,7 @@ interface AwaitedAddress extends Piece {
    * True for a last-resort address that was already open on this node when it was chosen. A container that does not
    * claim it waits for another pool, so this node must not keep it from other nodes.
    */
-  readonly isHere: boolean;
+  readonly isHere?: boolean;
   /** Only with `isLastResort`: the prefixes that the waiting container cannot use. */
   readonly excluded?: readonly Cidr[] | undefined;
 }
@@ -72,7 +72,7 @@ export interface NameState {
 interface WithStickyNames {
   readonly names?: {
     readonly kept: ReadonlyMap<string, unknown>;
-    readonly awaited: ReadonlyMap<string, { readonly isHere: boolean }>;
+    readonly awaited: ReadonlyMap<string, { readonly isHere?: boolean }>;
   };
 }
 
@@ -86,5 +86,6 @@ export function isSticky({ names }: WithStickyNames, pool: string, prefix: Cidr)
 
 /** True while a container on this node waits for the sticky address of this block, which no other node then gets. */
 export function isStickyAwaited({ names }: WithStickyNames, pool: string, prefix: Cidr): boolean {
-  return names?.awaited.get(`${pool} ${prefix}`)?.isHere === false;
+  const awaited = names?.awaited.get(`${pool} ${prefix}`);
+  return awaited !== undefined && !awaited.isHere;
 }

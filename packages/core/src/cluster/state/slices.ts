@@ -101,6 +101,8 @@ export interface StateSlices extends PublicSlices {
     pinPoll?: PinPoll | undefined;
   };
   readonly recovery: PublicSlices['recovery'] & {
+    /** For each member that this node was ordered to forget, the starts that the order covers. */
+    readonly knownStarts: Map<MemberId, KnownStarts>;
     /** The blocks that this guardian was asked to reclaim for requested addresses, by `blockKey`. */
     readonly blockReclaims: Map<string, BlockReclaim>;
     /** The members that an operator forgets here with `--now`, until that confirmation is published. */
@@ -342,8 +344,6 @@ export interface PublicSlices {
     readonly seen: Map<MemberId, { readonly epoch: number; readonly seen: Seen<Estate> }>;
     /** Members whose last `forget` failed, although a quorum of their guardians may seem reachable. */
     readonly failedForgets: Set<MemberId>;
-    /** For each member that this node was ordered to forget, the starts that the order covers. */
-    readonly knownStarts: Map<MemberId, KnownStarts>;
   };
   readonly names: {
     /** The table of sticky names. It is absent unless a pool's addresses follow names between nodes. */

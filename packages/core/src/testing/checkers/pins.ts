@@ -94,6 +94,8 @@ export function pinsRespected(): Checker {
     const { cluster, member, name } = node;
     const { from, to } = cluster.space.range(holding.pool, holding.prefix);
     for (const pinner of cluster.nodes.filter((each) => each.member !== member)) {
+      if (pinner.disk.revived?.includes(holding.prefix))
+        cluster.excuse('S24', 'offline blocks of a restored disk');
       for (const block of pins.claimedBlocks(pinner)) {
         if (block < from || block >= to || excusesDoubleGrant(cluster, 'S24', block)) continue;
         const limit = cluster.liars.has(member) ? 'a Byzantine member' : limitOfPins(pinner);

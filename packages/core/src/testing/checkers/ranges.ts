@@ -141,7 +141,8 @@ function isWorkingPeer(cluster: World, node: Machine): boolean {
   const { program, state, replica, member } = node;
   if (program === undefined || state === undefined || replica === undefined) return false;
   if (state.quarantined || node.isLeaving || isRetired(replica, member)) return false;
-  if (isRemoved(cluster, member) || cluster.liars.has(member)) return false;
+  if (isRemoved(cluster, member)) return false;
+  if (cluster.liars.has(member) && recordExcuse(cluster, 'a Byzantine member', 'L18')) return false;
   return !hasNoQuorum(cluster, member) && !hasNoGuardians(cluster, member);
 }
 
