@@ -30,3 +30,15 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: bash .ci/run
+
+  # This job has never run, so its failure does not fail the workflow.
+  library-macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm run vitest -- run packages/node-agent/src/library tests/agents/rangeMethods.test.ts tests/agents/ipam.slow.test.ts

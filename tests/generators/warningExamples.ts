@@ -44,6 +44,7 @@ export const warningExamples: Examples<WarningArguments> = {
   },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
   'large-ranges': { unserved: [{ pool: 'pods6', blockLength: 64 }] },
+  'mixed-kinds': { hosts: [{ members: ['birch'] }], peers: [{ members: ['birch'] }] },
   'disk-full': { state: [{ path: '/var/lib/hedgerow' }] },
   slow: {
     disk: [{ path: '/var/lib/hedgerow', longestMs: 2000 }],

@@ -7,7 +7,7 @@ import { alarmExamples, waitingExamples } from '../generators/diagnosticExamples
 function expectCalls(messages: object, examples: Readonly<Record<string, readonly object[]>>) {
   for (const [cause, render] of Object.entries(messages))
     for (const args of examples[cause] ?? [])
-      expect(rewordForLibrary(render(args))).not.toContain('hedgerow ');
+      expect(rewordForLibrary(render(args), 'replica')).not.toContain('hedgerow ');
 }
 
 it.each([
@@ -34,6 +34,6 @@ it.each([
 ])(
   'the library rewrites the CLI advice in %s, and a second rewrite changes nothing',
   (message, expected) => {
-    expect(rewordForLibrary(rewordForLibrary(message))).toBe(expected);
+    expect(rewordForLibrary(rewordForLibrary(message, 'replica'), 'replica')).toBe(expected);
   },
 );

@@ -74,6 +74,22 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       { 'packages/core/src/cluster/reducer/index.ts': '/**\n * May call: all modules.\n */' },
     ],
   },
+  memberImports: {
+    bad: [
+      {
+        'packages/node-agent/src/index.ts': "export { a } from './library/a.ts';",
+        'packages/node-agent/src/library/a.ts': "import { a } from '../host/dns/a.ts';",
+      },
+      { 'packages/node-agent/src/agent/createAgent.ts': "import { a } from './createHost.ts';" },
+    ],
+    good: [
+      {
+        'packages/node-agent/src/agent/createAgent.ts':
+          "import type { a } from '../host/dns/a.ts'; await import('./createHost.ts');",
+        'packages/node-agent/src/agent/createHost.ts': "import { a } from '../host/dns/a.ts';",
+      },
+    ],
+  },
   layerOrder: {
     bad: [
       { 'packages/core/src/cluster/state/a.ts': "import { a } from '../writes/index.ts';" },

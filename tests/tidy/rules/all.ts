@@ -6,6 +6,7 @@ import { noFlags } from './flags.ts';
 import { folderCycles } from './folders.ts';
 import { importDirection, importNames } from './imports.ts';
 import { indexPresence, namedExports } from './indexes.ts';
+import { memberImports } from './kinds.ts';
 import { layerOrder } from './layers.ts';
 import { noSkips } from './skips.ts';
 import { ownSlices } from './slices.ts';
@@ -22,6 +23,7 @@ export const rules = {
   importNames,
   indexPresence,
   links,
+  memberImports,
   moduleHeaders,
   namedExports,
   noAny,

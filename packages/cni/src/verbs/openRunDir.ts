@@ -8,7 +8,11 @@ import {
   type RunPlace,
   readAgent,
 } from '@hedgerow/core/claims';
-import { startAgentAdvice, usableBlocksOf } from '@hedgerow/core/internal/allocation';
+import {
+  libraryMarkerPath,
+  startAgentAdvice,
+  usableBlocksOf,
+} from '@hedgerow/core/internal/allocation';
 import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
 import { startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import { type CniResult, cniError, type errorCode } from '../contract/errors.ts';
@@ -82,6 +86,12 @@ export function openReadyRunDir(
       return cniError(neverStarted, 'the agent has not been started', details);
     }
     const { agent, place } = runDir.value;
+    if (agent === undefined && typeof port.files.lstat(libraryMarkerPath(place.root)) !== 'string')
+      return cniError(
+        neverStarted === 'tryAgain' ? 'config' : neverStarted,
+        `${place.root} belongs to a program that uses openRanges or openIpam, which serve no containers`,
+        'embed an agent with createAgent and set ipam.runDir to its runDir, or give a range to host-local',
+      );
     const usableBlocks = usableBlocksOf(port, agent);
     const isReady = usableBlocks.ok && agent?.wasReady;
     const isStarting = !isReady && port.nowMs() < deadlineMs && wasJustStarted(port, place.root);

@@ -48,6 +48,8 @@ export interface RecoveryContext {
   readonly isKeyStored?: boolean;
   /** True if `hedgerow up` has set up this host. */
   readonly hasUp?: boolean;
+  /** True for a peer of `openRanges`. */
+  readonly isPeer?: boolean;
   /** The hold-down of this node, in milliseconds. */
   readonly holdDownMs: number;
   /** Why the members of `repair-connection` are not connected, as sentences with their remedies. */
@@ -145,12 +147,76 @@ export const recoveryActions: Readonly<Record<RecoveryAction, RenderRecoveryStep
   }),
 };
 
+const rejoinPeerAdvice =
+  'Stop what uses the ranges of this peer, close it, and open an empty `stateDir` with `replicas` or `join`.';
+const findPeersAdvice =
+  'open this peer again with the current `replicas`, or with `join` set to a new result of invite()';
+const freedAtOnceRisk =
+  'Other peers can get the ranges at once. Destroy the machine, or stop all that uses them, first.';
+
+/** The wording for a peer of `openRanges`, whose program has calls instead of commands, and ranges instead of containers. */
+const peerActions: Readonly<Record<RecoveryAction, RenderRecoveryStep>> = {
+  'repair-connection': recoveryActions['repair-connection'],
+  'check-others': (members) => ({
+    summary: `Check from another machine whether these peers still run: ${joinNames(members)}. This peer may be the one that is cut off. If one of them runs, do not remove it. If they were all replaced, ${findPeersAdvice}.`,
+    commands: [],
+    risk: 'If they run and have removed this peer, others may have its ranges.',
+  }),
+  reconnect: (members) => ({
+    summary: `Start ${joinNames(members)} or repair the network, if you can. Then call agent.status() again before you take any other step.`,
+    commands: [],
+  }),
+  synchronize: (members) => ({
+    summary: `This peer has never synchronized with the cluster, so it cannot remove any other. Start ${joinNames(members)} or repair the network. Otherwise ${findPeersAdvice}.`,
+    commands: [],
+  }),
+  'catch-up': recoveryActions['catch-up'],
+  'power-off': (members) => ({
+    summary: `Power off ${joinNames(members)}: they may still run, and remove() with \`force\` must name them.`,
+    commands: [],
+    risk: 'They can return only as new peers.',
+  }),
+  forget: (members) => ({
+    summary: `Only for a peer that is destroyed, free its ranges: ${members.map((each) => `call remove('${each}')`).join(', and ')}. A peer that is merely off keeps its ranges, and needs no step.`,
+    commands: [],
+    risk: freedAtOnceRisk,
+  }),
+  'force-forget': (members) => ({
+    summary: `Too few peers are left for a plain removal. Only if all of these are destroyed, call remove([${members.map((each) => `'${each}'`).join(', ')}], { force: true }) on one peer.`,
+    commands: [],
+    risk: `This cannot be undone, and splits the cluster if one of them still runs. ${freedAtOnceRisk}`,
+  }),
+  'accept-loss': () => ({ summary: rejoinPeerAdvice, commands: [] }),
+  adopt: () => ({
+    summary: `Only if no other machine runs with this \`stateDir\`, open it once with \`adopt: true\`. For a copy: ${rejoinPeerAdvice}`,
+    commands: [],
+    risk: 'If the original still runs, both machines use the same ranges.',
+  }),
+  'stop-copy': () => ({
+    summary:
+      'Find the other machine with this `stateDir`. Stop the copy and what uses its ranges, then open the original again.',
+    commands: [],
+    risk: 'While both run, they use the same ranges.',
+  }),
+  rejoin: () => ({
+    summary: rejoinPeerAdvice,
+    commands: [],
+    risk: 'Other peers may have its ranges.',
+  }),
+  replace: () => ({
+    summary: `${rejoinPeerAdvice} Then call remove() with its old id on another peer.`,
+    commands: [],
+    risk: 'Never open the old `stateDir` again.',
+  }),
+};
+
 /** Adds the instructions for an operator to a remedy. `members` keeps the ids; the texts and commands use names. */
 export function recoveryStep(
   { action, members, mustWait = false }: Remedy,
   context: RecoveryContext,
 ): RecoveryStep {
   const memberNames = members.map(context.nameOf);
-  const wording = recoveryActions[action](memberNames, { ...context, mustWait });
+  const actions = context.isPeer ? peerActions : recoveryActions;
+  const wording = actions[action](memberNames, { ...context, mustWait });
   return { action, members, ...wording, ...(context.hasUp && recoveryForUp(action, memberNames)) };
 }

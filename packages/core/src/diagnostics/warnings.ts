@@ -72,6 +72,7 @@ export interface WarningArguments {
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
   'large-ranges': { unserved: { readonly pool: string; readonly blockLength: number } };
+  'mixed-kinds': Record<'hosts' | 'peers', { readonly members: readonly string[] }>;
   'disk-full': { state: { readonly path: string } };
   slow: {
     disk: { readonly path: string; readonly longestMs: number };
@@ -309,6 +310,24 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       unserved: ({ pool, blockLength }) => ({
         message: `pool ${pool} has blocks of /${blockLength} for openRanges, and a block for containers has at most 256 addresses`,
         remedy: 'Give the containers of this host another pool',
+      }),
+    },
+  },
+  'mixed-kinds': {
+    title: 'Agents for containers share a cluster with openRanges',
+    severity: 'warning',
+    impact:
+      'No address is duplicated, but the routes that programs derive from `list()` miss the containers of the hosts.',
+    steps: applyRemedySteps,
+    runbook: 'docs/reference/ranges.md#warnings',
+    messages: {
+      hosts: ({ members }) => ({
+        message: `list() and watch() omit the blocks of these agents for containers, so routes miss them: ${joinNames(members)}`,
+        remedy: 'Give those agents a cluster of their own, or route to their blocks yourself',
+      }),
+      peers: ({ members }) => ({
+        message: `these hosts run openRanges, whose list() omits the blocks of this host, so their routes miss it: ${joinNames(members)}`,
+        remedy: 'Give this host a cluster of its own, or add routes to its blocks on those hosts',
       }),
     },
   },

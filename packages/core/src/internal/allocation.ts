@@ -2,4 +2,8 @@
 export { attach } from '../claims/allocation/attach.ts';
 export { readPool } from '../claims/allocation/openPools.ts';
 export { isFull } from '../claims/layout/usage.ts';
-export { startAgentAdvice, usableBlocksOf } from '../claims/messages/agentLiveness.ts';
+export {
+  libraryMarkerPath,
+  startAgentAdvice,
+  usableBlocksOf,
+} from '../claims/messages/agentLiveness.ts';

@@ -1,4 +1,5 @@
 /** The tasks of every kind of agent, and the order in which all tasks start and stop. */
+
 import type { Parts } from './runtime/parts.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { announceAddresses } from './tasks/announcing.ts';
@@ -10,6 +11,8 @@ import { createDurableTask } from './tasks/durable.ts';
 import { runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { releaseFormerMemberPins } from './tasks/formerPins.ts';
+import { markRunDir } from './tasks/markRunDir.ts';
+import { watchMixedKinds } from './tasks/mixedKinds.ts';
 import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
 import { reserveDiskSpace } from './tasks/reserveDiskSpace.ts';
 import { replicateNames } from './tasks/sharedNames.ts';
@@ -64,6 +67,8 @@ export function startTasks(parts: Parts, startReducer: () => void): () => void {
     reserveDiskSpace(parts),
     compareArchives(parts),
     watchSlowness(parts),
+    watchMixedKinds(parts),
+    markRunDir(parts),
   ];
   for (const task of startOrder) task.start?.();
   const last = [tasks.statusPublisher, ...lastToStop];

@@ -18,6 +18,8 @@ export type AgentHandle = Omit<
   | 'stop'
   | typeof Symbol.asyncDispose
 > & {
+  /** True for a peer of `openRanges`, which refuses the operations on containers and durable names. */
+  readonly isPeer?: boolean;
   /** Restarts the node with this override. Only the daemon can do that. */
   confirmDisk?(override: DiskConfirmation): Result<Readonly<Record<string, never>>>;
 };

@@ -1,4 +1,5 @@
 /** Serves the local API over HTTP on a Unix socket that only its owner may open. */
+
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
@@ -8,6 +9,7 @@ import { type AgentHandle, apiSocketPath } from './handle.ts';
 import { addJournalStream } from './journal.ts';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
+import { isForHostsOnly, refuseOnPeer } from './peers.ts';
 import {
   jsonType,
   type RequestContext,
@@ -111,7 +113,10 @@ async function runOperation(
   if (!isGet && (await hasDisconnected(request.socket))) return;
   const connection = new AbortController();
   response.once('close', () => connection.abort());
-  const result = await operation.run(agent, input.data, connection.signal, file);
+  const result =
+    agent.isPeer && isForHostsOnly(operation)
+      ? refuseOnPeer()
+      : await operation.run(agent, input.data, connection.signal, file);
   if (result.ok) return send(response, 200, jsonType, await jsonInTurns(result.value));
   const isInvalid =
     strictValidationPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);

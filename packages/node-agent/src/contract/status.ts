@@ -65,6 +65,8 @@ export interface Status {
   readonly hasOpenBlock?: boolean;
   /** True if the open blocks have been unconfirmed for so long that plugins no longer use them. */
   readonly areBlocksExpired?: boolean;
+  /** Present for a peer of `openRanges`. Its committed blocks are its ranges. */
+  readonly isPeer?: true;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
   readonly recovery?: readonly RecoveryStatus[];
   /** This node's checkpoint. Absent in events, and from agents of earlier releases. */

@@ -5,6 +5,7 @@ import { defaultRunDir } from '@hedgerow/core/claims';
 import type { startAgent } from '../agent/createAgent.ts';
 import { createEventBuffer } from '../agent/runtime/eventBuffer.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
+import type { AgentHandle } from '../api/handle.ts';
 import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { mkdirDurably } from '../support/disk.ts';
@@ -31,15 +32,19 @@ export async function startWithServers(
   await nextTurn();
   const started = await loaded.startAgent(options, role);
   if (!started.ok) return started;
-  const served = await withServers(started.value.agent, options);
+  const served = await withServers(started.value.agent, options, role);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
 
 /** Starts the servers that the options ask for, and returns the agent whose `stop` closes them. A refusal stops the agent. @internal */
-export async function withServers(agent: Agent, options: AgentOptions): Promise<Result<Agent>> {
+export async function withServers(
+  agent: Agent,
+  options: AgentOptions,
+  role?: LibraryRole,
+): Promise<Result<Agent>> {
   const { api, http, runDir = defaultRunDir } = options;
   const serverStarters: (() => Promise<Result<ApiServer>>)[] = [];
-  if (api) serverStarters.push(() => serveApi(runDir, agent));
+  if (api) serverStarters.push(() => serveApi(runDir, { ...agent, isPeer: role?.kind === 'peer' }));
   if (http !== undefined) serverStarters.push(() => serveHttp(http, agent));
   if (serverStarters.length === 0) return ok(agent);
 
@@ -64,7 +69,7 @@ export async function withServers(agent: Agent, options: AgentOptions): Promise<
   return ok({ ...agent, on: events.on, off: events.off, stop, [Symbol.asyncDispose]: stop });
 }
 
-async function serveApi(runDir: string, agent: Agent): Promise<Result<ApiServer>> {
+async function serveApi(runDir: string, agent: AgentHandle): Promise<Result<ApiServer>> {
   try {
     // Create the run directory for the socket, because an agent that serves no containers has not created it.
     mkdirDurably(runDir, 0o700);

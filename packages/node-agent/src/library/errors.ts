@@ -1,7 +1,7 @@
 /** Maps the agent's open set of error codes to the closed set of `IpamErrorCode`. */
 import { type Result, refuse } from '@hedgerow/core';
 import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
-import { rewordForLibrary } from '../wording/libraryAdvice.ts';
+import { type LibraryKind, rewordForLibrary } from '../wording/libraryAdvice.ts';
 
 /** Each public code, with the other codes of the agent that it stands for. */
 export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
@@ -48,13 +48,19 @@ const unverifiedMessage =
 export function withPublicCode<T>(
   result: Result<T>,
   fallback: IpamErrorCode = 'failed',
+  kind: LibraryKind = 'replica',
 ): IpamResult<T> {
   if (result.ok) return result;
   const cause = result.error.code;
   const code = publicCodeOf(cause) ?? fallback;
   const message =
-    code === 'unverified' ? unverifiedMessage : rewordForLibrary(result.error.message);
+    code === 'unverified' ? unverifiedMessage : rewordForLibrary(result.error.message, kind);
   return { ok: false, error: { ...result.error, code, message, ...(code !== cause && { cause }) } };
+}
+
+/** Like `withPublicCode`, with the advice for a peer of `openRanges`. */
+export function withPeerCode<T>(result: Result<T>, fallback?: IpamErrorCode): IpamResult<T> {
+  return withPublicCode(result, fallback, 'peer');
 }
 
 function publicCodeOf(cause: string): IpamErrorCode | undefined {

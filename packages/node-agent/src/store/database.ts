@@ -113,6 +113,8 @@ export function openDatabase(path: string): StorageResult<DatabaseSync> {
       database.exec('PRAGMA locking_mode = EXCLUSIVE');
       database.exec('PRAGMA journal_mode = WAL');
       database.exec('PRAGMA synchronous = FULL');
+      // On macOS a plain fsync leaves the data in the drive's cache. Other systems ignore this setting.
+      database.exec('PRAGMA fullfsync = ON');
       database.exec('BEGIN IMMEDIATE; COMMIT');
     } catch (error) {
       database.close();

@@ -82,3 +82,8 @@ export function refuseNotStarted(): ReturnType<typeof refuseHost> {
   const advice = `${startAgentAdvice}, or wait until it is up`;
   return refuseHost('not-started', message, advice);
 }
+
+/** The file by which a member of `openRanges` or `openIpam` marks its run directory. */
+export function libraryMarkerPath(root: string): string {
+  return `${root}/library`;
+}

@@ -16,7 +16,7 @@ import { matchesName } from '../../support/addresses.ts';
 import { nextTurn, runInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isUnconnectedByDesign, unreachableMembers } from '../status/peers.ts';
-import { showAddress } from './addressViews.ts';
+import { listLocalAddresses, showAddress } from './addressViews.ts';
 import { type Counts, localTotals } from './localTotals.ts';
 
 /** The parts that asking and answering a query use. */
@@ -194,7 +194,7 @@ async function localAddressPage(
 ): Promise<RepliesByQuery['list']> {
   const start = after === undefined ? undefined : must(parseAddress(after));
   const scannedAddresses: Address[] = [];
-  const allocations = await parts.host?.runDirectory.listAddresses((_, prefix) => {
+  const allocations = await listLocalAddresses(parts, (_, prefix) => {
     const last = scannedAddresses.at(-1);
     // Count a single-address block only once, although this filter sees it both as a block and as an address.
     if (last && compareAddress(last, prefix) === 0) return true;
@@ -208,7 +208,7 @@ async function localAddressPage(
   });
   const rows: AddressReport[] = [];
   let bytes = 0;
-  for (const row of allocations ?? []) {
+  for (const row of allocations) {
     if (!matchesName(row, name)) continue;
     rows.push(row);
     bytes += Buffer.byteLength(JSON.stringify(row));

@@ -1,4 +1,5 @@
 /** What this node knows about one address or one block. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
@@ -25,13 +26,19 @@ import {
   isPinnedInHoldDown,
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
+import type {
+  AddressDetail,
+  AddressReport,
+  BlockAddress,
+  BlockReport,
+} from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import { addressLocation, effectiveCooldownMs, runLocation } from '../runtime/locations.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
-import { allPools } from '../runtime/poolKinds.ts';
+import { allPools, blockPools } from '../runtime/poolKinds.ts';
 import { causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
+import { holderOf, rangeAddresses, rangeDetail } from '../status/rangeViews.ts';
 import { showDurableOnlyAddress } from './sharedViews.ts';
 
 /** The parts of the agent that the reports on an address or a block read. */
@@ -75,6 +82,7 @@ export function showAddress(
     ...(typeof state === 'string' ? { blockState: state } : {}),
     ...(unavailableText === undefined ? {} : { reserved: unavailableText }),
     ...(holder === undefined ? {} : { holder }),
+    ...(parts.ranges && rangeDetail(parts.ranges, address)),
     ...(holder === undefined && cooldownLeftMs > 0
       ? { restLeftMs: Math.round(cooldownLeftMs) }
       : {}),
@@ -89,6 +97,14 @@ export function showAddress(
     ...(stickyName === undefined ? {} : { keptFor: stickyName }),
     ...(owner === undefined ? {} : { owner }),
   });
+}
+
+/** The allocations of a host's containers or of a peer, as far as `filter` accepts them. */
+export async function listLocalAddresses(
+  { host, ranges }: Pick<Parts, 'host' | 'ranges'>,
+  filter?: (pool: string, prefix: Prefix) => boolean,
+): Promise<readonly AddressReport[]> {
+  return ranges ? rangeAddresses(ranges, filter) : (host?.runDirectory.listAddresses(filter) ?? []);
 }
 
 /** What the run directory says about an address. */
@@ -182,15 +198,20 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
   const parsed = parsePrefix(text);
   if (!parsed.ok) return refuse('block', parsed.error.message);
   const prefix = parsed.value;
-  const pool = parts.pools.find((each) => covers(prefixOf(each.prefix), prefix));
-  const { host } = parts;
-  if (host === undefined)
-    return refuse('block', 'This member serves no containers, so it has no blocks to show.');
+  const pool = blockPools(parts).find((each) => covers(prefixOf(each.prefix), prefix));
   if (pool === undefined || pool.blockLength !== prefix.length) {
-    const blocks = parts.pools.map((each) => `/${each.blockLength} in ${each.prefix}`);
+    const blocks = blockPools(parts).map((each) => `/${each.blockLength} in ${each.prefix}`);
     return refuse('block', `${text} is not a block of any pool. Blocks are ${blocks.join(', ')}.`);
   }
   const block = formatPrefix(prefix);
+  const { host, ranges } = parts;
+  if (host === undefined) {
+    const inRange = ranges?.allocations.list().filter(({ range }) => range === block) ?? [];
+    const addresses = inRange.map(
+      (each): BlockAddress => ({ address: each.address, state: 'used', holder: holderOf(each) }),
+    );
+    return ok({ pool: pool.name, block, addresses });
+  }
   const place = runLocation(host);
   const isPublished = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
   const ownHolding = containing(

@@ -1,4 +1,5 @@
 /** The operations that allocate, inspect and release addresses. */
+
 import { checkOptions, must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, bitsOf, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
@@ -25,13 +26,21 @@ import { addressLocation } from '../runtime/locations.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
 import type { HostTasks } from '../runtime/tasks.ts';
 import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
-import { findOwner, locateAddress, showAddress, showBlock } from './addressViews.ts';
+import { rangeAddresses } from '../status/rangeViews.ts';
+import {
+  findOwner,
+  listLocalAddresses,
+  locateAddress,
+  showAddress,
+  showBlock,
+} from './addressViews.ts';
 import { type MethodContext, parseFlags, refuseStopped } from './guard.ts';
 import { poolCounts } from './localTotals.ts';
 import { durableOnlyPoolCounts } from './sharedCounts.ts';
 
 /** Creates the agent's methods for addresses. */
 export function addressMethods({ parts, stopSignal, guard }: MethodContext): AddressMethods {
+  const { ranges } = parts;
   const runDirectory = parts.host?.runDirectory;
   const optionalBooleanKind = 'true or false?';
   const guardedRelease = guard(
@@ -39,8 +48,8 @@ export function addressMethods({ parts, stopSignal, guard }: MethodContext): Add
     { address: 'a text', force: optionalBooleanKind },
   );
   return {
-    addresses: () => runDirectory?.addresses() ?? [],
-    listAddresses: async () => runDirectory?.listAddresses() ?? [],
+    addresses: () => (ranges ? rangeAddresses(ranges) : (runDirectory?.addresses() ?? [])),
+    listAddresses: () => listLocalAddresses(parts),
     podUse: async () => runDirectory?.podUse() ?? [],
     poolCounts: async () => [
       ...(await runInTurns(poolCounts(parts))),

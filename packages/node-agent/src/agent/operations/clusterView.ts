@@ -12,7 +12,7 @@ import type {
 } from '../../contract/clusterView.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { containerPools, durablePools } from '../runtime/poolKinds.ts';
+import { durablePools, rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { namedMember } from '../status/peers.ts';
@@ -102,7 +102,7 @@ async function listPage(
   cursor?: string,
 ): Promise<Result<AddressPage>> {
   if (cursor === durableOnlyCursor) return durableOnlyNamesPage(parts, name);
-  if (!cursor && containerPools(parts).length === 0) return durableOnlyPage(parts, name);
+  if (!cursor && rangePools(parts).length === 0) return durableOnlyPage(parts, name);
   const pageStart = cursor
     ? decode(cursorSchema, Buffer.from(cursor, 'base64url'))
     : { last: '', open: [] };

@@ -1,4 +1,5 @@
 /** Counts the addresses that this node owns, each under exactly one state. */
+
 import { type Address, contains, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
@@ -13,13 +14,16 @@ import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import type { Steps } from '../../support/turns.ts';
 import { unavailableOnNode } from '../runtime/localPools.ts';
 import { effectiveCooldownMs, runLocation } from '../runtime/locations.ts';
+import type { OwnRanges } from '../runtime/ownRanges.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
+import { rangePools } from '../runtime/poolKinds.ts';
 import {
   categoryOf,
   causesAt,
   mergedPrefixes,
   type UnavailablePrefix,
 } from '../runtime/unavailable.ts';
+import { allocatableIn } from '../status/rangeViews.ts';
 import { stickyRemainingMs, type ViewSources } from './addressViews.ts';
 
 type Sources = ViewSources & Pick<Parts, 'durable'>;
@@ -64,6 +68,8 @@ function availableCount(tally: CountsByCategory): bigint {
 
 /** This node's share of each pool's totals. */
 export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: string })[]> {
+  const { ranges } = parts;
+  if (ranges) return rangePools(parts).map((pool) => rangeTotals(ranges, pool));
   return (yield* poolInventories(parts)).map(({ pool, owned, inUse, kept, cooldown }) => ({
     pool: pool.name,
     inUse: availableCount(inUse) + inUse.heldDown + inUse.withheld,
@@ -78,6 +84,21 @@ export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: s
       availableCount(cooldown),
     disallowed: inUse.never,
   }));
+}
+
+/** A peer's share. The rest of a range counts as kept, because the program may use it without an allocation. */
+function rangeTotals(ranges: OwnRanges, pool: Pool): Counts & { pool: string } {
+  const isInPool = (each: { readonly pool: string }): boolean => each.pool === pool.name;
+  const holdings = shownHoldings(ranges.node.shell.state, ranges.node.env.nowMs).filter(isInPool);
+  const inRanges = allocatableIn(pool, ranges.stored.filter(isInPool));
+  const inUse = BigInt(ranges.allocations.list().filter(isInPool).length);
+  const heldDown = allocatableIn(
+    pool,
+    holdings.filter(({ use }) => use === 'resting'),
+  );
+  const kept = inRanges > inUse ? inRanges - inUse : 0n;
+  const free = allocatableIn(pool, holdings) - inRanges - heldDown;
+  return { ...zeroCounts(), pool: pool.name, inUse, kept, heldDown, free: free > 0n ? free : 0n };
 }
 
 /** Counts this node's addresses in each pool, in the categories that the metrics use. */

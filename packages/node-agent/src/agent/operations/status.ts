@@ -2,6 +2,7 @@ import type { StatusMethods } from '../../contract/status.ts';
 import { drainAddTimings } from '../../rundir/addTimings.ts';
 import { rewordStatus } from '../runtime/audience.ts';
 import { runLocation } from '../runtime/locations.ts';
+import { blockPools } from '../runtime/poolKinds.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { queryHealth } from '../status/nodeHealth.ts';
 import { queryRoutes } from '../status/nodeRoutes.ts';
@@ -39,7 +40,7 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
     dnsNames: () => host?.tasks.dns.list() ?? [],
     map: (pool) => {
       const { view, members } = env.replica;
-      return mapReport({ network, member, pools: parts.pools, members, view }, pool);
+      return mapReport({ network, member, pools: blockPools(parts), members, view }, pool);
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),

@@ -58,7 +58,7 @@ export function adviceTexts({ library }: Reader): AdviceTexts {
 
 /** Phrases a message for the user of this agent. */
 export function rewordMessage({ library }: Reader, message: string): string {
-  return library ? rewordForLibrary(message) : message;
+  return library ? rewordForLibrary(message, library) : message;
 }
 
 /** Phrases an alarm for the user of this agent. */
@@ -71,25 +71,26 @@ export function rewordAlarm(reader: Reader, alarm: Alarm): Alarm {
 /** Formats the steps and remedies of a status as calls, unless the local API lets an operator run their commands. */
 export function rewordStatus({ library, options }: Reader, status: Status): Status {
   if (library === undefined || options?.api) return status;
+  const reword = (text: string): string => rewordForLibrary(text, library);
   const { alarms, waiting, notices, warnings, recovery } = status;
   const withRewordedSteps = <T extends StatusAdvice>(each: T): T =>
-    each.steps ? { ...each, steps: each.steps.map(rewordForLibrary) } : each;
+    each.steps ? { ...each, steps: each.steps.map(reword) } : each;
   return {
     ...status,
     alarms: alarms.map(withRewordedSteps),
     waiting: waiting.map(withRewordedSteps),
-    ...(warnings && { warnings: warnings.map(rewordForLibrary) }),
+    ...(warnings && { warnings: warnings.map(reword) }),
     ...(notices && {
       notices: notices.map((each) =>
-        each.remedy ? { ...each, remedy: rewordForLibrary(each.remedy) } : each,
+        each.remedy ? { ...each, remedy: reword(each.remedy) } : each,
       ),
     }),
-    ...(recovery && { recovery: recovery.map(recoveryForLibrary) }),
+    ...(recovery && { recovery: recovery.map((step) => recoveryForLibrary(step, library)) }),
   };
 }
 
 /** Moves the step's commands into its summary, because `commands` is for a shell. */
-function recoveryForLibrary(step: RecoveryStatus): RecoveryStatus {
+function recoveryForLibrary(step: RecoveryStatus, kind: LibraryKind): RecoveryStatus {
   const sentences = [step.summary, ...step.commands.map((command) => `Run \`${command}\`.`)];
-  return { ...step, summary: rewordForLibrary(sentences.join(' ')), commands: [] };
+  return { ...step, summary: rewordForLibrary(sentences.join(' '), kind), commands: [] };
 }

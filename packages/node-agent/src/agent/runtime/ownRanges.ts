@@ -1,4 +1,5 @@
 /** The ranges of an agent that `openRanges` has started: the blocks that its program may use as it likes. */
+
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env, Input } from '@hedgerow/core/cluster';
 import type { Piece } from '@hedgerow/core/internal/offline';
@@ -7,6 +8,7 @@ import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { OpenedState, Store } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
+import { Allocations } from './rangeAllocations.ts';
 import type { Shell } from './shell.ts';
 import type { BlockEffect } from './tasks.ts';
 
@@ -56,6 +58,7 @@ export function checkStateKind(
 /** Connects the list of ranges to the agent's database and reducer. */
 export class OwnRanges extends RangeKeeper {
   readonly node: Node;
+  readonly allocations: Allocations;
   /** Each is called soon after anything that may have changed a range of any peer, and when the agent stops. */
   readonly listeners: Set<() => void> = new Set();
   /** Each is called as soon as the reducer has run. */
@@ -68,12 +71,18 @@ export class OwnRanges extends RangeKeeper {
   settleFailure: Refusal | undefined;
   #isWakeQueued = false;
 
-  private constructor(node: Node, value: string | undefined, record: RangeRecord | undefined) {
+  private constructor(
+    node: Node,
+    value: string | undefined,
+    allocations: Allocations,
+    record: RangeRecord | undefined,
+  ) {
     const { shell, env, state } = node;
     const dispatch = (input: Input): void => shell.dispatch(input);
     const store = (next: RangeRecord): Result<void> => storeRecord(state.store, next);
     super({ state: shell.state, env, dispatch, store }, record);
     this.node = node;
+    this.allocations = allocations;
     this.value = value;
   }
 
@@ -81,7 +90,11 @@ export class OwnRanges extends RangeKeeper {
   static open(node: Node, value: string | undefined): Result<OwnRanges> {
     const { store, key } = node.state;
     const record = loadRecord(store, node.env.replica.pins?.of(key.member)?.sequence ?? 0);
-    return record.ok ? ok(new OwnRanges(node, value, record.value)) : record;
+    if (!record.ok) return record;
+    const allocations = Allocations.open(store);
+    return allocations.ok
+      ? ok(new OwnRanges(node, value, allocations.value, record.value))
+      : allocations;
   }
 
   /** Call it when the reducer has processed its inputs. The work waits until the shell accepts inputs again. */

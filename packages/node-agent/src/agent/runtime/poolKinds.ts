@@ -17,6 +17,13 @@ export function rangePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => !pool.durable);
 }
 
+/** Returns the pools in which this agent owns blocks: those of a host's containers, or of a peer's ranges. */
+export function blockPools(
+  source: PoolSource & { readonly pools: readonly Pool[]; readonly ranges?: object | undefined },
+): readonly Pool[] {
+  return source.ranges ? rangePools(source) : source.pools;
+}
+
 /** Returns the current pools that can serve containers: those of `rangePools` whose blocks fit a run directory. */
 export function containerPools(source: PoolSource): readonly Pool[] {
   return rangePools(source).filter((pool) => !hasLargeBlocks(pool));

@@ -33,6 +33,8 @@ export interface TaskReports {
   failedVotes?: readonly Alarm[];
   /** The warning about a copied state directory, if there is one. */
   copyWarnings?: readonly Condition[];
+  /** The warning that hosts and peers share this cluster. */
+  mixedKinds?: Condition | undefined;
   /** Why `forgetAfterMs` has no effect at present. */
   forgetPaused?: Condition | undefined;
   /** Returns the time until `forgetAfterMs` lets this node forget the peer, or undefined if no countdown is running. */

@@ -18,7 +18,7 @@ const routesSchema = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-type Dependencies = Pick<Parts, 'options' | 'host' | 'pools' | 'shell'>;
+type Dependencies = Pick<Parts, 'options' | 'host' | 'ranges' | 'pools' | 'shell'>;
 
 /** The addresses of two containers from the fullest blocks of each routed pool. */
 export function sampledContainers({ pools, shell, host }: Dependencies): readonly string[] {
@@ -54,6 +54,7 @@ export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
     mode: options.routes ?? 'none',
     ...(port && { port }),
     canEncrypt: true,
+    isPeer: parts.ranges !== undefined,
     addresses,
   });
 }

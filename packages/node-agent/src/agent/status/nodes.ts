@@ -1,20 +1,21 @@
 /** Lists all known members, with the reports that the connected ones send on request. */
+
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { blockPools } from '../runtime/poolKinds.ts';
 import { decodeAnswer, decodeSummary, ownSummary } from './nodeSummary.ts';
 import { isUnconnectedByDesign } from './peers.ts';
 import { statusOf } from './reports.ts';
 
 /** The current members, and former ones that are connected or still own space. */
-export function knownMembers({
-  env,
-  shell,
-  pools,
-}: Pick<Parts, 'env' | 'shell' | 'pools'>): readonly MemberId[] {
-  const owners = pools.flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
+export function knownMembers(
+  parts: Pick<Parts, 'env' | 'shell' | 'pools' | 'ranges'>,
+): readonly MemberId[] {
+  const { env, shell } = parts;
+  const owners = blockPools(parts).flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
   const { members, registers, admissions } = env.replica;
   const current = [...admissions.members(), ...members.keys()].filter(
     (member) => !registers.isGone(member) || shell.state.peers.get(member)?.connected === true,
@@ -35,10 +36,10 @@ export async function nodeReports(parts: Parts): Promise<readonly NodeReport[]> 
 }
 
 async function nodeReport(parts: Parts, member: MemberId): Promise<NodeReport> {
-  const { env, pools, shell } = parts;
+  const { env, shell } = parts;
   const { members, view } = env.replica;
   const { name = '', zone = '', dial = [], nodeAddresses = [] } = members.get(member) ?? {};
-  const owned = pools.flatMap((pool) => {
+  const owned = blockPools(parts).flatMap((pool) => {
     const addresses = view.shares(pool.name).get(member) ?? 0n;
     if (addresses === 0n) return [];
     return [{ pool: pool.name, addresses: Math.min(Number(addresses), Number.MAX_SAFE_INTEGER) }];

@@ -32,6 +32,7 @@ export function noticeFields(
     ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),
     ...largeRangeWarnings(parts),
+    ...(parts.reports.mixedKinds ? [parts.reports.mixedKinds] : []),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
     ...(isFullStatus

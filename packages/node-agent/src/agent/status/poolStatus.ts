@@ -1,4 +1,5 @@
 /** One pool in a node's status. */
+
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
 import { durableAddressCount } from '@hedgerow/core/internal/durable';
@@ -10,11 +11,13 @@ import {
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { reportedSize } from './mapReport.ts';
 import { releasePinsCommand } from './offline.ts';
+import { withRangeUsage } from './rangeViews.ts';
 
 /** This node's part of a pool. */
-export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
+export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: Pool): PoolStatus {
   const { shell, env } = sources;
   const { name, prefix, blockLength } = pool;
   const { blocks } = shell.state;
@@ -57,7 +60,7 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     ...estate,
     holdings: estate.holdings.filter((each) => each.pool === name),
   });
-  return {
+  const status: PoolStatus = {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
     ...(durable > 0 && { durableAddresses: durable }),
     ...(pool.disabled === true ? { disabled: true } : {}),
@@ -65,4 +68,5 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     ...(holdDownCommands.length > 0 && { holdDownCommands }),
     ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
   };
+  return sources.ranges ? withRangeUsage(sources.ranges, pool, status) : status;
 }

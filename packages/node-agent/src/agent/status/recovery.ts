@@ -18,7 +18,7 @@ import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
 
-type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options'>;
+type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options' | 'ranges'>;
 
 /** Core's removal plan, with the names of the members and the place for each command. */
 export function removalReport(parts: Sources, { lost }: RemovalRequest = {}): RemovalReport {
@@ -68,6 +68,7 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     isKeyStored: isKeyStored(parts),
+    isPeer: parts.ranges !== undefined,
     hasUp: isSetUpByUp(parts.options),
     holdDownMs: state.tuning.forgetRestMs,
     // Keep only one message for each code.

@@ -33,7 +33,7 @@ import { isSetUpByUp, rewordMessage } from '../runtime/audience.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
-import { containerPools } from '../runtime/poolKinds.ts';
+import { blockPools, containerPools } from '../runtime/poolKinds.ts';
 import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { drainStatus } from './drains.ts';
 import { duplicateAlarms } from './duplicates.ts';
@@ -83,7 +83,7 @@ function collectAlarms(
 
 /** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
 export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): Status {
-  const { shell, env, genesis, pools, state, name, host } = parts;
+  const { shell, env, genesis, state, name, host } = parts;
   const node = shell.state;
   const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
@@ -111,7 +111,10 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     routes: parts.options.routes ?? 'none',
     ...(host?.tunnel && { tunnel: host.tunnel.status() }),
     ...stateWithNameLog(parts, phaseOf(node, others + 1)),
-    pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneField(parts, pool) })),
+    pools: blockPools(parts).map((pool) => ({
+      ...poolStatus(parts, pool),
+      ...outsideZoneField(parts, pool),
+    })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, onlyPeers),
     waiting: summarizeSimilar(emptyIfClone(node, waitingEntries)).map((each) =>
@@ -119,6 +122,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     ),
     alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
+    ...(parts.ranges && { isPeer: true }),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...pinStatus(parts),

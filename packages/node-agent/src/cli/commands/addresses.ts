@@ -276,6 +276,7 @@ function allocationText({
   holdDownLeftMs,
   holdDownExtended,
 }: ClusterAddressDetail): string {
+  if (holder && isPeerAllocation(holder)) return `${holder.pod}, by the program of a peer`;
   if (holder !== undefined)
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   if (missing) return `unknown: ${missingMemberText(missing)}`;
@@ -316,7 +317,13 @@ function reuseDelayText({
   return undefined;
 }
 
+/** A peer of `openRanges` records only the name. */
+function isPeerAllocation({ network, claim }: AddressHolder): boolean {
+  return network === 'ranges' && claim === '';
+}
+
 function holderRows(holder: AddressHolder): readonly (readonly [string, string])[] {
+  if (isPeerAllocation(holder)) return [];
   const title = holder.durable ? 'durable name' : 'pod';
   return [
     ...(holder.pod === undefined ? [] : [[title, holder.pod] as const]),

@@ -74,7 +74,7 @@ const levelOrder: readonly Finding['level'][] = ['problem', 'warning', 'skipped'
 export function diagnose(facts: Facts): Diagnosis {
   const { status } = facts.agent;
   const hasOnlyNames = status?.sharedNames !== undefined && status.pools.length === 0;
-  const found = Object.entries(hasOnlyNames ? agentChecks : allChecks).flatMap(
+  const found = Object.entries(hasOnlyNames || status?.isPeer ? agentChecks : allChecks).flatMap(
     ([check, runCheck]) =>
       runCheck(facts).map(
         (finding): FindingWithCheckName => ({

@@ -3,13 +3,13 @@ import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedger
 import { formatPrefix, parseAddress, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import { checkStrictOptions } from '../../agent/operations/guard.ts';
+import type { Allocations } from '../../agent/runtime/rangeAllocations.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';
 import type { AddressRange, RangeAllocation, RangeScope, Ranges } from '../../contract/ranges.ts';
-import { withKeyAdvice, withPublicCode } from '../errors.ts';
+import { withKeyAdvice, withPeerCode } from '../errors.ts';
 import { checkName } from '../handle.ts';
 import { createInvitation } from '../invitation.ts';
 import { withoutUndefined } from '../withoutUndefined.ts';
-import type { Allocations } from './allocations.ts';
 import { leaveCluster, removePeers } from './departures.ts';
 import { describeAllRanges, describeRange } from './list.ts';
 import { checkPeerOpen, type Peer, usableRanges } from './peer.ts';
@@ -128,9 +128,9 @@ function callChecked<Options extends object, T>(
   method: () => Result<T>,
 ): IpamResult<T> {
   const openCheck = checkPeerOpen(peer);
-  if (!openCheck.ok) return withPublicCode(openCheck);
+  if (!openCheck.ok) return withPeerCode(openCheck);
   const checked = checkStrictOptions(options, kinds);
-  return withPublicCode(checked.ok ? method() : checked);
+  return withPeerCode(checked.ok ? method() : checked);
 }
 
 /** Like `callChecked`, for a method that waits. */
@@ -142,7 +142,7 @@ async function callCheckedAsync<Options extends object, T>(
   fallback?: IpamErrorCode,
 ): Promise<IpamResult<T>> {
   const started = callChecked(peer, options, kinds, () => ok(method()));
-  return started.ok ? withPublicCode(await started.value, fallback) : started;
+  return started.ok ? withPeerCode(await started.value, fallback) : started;
 }
 
 function allocate(

@@ -7,7 +7,7 @@ import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
 import { encodeValue } from '../../support/nameValues.ts';
-import { withPublicCode } from '../errors.ts';
+import { withPeerCode } from '../errors.ts';
 import { openMember } from '../openMember.ts';
 import { parseSettings, type Settings } from '../options.ts';
 import { warnOfIgnoredPools } from '../poolSpecs.ts';
@@ -25,7 +25,7 @@ import { prepareRanges } from './start.ts';
 export async function openRanges<Value = unknown>(
   options: RangesOptions<Value>,
 ): Promise<IpamResult<Ranges<Value>>> {
-  return withPublicCode(await open(options), 'cannot-start') as IpamResult<Ranges<Value>>;
+  return withPeerCode(await open(options), 'cannot-start') as IpamResult<Ranges<Value>>;
 }
 
 async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
@@ -48,13 +48,13 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const { agent, ranges } = running.value;
   if (ranges === undefined) throw new Error('a peer started without ranges');
   const peer = { ...running.value, ranges };
-  const allocations = await prepareRanges(peer, { ranges: cidrs, signal: options.signal });
-  if (!allocations.ok) {
+  const prepared = await prepareRanges(peer, { ranges: cidrs, signal: options.signal });
+  if (!prepared.ok) {
     await agent.stop();
-    return allocations;
+    return prepared;
   }
   warnOfIgnoredPools(peer, rangePoolKind, options.pools ?? []);
-  return ok(rangesHandle(peer, allocations.value));
+  return ok(rangesHandle(peer, ranges.allocations));
 }
 
 /** Checks the option `ranges` before anything is stored. Only a founder knows the pools by then. */

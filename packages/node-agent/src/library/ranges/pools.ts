@@ -4,7 +4,7 @@ import { parseRangePool } from '@hedgerow/core/internal/newPools';
 import { splitSettings } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { rangePools } from '../../agent/runtime/poolKinds.ts';
-import { withPublicCode } from '../errors.ts';
+import { withPeerCode } from '../errors.ts';
 import type { PoolKind } from '../poolSpecs.ts';
 import type { Peer } from './peer.ts';
 
@@ -30,7 +30,7 @@ export const rangePoolKind: PoolKind = {
 };
 
 function parsePool(spec: string): Result<Pool> {
-  const pool = withPublicCode(parseRangePool(spec), 'bad-pool');
+  const pool = withPeerCode(parseRangePool(spec), 'bad-pool');
   const key = pool.ok ? keysOf(spec).find((each) => unsupportedKeys.has(each)) : undefined;
   if (key === undefined) return pool;
   return refuse('bad-pool', `The pool property "${key}" has no effect on ranges. Remove it.`);

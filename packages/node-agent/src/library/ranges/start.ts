@@ -4,7 +4,6 @@ import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
 import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/offline';
 import type { RangesOptions } from '../../contract/ranges.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
-import { Allocations } from './allocations.ts';
 import { LevelRequest } from './level.ts';
 import { type Peer, type WaitOptions, waitFor } from './peer.ts';
 import { requestRanges } from './request.ts';
@@ -18,13 +17,11 @@ const aloneDelayMs = 5_000;
 export async function prepareRanges(
   peer: Peer,
   { ranges: cidrs, signal }: Pick<RangesOptions, 'ranges' | 'signal'>,
-): Promise<Result<Allocations>> {
+): Promise<Result<void>> {
   const { agent, ranges } = peer;
-  const allocations = Allocations.open(ranges.node.state.store);
-  if (!allocations.ok) return allocations;
   const wait = { waitMs: openTimeoutMs, signal };
   const isFirstStart = ranges.isNew;
-  if (!isFirstStart) afterSettlement(peer, () => reportRestore(peer, allocations.value));
+  if (!isFirstStart) afterSettlement(peer, () => reportRestore(peer));
   const started = await waitUntilStarted(peer, wait);
   if (!started.ok) return started;
   const published = await publishValue(peer, signal);
@@ -35,7 +32,7 @@ export async function prepareRanges(
   }
   if (isFirstStart) await waitForGuardians(agent, signal);
   warnOfMissingRanges(peer, cidrs ?? []);
-  return allocations;
+  return ok(undefined);
 }
 
 /** Waits until the peer has settled. One that has run before also opens if it reaches no quorum. */
@@ -64,8 +61,8 @@ function afterSettlement({ ranges }: Peer, action: () => void): void {
 }
 
 /** Drops the allocations in ranges that the peer no longer has, and warns if its state directory may lack others. */
-function reportRestore({ agent, ranges }: Peer, allocations: Allocations): void {
-  allocations.keepWithin(ranges.stored);
+function reportRestore({ agent, ranges }: Peer): void {
+  ranges.allocations.keepWithin(ranges.stored);
   const { gained = [], lost = [] } = ranges.settlement ?? {};
   const hasMissedStart = agent.status().alarms.some(({ cause }) => cause === 'unknown-start');
   if (!ranges.node.isCopied && !hasMissedStart && gained.length + lost.length === 0) return;

@@ -80,7 +80,7 @@ async function tryOpenReplica(
   }
   // `openRanges` waits for guardians once the peer has its ranges.
   if (mustWait && self.role.kind !== 'peer') await waitForGuardians(agent, signal);
-  const served = await withServers(agent, settings.agent);
+  const served = await withServers(agent, settings.agent, settings.role);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
 

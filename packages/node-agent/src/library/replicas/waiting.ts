@@ -23,7 +23,7 @@ export async function retryUntilDone<T>(
     const outcome = await attempt();
     if (typeof outcome !== 'string') return outcome;
     if (signal.aborted) break;
-    const reason = rewordForLibrary(outcome);
+    const reason = rewordForLibrary(outcome, role.kind);
     if (reason !== lastReason) log.info({}, `waiting for the listed replicas: ${reason}`);
     lastReason = reason;
     if (

@@ -69,6 +69,10 @@ export class Allocations {
     return ok(allocations);
   }
 
+  at(address: string): RangeAllocation | undefined {
+    return this.#byAddress.get(address);
+  }
+
   list(): readonly RangeAllocation[] {
     return [...this.#byAddress.values()];
   }
