@@ -1,10 +1,11 @@
 /** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
-import { finding, riskOf } from '@hedgerow/core/internal/diagnostics';
+import { type Condition, finding, riskOf } from '@hedgerow/core/internal/diagnostics';
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, roundedDurationText } from '../../support/text.ts';
+import { overlapOutage } from '../../wording/overlapOutage.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
 
@@ -226,12 +227,19 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 }
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
-export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
+export function checkOverlaps({ agent, isInPod, overlaps, pools }: Facts): readonly Finding[] {
   // `checkNames` reports the warnings about names, `checkDirectories` a full disk, and `checkAgent` a slow node.
   const warnings = overlaps.filter(
     ({ code }) => !code?.startsWith('dns-') && code !== 'disk-full' && code !== 'slow',
   );
-  if (warnings.length > 0) return warnings.map((each) => toFinding('warning', each));
+  const isPodNetwork = isInPod && !['none', 'export'].includes(agent.status?.routes ?? 'none');
+  if (warnings.length > 0)
+    return warnings.map((each) => {
+      // Say what the Node's condition says.
+      const outage = isPodNetwork && each.args && overlapOutage([each as Condition], pools);
+      if (!outage) return toFinding('warning', each);
+      return toFinding('problem', { ...each, message: outage, remedy: '' });
+    });
   if (pools.length === 0) return [skippedFinding('the pools are unknown until an agent runs')];
   return [okFinding('no pool overlaps another network of this host')];
 }

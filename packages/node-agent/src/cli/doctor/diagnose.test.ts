@@ -463,6 +463,19 @@ test('doctor prints problems first', () => {
   expect(doctorText(diagnose(well), { colour: false })).toMatch(/^no problems found\n/);
 });
 
+test("in a pod, another network's leftover is a problem, with the advice of the Node's condition", () => {
+  const args = { pool: 'default', network: '10.0.2.0/24', device: 'flannel.1' };
+  const overlaps = [{ code: 'overlap', cause: 'route', args, message: 'an overlap', remedy: 'rm' }];
+  const agent = { ...well.agent, status: { ...status, routes: 'vxlan' as const } };
+  const findingOf = (isInPod: boolean) =>
+    diagnose({ ...well, agent, overlaps, isInPod }).findings.find(({ check }) => check === 'pools');
+  expect(findingOf(false)).toMatchObject({ level: 'warning', todo: 'rm' });
+  expect(findingOf(true)).toMatchObject({
+    level: 'problem',
+    message: expect.stringMatching(/flannel\.1.*Replace flannel or Calico/),
+  });
+});
+
 test('doctor collapses the warnings that follow from an unreachable host', () => {
   const start = waitingFor('start', 'confirmation', { members: ['cedar'] });
   const facts = { ...well, agent: { status: { ...status, waiting: [start] } } };

@@ -30,6 +30,8 @@ export interface Facts {
   readonly comparison?: Result<DuplicateReport>;
   readonly state: DirectoryFacts;
   readonly run: DirectoryFacts;
+  /** True if `doctor` runs in a pod of Kubernetes. */
+  readonly isInPod?: boolean;
   /** The pools in the run directory of this boot. */
   readonly pools: readonly Pool[];
   /** Warnings about pools, such as overlaps with other networks of this host. */

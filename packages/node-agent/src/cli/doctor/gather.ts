@@ -14,6 +14,7 @@ import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/paths.ts';
+import { detectEnvironment } from '../environment.ts';
 import { explainMissingAgent } from '../missingAgent.ts';
 import { type Host, hasService } from '../system/host.ts';
 import { neededModules } from '../system/kernelModules.ts';
@@ -110,6 +111,7 @@ async function gatherNodeFacts(
   return {
     config,
     version,
+    isInPod: detectEnvironment(process.env) === 'pod',
     isPinningUnset:
       config.pinBlocks === undefined &&
       config.offlineBlocks !== 0 &&
