@@ -20,7 +20,7 @@ async function ask(request: string, payload?: unknown, agent: AgentHandle = test
   });
 }
 
-type Verb = keyof AgentHandle;
+type Verb = Exclude<keyof AgentHandle, 'isPeer'>;
 
 const giveUpOrder = { member: 'birch', heir: 'alder', by: '12D3x' };
 

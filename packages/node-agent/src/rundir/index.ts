@@ -1,4 +1,3 @@
-export { drainAddTimings, stopAddTimings } from './addTimings.ts';
 export { auditAllocationLog } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';
 export { readBlockJournal } from './blockJournal.ts';

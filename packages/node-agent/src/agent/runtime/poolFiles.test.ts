@@ -5,7 +5,7 @@ import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import { formatPoolFile } from '@hedgerow/core/internal/pool';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import type { Parts } from './parts.ts';
+import type { HostParts } from './parts.ts';
 import { createPoolFiles } from './poolFiles.ts';
 
 type Found = Partial<
@@ -65,7 +65,7 @@ function published(spec: string, found: Found): string {
         return true;
       },
     },
-  } as unknown as Parts;
+  } as unknown as HostParts;
   createPoolFiles(() => parts).write();
   return text;
 }

@@ -166,7 +166,7 @@ export function isInMigration(fence: Fence | undefined, address: Address): boole
  * True if `hedgerow import` on this node may still claim the address. Until then, the address is protected by the fence
  * instead of being held.
  */
-export function awaitsImport(fence: Fence | undefined, self: MemberId, address: Address): boolean {
+function awaitsImport(fence: Fence | undefined, self: MemberId, address: Address): boolean {
   if (fence === undefined) return false;
   return stageOf(fence, self) === 'imported'
     ? anyContains(fence.fenced, address)

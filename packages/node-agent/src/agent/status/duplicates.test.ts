@@ -3,7 +3,7 @@ import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
 import type { ForeignMachines } from '../runtime/findings.ts';
-import type { Parts } from '../runtime/parts.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import { foreignConflictAlarms, hostConflictAlarms } from './duplicates.ts';
 
 /** A node with one block of the LAN, whose containers have .3 and .4. Other members announce the addresses in `hosts`. */
@@ -31,7 +31,7 @@ function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] =
           container: `c${address.at(-1)}`,
         })),
     },
-  } as unknown as Parts;
+  } as unknown as HostParts;
   return { parts, world };
 }
 

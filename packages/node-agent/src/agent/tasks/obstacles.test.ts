@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Parts } from '../runtime/parts.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import { watchGrantObstacles } from './ownerHints.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -11,7 +11,7 @@ test('the reason why an address request waits is written for plugins only when i
   const parts = {
     env: { replica: { members: new Map([['b', { name: 'birch' }]]) } },
     shell: { state: { requests } },
-  } as unknown as Parts;
+  } as unknown as HostParts;
   const changed = vi.fn();
   const obstacles = watchGrantObstacles(parts, changed);
   const writesAfterStep = (): number => {
@@ -37,7 +37,7 @@ test.each(['own', 'hold-down'])(
       const pins = { inForce: () => [{ member: 'c', blocks: [{ pool: 'lan', prefix }] }] };
       const replica = { members: new Map(), pins, registers: { isGone: () => isGone } };
       const state = { requests: new Map([['key', request]]) };
-      const parts = { shell: { state }, env: { replica } } as unknown as Parts;
+      const parts = { shell: { state }, env: { replica } } as unknown as HostParts;
       return watchGrantObstacles(parts, () => undefined).hints('lan');
     };
     expect(hints(request.block, true)).toMatchObject([

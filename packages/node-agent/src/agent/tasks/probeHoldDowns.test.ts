@@ -5,7 +5,7 @@ import { durableKey } from '@hedgerow/core/internal/durable';
 import { Pools } from '@hedgerow/core/internal/pool';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../host/lan/index.ts';
-import type { Parts } from '../runtime/parts.ts';
+import type { HostParts } from '../runtime/parts.ts';
 import { probeHoldDowns } from './probeHoldDowns.ts';
 
 vi.mock('../../host/lan/probe.ts', () => ({
@@ -26,17 +26,17 @@ vi.mock('../../host/network/routes/networks.ts', async (original) => ({
   hostRouters: async () => [],
 }));
 vi.mock('../runtime/localPools.ts', () => ({
-  withHostsExcluded: (_: Parts, pools: unknown) => pools,
+  withHostsExcluded: (_: HostParts, pools: unknown) => pools,
 }));
 vi.mock('@hedgerow/core/internal/recovery', () => ({
-  holdingsToProbe: ({ register }: Parts['shell']['state']) =>
+  holdingsToProbe: ({ register }: HostParts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
   prefixesToProbeFirst: () => wanted.map(prefixOf),
 }));
 const wanted = vi.hoisted((): string[] => []);
 const noAuthorities = { current: [], ever: new Set<string>() };
 const info = vi.fn();
-const probeExempt: Parts['probeExempt'] = new Map();
+const probeExempt: HostParts['probeExempt'] = new Map();
 afterEach(() => {
   vi.useRealTimers();
   info.mockClear();
@@ -102,7 +102,7 @@ async function reports(
       log: { info, warn: vi.fn() },
       options: { routes: 'host-gw' },
       events: new EventEmitter(),
-    } as unknown as Parts);
+    } as unknown as HostParts);
     task.start?.();
     await vi.advanceTimersByTimeAsync(20_000);
     task.stop?.();
@@ -216,7 +216,7 @@ it('the hold-down probe goes via the former owner, even if a checkpoint drops th
     log: { info, warn: vi.fn() },
     options: { routes: 'host-gw' },
     events,
-  } as unknown as Parts);
+  } as unknown as HostParts);
   task.start?.();
   events.emit('ownership', entries);
   entries.length = 0;
