@@ -154,7 +154,11 @@ it('a peer without a quorum advises only calls that it has, and no hold-down, fl
     (action) => recoveryStep({ action, members: ['b'] }, context),
   );
   const recovery = [a.agent.status().recovery, allSteps];
-  expect(JSON.stringify(recovery)).not.toMatch(/hold-down|--peer|container|hedgerow /);
+  expect(
+    JSON.stringify([recovery, a.agent.status().waiting], (key, value) =>
+      key === 'args' ? undefined : value,
+    ),
+  ).not.toMatch(/hold-down|--peer|container|hedgerow /);
   const errors = [
     await a.remove('b', { signal: AbortSignal.timeout(2_000) }),
     await a.requestRange({ waitMs: 50 }),

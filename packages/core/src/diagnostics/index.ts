@@ -8,6 +8,7 @@ export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, hiddenEntrySummary } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
+export { adviceForPeer } from './peerAdvice.ts';
 export { endPinsCommand, replaceHostAdvice, shellSafeName, startAloneAdvice } from './phrases.ts';
 export {
   forgetCommand,

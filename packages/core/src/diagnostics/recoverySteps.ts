@@ -1,5 +1,7 @@
 /** The steps of a recovery plan: what an operator does, the exact commands, and what can go wrong. */
+
 import { durationText } from '../pool/index.ts';
+import { freedAtOnceRisk } from './peerAdvice.ts';
 import { joinNames } from './phrases.ts';
 import { recoveryForUp, upWithTokenAdvice } from './upAdvice.ts';
 
@@ -151,8 +153,6 @@ const rejoinPeerAdvice =
   'Stop what uses the ranges of this peer, close it, and open an empty `stateDir` with `replicas` or `join`.';
 const findPeersAdvice =
   'open this peer again with the current `replicas`, or with `join` set to a new result of invite()';
-const freedAtOnceRisk =
-  'Other peers can get the ranges at once. Destroy the machine, or stop all that uses them, first.';
 
 /** The wording for a peer of `openRanges`, whose program has calls instead of commands, and ranges instead of containers. */
 const peerActions: Readonly<Record<RecoveryAction, RenderRecoveryStep>> = {

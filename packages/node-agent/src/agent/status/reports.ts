@@ -11,6 +11,7 @@ import {
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   adviceFor,
+  adviceForPeer,
   adviceForUp,
   shellSafeName,
   type WaitingArguments,
@@ -177,6 +178,7 @@ function withAdvice<Entry extends Waiting>(
     ...entry,
     ...adviceFor(kind, entry.code, entry.cause),
     ...upAdvice,
+    ...(parts.ranges && adviceForPeer(entry.code)),
     message: withMemberNames(parts, upAdvice.message ?? entry.message),
   };
 }
