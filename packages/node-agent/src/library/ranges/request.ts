@@ -1,17 +1,23 @@
 /** Gets new ranges, and waits for the other peers meanwhile. */
+
 import { type Result, refuse } from '@hedgerow/core';
+import { prefixOf } from '@hedgerow/core/address';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import {
+  listRanges,
   RangeAttempt,
   type RangeWant,
   wantOfPools,
   wantOfPrefixes,
 } from '@hedgerow/core/internal/ranges';
+import { rangePools } from '../../agent/runtime/poolKinds.ts';
 import type { RangeRequest } from '../../contract/ranges.ts';
 import { type Peer, waitFor } from './peer.ts';
 import { selectPools } from './pools.ts';
 
 const defaultWaitMs = 30_000;
+/** How long a request searches again for a block that may be moving between peers. Milliseconds. */
+const transitGraceMs = 3_000;
 
 /** Implements `Ranges.requestRange`. A first start passes its option `ranges` as `cidrs`. */
 export async function requestRanges(
@@ -22,6 +28,7 @@ export async function requestRanges(
   if (!(waitMs >= 0))
     return refuse('bad-option', `\`waitMs\` is ${waitMs}, but must be 0 or more.`);
   let attempt: RangeAttempt | undefined;
+  const graceEndsAtMs = performance.now() + Math.min(transitGraceMs, waitMs / 2);
   const outcome = await waitFor(peer, { waitMs, signal }, () => {
     // A peer that has not settled may not know all pools yet.
     if (peer.ranges.settlement === undefined) return undefined;
@@ -30,10 +37,25 @@ export async function requestRanges(
       if (!want.ok) return want;
       attempt = new RangeAttempt(peer.ranges, want.value);
     }
-    return attempt.advance();
+    const step = attempt.advance();
+    const isFull = step?.ok === false && step.error.code === 'no-space';
+    if (!isFull || performance.now() >= graceEndsAtMs || !mayHaveBlockInTransit(peer)) return step;
+    attempt.end();
+    attempt = undefined;
+    return undefined;
   });
   attempt?.end();
   return outcome;
+}
+
+/** False if every block is some peer's range. Otherwise a donor may have reported no space because its grant is on the way. */
+function mayHaveBlockInTransit({ ranges }: Peer): boolean {
+  if (ranges.node.env.replica.present.size < 2) return false;
+  const listed = listRanges(ranges);
+  return rangePools(ranges.node).some(({ name, prefix, blockLength }) => {
+    const blockCount = 2 ** (blockLength - prefixOf(prefix).length);
+    return listed.filter(({ pool }) => pool === name).length < blockCount;
+  });
 }
 
 function parseWant(
