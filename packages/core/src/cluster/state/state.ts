@@ -94,19 +94,12 @@ export function createNode(options: NodeOptions): NodeState {
     store,
     register: initialRegister(register),
     ...initialGuarding(rules),
-    recoveries: new Map(),
-    errands: new Map(),
-    blockReclaims: new Map(),
-    pendingConfirmations: new Map(),
-    endedRegisters: new Map(),
-    accepted: new Map(),
-    seen: new Map(),
+    ...initialRecovery(),
     censuses: initialCensusState(),
     requests: new Map(),
     bootNonce: '',
     nonces: [],
     clones: initialCloneDetection(),
-    nextRecovery: 1,
     startedAtMs: 0,
     heartbeatAtMs: Number.POSITIVE_INFINITY,
     needsConfirmation: false,
@@ -126,11 +119,24 @@ export function createNode(options: NodeOptions): NodeState {
     alarms: new Map(),
     called: new Map(),
     ...initialSupply(),
-    failedForgets: new Set(),
-    knownStarts: new Map(),
     wakeAtMs: Number.POSITIVE_INFINITY,
   };
   return state;
+}
+
+function initialRecovery(): StateSlices['recovery'] {
+  return {
+    recoveries: new Map(),
+    errands: new Map(),
+    nextRecovery: 1,
+    blockReclaims: new Map(),
+    pendingConfirmations: new Map(),
+    endedRegisters: new Map(),
+    accepted: new Map(),
+    seen: new Map(),
+    failedForgets: new Set(),
+    knownStarts: new Map(),
+  };
 }
 
 function initialBlocks(): StateSlices['blocks'] {

@@ -42,26 +42,26 @@ test('the forget prompt warns of duplicates if the host boots again, even if it 
     expect(text).toMatch(
       /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
     );
-  expect(forceForgetPlanText([pinned, report], false, 'alder')).toContain(
+  expect(forceForgetPlanText([pinned, report], false, 'alder', false)).toContain(
     'If oak or birch still runs or boots again',
   );
 });
 
 test('the force-forget prompt warns that hosts which boot and reach each other can use more than their pinned blocks', () => {
-  expect(forceForgetPlanText([pinned, { ...pinned, name: 'elm' }], false, 'alder')).toMatch(
+  expect(forceForgetPlanText([pinned, { ...pinned, name: 'elm' }], false, 'alder', false)).toMatch(
     /If oak or elm still runs or boots again, two.*reach each other, they can use ANY/s,
   );
 });
 
 test('a force-forget says that all addresses stay unused, and does not advise --now', () => {
-  const text = forceForgetPlanText([report], false, 'alder');
+  const text = forceForgetPlanText([report], false, 'alder', false);
   expect(text).toContain('ALL of them stay unused for 24 h.');
   expect(text).not.toContain('--now');
 });
 
 test.each<[string, (lost: ForgetReport) => string]>([
   ['a forget', (lost) => forgetPlanText(lost, true)],
-  ['a force-forget', (lost) => forceForgetPlanText([lost], true, 'alder')],
+  ['a force-forget', (lost) => forceForgetPlanText([lost], true, 'alder', false)],
   ['a later confirmation', alreadyForgottenPlanText],
 ])(
   'the plan of %s with --now warns that the host must never boot again, and says if it may still be running',
@@ -81,7 +81,10 @@ test.each<[string, (lost: ForgetReport) => string]>([
 test('the prompt says whether durable addresses are kept or released', () => {
   const lost: ForgetReport = { ...report, durable: 2, keepsDurable: true };
   expect(forgetPlanText(lost, false)).toContain('keeps the 2 durable addresses of birch');
-  for (const text of [forgetPlanText(lost, false, 2), forceForgetPlanText([lost], false, 'alder')])
+  for (const text of [
+    forgetPlanText(lost, false, 2),
+    forceForgetPlanText([lost], false, 'alder', false),
+  ])
     expect(text).toContain('releases the 2 durable addresses of birch');
 });
 
