@@ -62,6 +62,7 @@ export async function gatherFacts(
   const facts = {
     ...node,
     runtimes,
+    isInPod: detectEnvironment(process.env) === 'pod',
     modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
     lookup: existsSync(dnsProbePath(config.run))
       ? await lookUp(hostNamespace, ['127.0.0.1'])
@@ -111,7 +112,6 @@ async function gatherNodeFacts(
   return {
     config,
     version,
-    isInPod: detectEnvironment(process.env) === 'pod',
     isPinningUnset:
       config.pinBlocks === undefined &&
       config.offlineBlocks !== 0 &&
