@@ -1,7 +1,7 @@
 // What each method of `openRanges` promises, on a peer that is alone in its cluster.
 import { existsSync } from 'node:fs';
 import { must } from '@hedgerow/node-agent';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import {
   listed,
   own,
@@ -10,6 +10,7 @@ import {
   pods6,
   refused,
   useRangePeers,
+  withInternals,
 } from '../support/rangePeers.ts';
 
 const { dirOf, tryOpen, open, found, warned } = useRangePeers();
@@ -235,6 +236,49 @@ it('a later start warns of `ranges` and `pools` that have no effect', async () =
   await expect
     .poll(() => warned('HEDGEROW_POOLS'))
     .toEqual([expect.stringContaining(`setPool('${pods6}')`)]);
+});
+
+it('a chosen address lies in one range of one pool, and the name gets its other addresses as usual', async () => {
+  const ranges = ['10.244.0.0/24', '10.244.1.0/24', 'fd00:244::/120'];
+  const a = await open('a', { create: true, pools: [pods, pods6], ranges });
+  const web = must(await a.allocate('web', { address: '10.244.1.9' }));
+  expect(web.map(({ address }) => address)).toEqual(['10.244.1.9', 'fd00:244::2']);
+  expect(must(a.own()).map((range) => range.toIpNum().getSize())).toEqual([256n, 256n, 256n]);
+  must(await a.release('web'));
+  must(await a.returnRange('fd00:244::/120'));
+  expect(await a.allocate('web', { pools: ['pods', 'pods6'] })).toMatchObject(refused('no-space'));
+});
+
+it('on a full disk, every change fails with `storage` and changes nothing, while names keep their answers', async () => {
+  const [a, ranges] = await withInternals(() => found(pods));
+  must(await a.requestRange(patiently));
+  const [before, web] = [own(a), must(await a.allocate('web'))];
+  const { store } = ranges.node.state;
+  const { putNotes } = store;
+  const error = { code: 'storage-full', message: 'The disk is full.' } as const;
+  const writes = vi
+    .spyOn(store, 'putNotes')
+    .mockImplementation((notes) =>
+      'offline blocks' in notes ? putNotes(notes) : { ok: false, error },
+    );
+  expect(await a.allocate('db')).toMatchObject(refused('storage'));
+  expect(await a.release('web')).toMatchObject(refused('storage'));
+  expect(await a.returnRange(before[1] ?? '')).toMatchObject(refused('storage'));
+  expect(await a.requestRange(patiently)).toMatchObject(refused('storage'));
+  expect(must(await a.allocate('web'))).toEqual(web);
+  expect(must(await a.release('db'))).toEqual([]);
+  expect([own(a), must(a.allocations())]).toEqual([before, web]);
+  await expect.poll(() => ranges.node.env.replica.pins?.of(a.id)?.blocks).toHaveLength(2);
+  writes.mockRestore();
+  must(store.putNotes({ 'range address 10.244.0.9': '{' }));
+  await a.close();
+  expect(await tryOpen('a')).toMatchObject({ error: { cause: 'state-damaged' } });
+});
+
+it('a first start refuses if no pool serves its zone', async () => {
+  expect(await tryOpen('a', { create: true, pools: [`${pods},zone=far`] })).toMatchObject(
+    refused('outside'),
+  );
 });
 
 it('the last peer cannot leave or remove itself', async () => {

@@ -1,8 +1,7 @@
 // What the methods of `openRanges` promise between two peers.
 import { signPins } from '@hedgerow/core/internal/offline';
 import { must } from '@hedgerow/node-agent';
-import { expect, it, vi } from 'vitest';
-import { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
+import { expect, it } from 'vitest';
 import {
   backUp,
   listed,
@@ -12,6 +11,7 @@ import {
   refused,
   stop,
   useRangePeers,
+  withInternals,
 } from '../support/rangePeers.ts';
 
 const { dirOf, tryOpen, open, found, add, warned } = useRangePeers();
@@ -56,15 +56,21 @@ it('a stopped peer keeps its range until remove() declares it destroyed, which n
 });
 
 it("list() ignores what a peer states about another's blocks, or about a part of its own", async () => {
-  const opened = vi.spyOn(OwnRanges, 'open');
-  const a = await open('a', { create: true, pools: [pods], ranges: ['10.244.0.0/24'] });
-  const b = await add('b', a, { ranges: ['10.244.1.0/24'] });
+  const [a, { node }] = await withInternals(() =>
+    open('a', { create: true, pools: [pods], ranges: ['10.244.0.0/24'] }),
+  );
+  const [b, { node: other }] = await withInternals(() =>
+    add('b', a, { ranges: ['10.244.1.0/24'] }),
+  );
   await expect.poll(() => listed(a)).toEqual(['10.244.0.0/24', '10.244.1.0/24']);
   must(await a.requestRange({ ...patiently, cidr: '10.244.2.0/24' }));
   await stop(b, a);
-  const [{ shell, env }, other] = opened.mock.results.map(({ value }) => value.value.node);
-  opened.mockRestore();
-  const stated = ['10.244.1.0/24', '10.244.1.128/25', '10.244.2.0/24'].map((prefix) => ({
+  const { shell, env } = node;
+  const spare =
+    Array.from({ length: 250 }, (_, at) => `10.244.${at + 3}.0/24`).find(
+      (prefix) => env.replica.view.lookup('pods', prefix)?.owner === a.id,
+    ) ?? '';
+  const stated = ['10.244.1.0/24', '10.244.1.128/25', '10.244.2.0/24', spare].map((prefix) => ({
     pool: 'pods',
     prefix,
   }));
@@ -78,6 +84,25 @@ it("list() ignores what a peer states about another's blocks, or about a part of
   shell.dispatch({ type: 'membership', entries: [statement as never] });
   await expect.poll(() => env.replica.pins?.of(b.id)?.blocks).toEqual(stated);
   expect(listed(a)).toEqual(['10.244.0.0/24', '10.244.1.0/24']);
+  must(await a.requestRange({ ...patiently, cidr: spare }));
+});
+
+it("a watcher gets `changed` for a peer's new value, and not for a change that it cannot see", async () => {
+  const a = await open('a', { create: true, pools: [pods], ranges: [] });
+  const b = await add('b', a, { value: 1 });
+  const changes = must(a.watch());
+  const next = async () => (await changes.next()).value;
+  expect(await next()).toMatchObject({ type: 'added', range: { peer: { value: 1 } } });
+  const second = next();
+  must(await a.setPool(`${pods},static+=10.244.200.0/24`));
+  must(await b.requestRange(patiently));
+  expect(await second).toMatchObject({ type: 'added' });
+  await b.close();
+  await open('b', { value: 2 });
+  expect(await next()).toMatchObject({ type: 'changed', range: { peer: { value: 2 } } });
+  // The change of the second range is known by now, but a closed peer reports no more.
+  await a.close();
+  expect(await changes.next()).toMatchObject({ done: true });
 });
 
 it('a restored peer has the range that it got after the backup, and not the one that it returned', async () => {

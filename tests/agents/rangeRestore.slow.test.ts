@@ -97,3 +97,29 @@ it('a peer that is destroyed right after the restore of another can be removed, 
   await expect.poll(() => listed(a)).toEqual(expect.arrayContaining(all));
   must(await a.requestRange(patiently));
 });
+
+it('a reverted peer that returns a range while it is alone still gets its later one, and stays without the lost allocations', async () => {
+  const fixed = { listen: [`/ip4/127.0.0.1/tcp/${await freePort()}`] };
+  const pools = [`${eightRanges},static=10.244.7.0/24`];
+  const a = await open('a', { create: true, pools, ...fixed });
+  const [b, c] = [await add('b', a), await add('c', a)];
+  must(await b.requestRange(patiently));
+  const [first = '', second = ''] = own(b);
+  must(await b.allocate('web', { ranges: [second] }));
+  const restore = backUp.snapshot(dirOf('b'));
+  must(await b.release('web'));
+  for (const cidr of [first, second]) must(await b.returnRange(cidr));
+  const cidr = '10.244.7.0/24';
+  must(await b.requestRange({ ...patiently, cidr }));
+  for (const peer of [a, c])
+    await expect.poll(() => listed(peer)).toEqual([a, b, c].flatMap(own).sort());
+  await Promise.all([a, b, c].map((peer) => peer.close()));
+  restore();
+
+  const alone = await open('b');
+  must(await alone.returnRange(first));
+  await Promise.all([open('a', fixed), open('c')]);
+  await expect.poll(() => alone.own().ok && own(alone)).toEqual([cidr]);
+  await alone.close();
+  expect(must((await open('b')).allocations())).toEqual([]);
+});

@@ -1,8 +1,9 @@
 // Real peers of `openRanges` on loopback, in the test's process.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must, openRanges, type Ranges, type RangesOptions } from '@hedgerow/node-agent';
-import { afterEach, beforeEach } from 'vitest';
+import { afterEach, beforeEach, vi } from 'vitest';
+import { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
 import { createCleanup } from './cleanup.ts';
 import { fastTuning } from './embedded.ts';
 import { createHome } from './testNode.ts';
@@ -38,16 +39,28 @@ export const backUp = {
       cpSync(`${stateDir}-backup`, stateDir, { recursive: true });
     };
   },
-  /** As with a reverted disk, the database keeps its inode, and the peer cannot tell. */
+  /** As with a reverted disk, the database keeps its inode, and no later marker tells the peer of the restore. */
   snapshot(stateDir: string) {
     const path = join(stateDir, 'hedgerow.db');
     const [database, log] = [readFileSync(path), readFileSync(`${path}-wal`)];
     return () => {
       writeFileSync(path, database);
       writeFileSync(`${path}-wal`, log);
+      for (const marker of globSync(join(stateDir, 'marker.*'))) rmSync(marker);
     };
   },
 };
+
+/** Opens a peer, and also returns the object behind its handle. */
+export async function withInternals(open: () => Promise<Ranges>) {
+  const opened = vi.spyOn(OwnRanges, 'open');
+  try {
+    const peer = await open();
+    return [peer, opened.mock.results.at(-1)?.value.value as OwnRanges] as const;
+  } finally {
+    opened.mockRestore();
+  }
+}
 
 /** Gives each test of the file a directory of its own, and closes its peers afterwards. */
 export function useRangePeers() {
