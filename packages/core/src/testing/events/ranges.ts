@@ -147,7 +147,7 @@ const replacePeer = defineEvent(
     const isKnown = caller.replica?.members.has(lost.member) === true;
     if (!isKnown || cluster.nodesOf(lost.member).length > 1) return undefined;
     if (nodeDeathEvent.play(cluster, [pick]) === undefined) return undefined;
-    // Its disk is erased, so nobody can switch it on again.
+    // Its disk is erased, so no later event may restart it.
     lost.buriedBy = undefined;
     cluster.tried.add('die');
     let replacement: Machine | undefined;

@@ -89,6 +89,7 @@ export class SimNode implements Machine {
   readonly run: RunDir;
   /** The node's monotonic clock. */ readonly clock: Clock = new Clock();
   readonly containers: Containers;
+  readonly program?: RangeProgram | undefined;
   /** @internal */ readonly memory: Handover;
   readonly cluster: World<SimNode>;
   readonly alarms: Alarm[] = [];
@@ -138,6 +139,7 @@ export class SimNode implements Machine {
     this.member = parts.signer.member;
     this.disk = parts.disk;
     const program = parts.isPeer ? new SimRangeProgram(this) : undefined;
+    this.program = program;
     this.rangeProgram = program;
     this.run = program
       ? peerRunDir((prefix) => program.chosen.some((each) => each.prefix === prefix))
@@ -149,10 +151,6 @@ export class SimNode implements Machine {
     this.host = index % 250;
     this.random = new Random(cluster.seed, 1_000 + index);
     this.containers = new SimContainers(this, this.confirmation, parts.countsWaiters);
-  }
-
-  get program(): RangeProgram | undefined {
-    return this.rangeProgram;
   }
 
   get isUp(): boolean {

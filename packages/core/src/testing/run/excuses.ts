@@ -21,7 +21,9 @@ function isDuplicate(key: string): boolean {
 
 /** The excused failure that a strict run reports: a duplicate if there was one, and otherwise the earliest. */
 export function strictViolation({ firstExcuses, tolerated }: Cluster): Violation | undefined {
-  const excuses = [...firstExcuses].filter(([, { invariant }]) => !tolerated.has(invariant));
+  const excuses = [...(firstExcuses ?? [])].filter(
+    ([, { invariant }]) => !tolerated.has(invariant),
+  );
   const duplicates = duplicateInvariants.flatMap((invariant) =>
     excuses.filter(([key, excuse]) => excuse.invariant === invariant && isDuplicate(key)),
   );

@@ -71,7 +71,7 @@ export class Cluster implements World<SimNode> {
   readonly keptBack: Set<string> = new Set();
   readonly excused: Map<string, number> = new Map();
   /** @internal The first failure that each limit excused, by its key in `excused`. */
-  readonly firstExcuses: Map<string, Violation> = new Map();
+  readonly firstExcuses?: Map<string, Violation> = new Map();
   readonly liars: Set<string> = new Set();
   readonly wronglyForgotten: Set<string> = new Set();
   readonly returned: Set<string> = new Set();
@@ -243,7 +243,7 @@ export class Cluster implements World<SimNode> {
       this.excused.set(each, (this.excused.get(each) ?? 0) + 1);
     if (!isFirst && what === undefined) return;
     const message = `${what ?? 'a check was skipped'} (documented limit: ${name})`;
-    if (isFirst) this.firstExcuses.set(key, { invariant, message, atMs: this.nowMs });
+    if (isFirst) this.firstExcuses?.set(key, { invariant, message, atMs: this.nowMs });
     this.say(() => `excused under ${invariant}: ${message}`);
   }
 
