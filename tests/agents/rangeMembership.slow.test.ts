@@ -60,7 +60,8 @@ it('a repeated remove() spares the replacement, and a peer that closed after its
   const old = await add('c', a, quickRemoval);
   await stop(old, a);
   const replacement = await add('new', b, { name: 'c', ...quickRemoval });
-  await until('a is connected to it', () => listedNames(a).length === 5);
+  await until('a lists it', () => listedNames(a).length === 5);
+  await until('a is connected to it', () => must(a.agent.aboutForget(replacement.id)).isConnected);
   must(await a.remove('c'));
   const ranges = own(replacement);
   await stop(replacement, a);

@@ -51,7 +51,7 @@ async function removeLostReplicas(
   const { agent } = running;
   const lost: ForgetReport[] = [];
   for (const replica of replicas) {
-    const found = findLostReplica(agent, replica);
+    const found = await findLostReplica(agent, replica, signal);
     if (!found.ok) return found;
     lost.push(found.value);
   }
@@ -76,13 +76,30 @@ async function removeLostReplicas(
 }
 
 /** Finds a lost replica. Its successor may already have its name, so a shared name means the only unreachable member. */
-export function findLostReplica(agent: Agent, replica: string): Result<ForgetReport> {
-  const found = agent.aboutForget(replica);
-  if (found.ok || found.error.code !== 'ambiguous') return found;
-  const unreachable = unreachableIdsByName(agent, replica);
-  const lost = lostMemberNamed(replica, agent.members(), (id) => unreachable.includes(id));
-  if (lost !== undefined) return agent.aboutForget(lost);
-  return refuseAmbiguous(agent, replica, found.error.message);
+export async function findLostReplica(
+  agent: Agent,
+  replica: string,
+  signal: AbortSignal | undefined,
+): Promise<Result<ForgetReport>> {
+  const deadline = performance.now() + removalTimeoutMs;
+  for (;;) {
+    const found = agent.aboutForget(replica);
+    if (found.ok || found.error.code !== 'ambiguous') return found;
+    const unreachable = unreachableIdsByName(agent, replica);
+    const lost = lostMemberNamed(replica, agent.members(), (id) => unreachable.includes(id));
+    if (lost === undefined || performance.now() > deadline)
+      return refuseAmbiguous(agent, replica, found.error.message);
+    // After a power cut, the lost member seems connected for a while, and the unreachable one may be its successor.
+    if (await doConnectedAnswer(agent, replica)) return agent.aboutForget(lost);
+    await sleep(pollIntervalMs);
+    if (signal?.aborted) return refuseAborted();
+  }
+}
+
+async function doConnectedAnswer(agent: Agent, name: string): Promise<boolean> {
+  const connected = agent.status().peers.filter((each) => each.name === name && each.connected);
+  const answers = await Promise.all(connected.map(({ member }) => agent.askNode(member)));
+  return answers.every((answer) => answer !== undefined);
 }
 
 function unreachableIdsByName(agent: Agent, name: string): readonly string[] {

@@ -21,7 +21,7 @@ export async function removePeers(
 ): Promise<Result<void>> {
   const { agent, membership } = peer;
   if (signal?.aborted) return refuseAborted();
-  const members = findPeers(agent, names);
+  const members = await findPeers(agent, names, signal);
   if (!members.ok) return members;
   const operator = becomeOperator(agent, membership);
   if (!operator.ok) return operator;
@@ -37,12 +37,16 @@ export async function removePeers(
   return withKeyAdvice(outcome);
 }
 
-function findPeers(agent: Agent, names: readonly string[]): Result<readonly string[]> {
+async function findPeers(
+  agent: Agent,
+  names: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<Result<readonly string[]>> {
   if (names.length === 0 || names.some((name) => typeof name !== 'string'))
     return refuse('bad-option', 'Pass the name or the id of each peer to remove, as a string.');
   const members: string[] = [];
   for (const name of names) {
-    const found = findLostReplica(agent, name);
+    const found = await findLostReplica(agent, name, signal);
     if (!found.ok && found.error.code === 'self')
       return refuse('cannot-remove', 'A peer cannot remove itself. Call leave().');
     if (!found.ok) return found;
