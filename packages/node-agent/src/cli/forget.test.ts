@@ -167,6 +167,29 @@ describe('forget', () => {
     },
   );
 
+  test.each([
+    { doesAnswer: true, code: 0 },
+    { doesAnswer: false, code: 2 },
+  ])(
+    'takes a shared name for the unreachable member only if the connected one answers ($doesAnswer)',
+    async ({ doesAnswer, code }) => {
+      const birch = { name: 'birch', role: 'operator', isGone: false } as const;
+      const members: readonly MemberReport[] = [
+        { ...birch, member: '12D3other', connected: true },
+        { ...birch, member: '12D3b', connected: false },
+      ];
+      const nodes = [
+        { name: 'birch', state: 'connected', ...(doesAnswer ? { told: {} } : {}) },
+        { name: 'birch', state: 'silent' },
+      ];
+      const forgets = [refuse('ambiguous', 'Specify the id.'), ok(plan), ok(done)];
+      const more = { members: () => members, nodes: async () => nodes };
+      const asked = await serve({ forgets, more: more as unknown as Partial<AgentHandle> });
+      expect(await hedgerow('forget birch --yes --now')).toMatchObject({ code });
+      expect(asked.includes('forget 12D3b now')).toBe(doesAnswer);
+    },
+  );
+
   test('reports the reason for a refusal, and a timeout', async () => {
     await serve({ forgets: [ok(plan), ok(refused)] });
     expect(await hedgerow('forget birch --yes')).toMatchObject({

@@ -51,7 +51,24 @@ export async function findMemberToForget(
   const lost = lostMemberNamed(text, members.value, (id) =>
     members.value.some(({ member, connected }) => member === id && !connected),
   );
-  return lost === undefined ? found : callAgent(runDir, 'GET /v1/forget', { member: lost });
+  if (lost === undefined || !(await doConnectedAnswer(runDir, text))) return found;
+  return callAgent(runDir, 'GET /v1/forget', { member: lost });
+}
+
+/** Each request waits a second for the members' answers, which a busy host may miss. */
+const maxNodeRequests = 10;
+
+/** After a power cut, the lost member seems connected for a while, and the unreachable one may be its replacement. */
+async function doConnectedAnswer(runDir: string, name: string): Promise<boolean> {
+  for (let request = 0; request < maxNodeRequests; request += 1) {
+    const nodes = await callAgent(runDir, 'GET /v1/nodes');
+    if (!nodes.ok) return false;
+    const unanswered = nodes.value.filter(
+      (node) => node.name === name && node.state !== 'gone' && node.told === undefined,
+    );
+    if (unanswered.length === 1) return true;
+  }
+  return false;
 }
 
 /** Refuses a plain `forget` that has no quorum. The message gives the force-forget command to run instead. */
