@@ -152,7 +152,7 @@ Options of churn: --nodes 100, --days 30, --own-replicas (nodes share no replica
 Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
-Options of ranges: --crowd 30,100 (adds that many peers that start at once)
+Options of ranges: --crowd 30 (adds that many peers that start at once)
 Options of log: --idle 120
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15

@@ -1,5 +1,5 @@
 // Three peers of `openRanges` beside three clients of three etcd servers. TMPDIR selects the disk. Run with
-//   npm run bench -- --only ranges [--crowd 30,100] [--write]
+//   npm run bench -- --only ranges [--crowd 30] [--write]
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { etcdBin } from '../tests/kubernetes/lab/tools.ts';
@@ -85,6 +85,7 @@ try {
   if (rows.length > 0)
     section.print(`
 With \`--crowd ${values.crowd}\`, that many processes start and import the library. One founds a cluster, and all others join at once with its invitation.
+A process repeats \`openRanges\` if its wait or its handshake times out.
 
 ${table(['peers', 'CPU s to start and import', 'then CPU s until all list all ranges', 'per peer', 'elapsed s'], rows)}`);
 } finally {

@@ -13,10 +13,12 @@ import { cpuMs, WatchedRanges } from './subject.ts';
 let peer: Ranges;
 let watched: WatchedRanges;
 
-/** Repeats a call whose wait has ended, as it can on a busy machine. */
+/** Repeats a call whose wait or handshake timed out, as it can on a busy machine. */
 async function patiently<T>(call: () => Promise<IpamResult<T>>): Promise<T> {
   const result = await call();
-  return !result.ok && result.error.code === 'not-ready' ? patiently(call) : must(result);
+  const hasTimedOut =
+    !result.ok && (result.error.code === 'not-ready' || result.error.cause === 'no-answer');
+  return hasTimedOut ? patiently(call) : must(result);
 }
 
 async function follow(): Promise<void> {
