@@ -9,7 +9,13 @@ export { causesAndEffects, hiddenEntrySummary } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export { adviceForPeer } from './peerAdvice.ts';
-export { endPinsCommand, replaceHostAdvice, shellSafeName, startAloneAdvice } from './phrases.ts';
+export {
+  endPinsCommand,
+  loneBootSizes,
+  replaceHostAdvice,
+  shellSafeName,
+  startAloneAdvice,
+} from './phrases.ts';
 export {
   forgetCommand,
   type RecoveryAction,

@@ -64,3 +64,9 @@ export function confirmDiskAdvice(members: readonly string[]): string {
 export function endPinsCommand(member: string, needsKey: boolean = false): string {
   return `hedgerow forget ${member} --now${needsKey ? ' --authority-key FILE' : ''}`;
 }
+
+/** Says which pools of an address family are large enough for automatic offline blocks. */
+export function loneBootSizes(family: number): string {
+  const [small, large] = family === 4 ? [23, 20] : [119, 116];
+  return `With default settings, a /${small} survives such a boot with up to 7 hosts, and a /${large} with up to 63`;
+}

@@ -5,6 +5,7 @@ export {
   findChoosableBlock,
   isServingOffline,
   lacksPeersToConfirm,
+  maxAutoOfflineBlocks,
   membersBlockingPins,
   offlineBlocksOf,
   offlineValidity,

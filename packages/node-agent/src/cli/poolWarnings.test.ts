@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { capacityWarnings, strandedAddressNotes } from './poolWarnings.ts';
+import { capacityWarnings, loneBootNotes, strandedAddressNotes } from './poolWarnings.ts';
 
 test.each([
   ['a=10.0.0.0/16', 40, undefined],
@@ -41,3 +41,17 @@ test.each([
     expect(strandedAddressNotes([must(parsePoolSpec(spec))]).join()).toMatch(note);
   },
 );
+
+test.each([
+  ['a=10.0.0.0/24', /boots while .* 252 addresses in single-address blocks.* a \/23 survives/],
+  ['a=fd00::/120', /a \/119 survives/],
+  ['a=10.0.0.0/16,block=32', /single-address blocks/],
+  ['a=10.0.0.0/22,block=24', /in 4 blocks/],
+  ['a=10.0.0.0/16,range=10.0.1.0-10.0.1.99', /100 addresses/],
+  ['a=10.0.0.0/23', /^$/],
+  ['a=fd00::/119', /^$/],
+  ['a=fd00::/64', /^$/],
+  ['a=10.0.0.0/24,durable=only', /^$/],
+])('the pool %s gets a note only if it does not survive a lone boot', (spec, note) => {
+  expect(loneBootNotes(must(parsePoolSpec(spec))).join()).toMatch(note);
+});

@@ -2,9 +2,12 @@
 
 import { bitsOf, sizeNumber } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
-import { warningText } from '@hedgerow/core/internal/diagnostics';
+import { loneBootSizes, warningText } from '@hedgerow/core/internal/diagnostics';
+import { maxAutoOfflineBlocks } from '@hedgerow/core/internal/offline';
 import { autoAllocatableSpans, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../support/addresses.ts';
+import { plural } from '../support/text.ts';
 import { smallPoolSize } from './text/scattered.ts';
 
 /**
@@ -87,6 +90,20 @@ export function strandedAddressNotes(pools: readonly Pool[]): readonly string[] 
       `pool ${pool.name}: ${layoutText}. At most ${nodes} can use it at a time, and each block in use can strand up to ${maxStranded} free addresses on its host. With block=${bits}, none is stranded`,
     ];
   });
+}
+
+/** Notes that a pool is too small for automatic offline blocks. */
+export function loneBootNotes(pool: Pool): readonly string[] {
+  const { disabled: _, ...enabled } = pool;
+  if (pool.durable || maxAutoOfflineBlocks(enabled) > 0) return [];
+  const { addresses, blocks, size } = measurePool(pool);
+  const layout =
+    size === 1
+      ? `${addresses} addresses in single-address blocks`
+      : `${addresses} addresses in ${plural(blocks, 'block')}`;
+  return [
+    `pool ${pool.name}: if a host boots while the others are off, its containers in this pool wait for them, because no host pins part of a pool with ${layout}. ${loneBootSizes(familyOf(pool.prefix))}`,
+  ];
 }
 
 /** Warns where pools for containers overlap networks of this host. A check that cannot run is a warning too. */

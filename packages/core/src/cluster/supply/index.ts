@@ -14,7 +14,7 @@ export {
   unchoosableBlocks,
   usableChosenBlocks,
 } from './chosen.ts';
-export { wantedOfflineBlockCount } from './offlineCount.ts';
+export { maxAutoOfflineBlocks, wantedOfflineBlockCount } from './offlineCount.ts';
 export {
   initOfflineState,
   onOfflineRecordStored,

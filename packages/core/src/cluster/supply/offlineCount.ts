@@ -4,6 +4,7 @@
  * Guarantee: an automatically chosen ("fitted") number is never below the number of offline blocks recorded on disk,
  * apart from those that move for a fixed address. Static blocks do not count.
  */
+import type { Pool } from '../../pool/types.ts';
 import { capacityOf, isStaticBlock, retainedOfflineBlocks } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
@@ -15,6 +16,14 @@ import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 const maxOfflineShareOfPool = 1 / 8;
 /** In a pool with at most this many addresses, a node keeps no offline blocks automatically. */
 const smallPoolAddresses = 256;
+
+/** The most offline blocks that a node keeps automatically in a pool of this size and block size. */
+export function maxAutoOfflineBlocks(pool: Pool): number {
+  const { blocks, addresses } = capacityOf(pool);
+  // A pool of single-address blocks counts as small, because its addresses must stay free to move between nodes.
+  if (addresses <= smallPoolAddresses || addresses <= blocks) return 0;
+  return Math.floor(blocks * maxOfflineShareOfPool);
+}
 
 /**
  * Returns how many offline blocks this node wants in a pool. That is the configured number, unless `isFitted` makes it
@@ -29,13 +38,8 @@ export function wantedOfflineBlockCount(state: NodeState, name: string): number 
   const offlineBlocks = retainedOfflineBlocks(state).filter(
     (block) => block.pool === name && !isStaticBlock(state, block),
   );
-  const { blocks, addresses } = capacityOf(pool);
-  // A pool of single-address blocks counts as small, because its addresses must stay free to move between nodes.
-  const isSmall =
-    addresses <= smallPoolAddresses ||
-    addresses <= blocks ||
-    sliceOf(state, 'supply').small.has(name);
-  const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * maxOfflineShareOfPool));
+  const isSmall = sliceOf(state, 'supply').small.has(name);
+  const limit = isSmall ? 0 : Math.min(count, maxAutoOfflineBlocks(pool));
   if (offlineBlocks.length >= limit) return Math.min(count, offlineBlocks.length);
   let freeAddresses = 0;
   for (const { prefix } of offlineBlocks) {

@@ -19,7 +19,7 @@ import { badTimeout, waitFor } from '../agentCalls.ts';
 import { addAuthorityOptions, loadAuthority, publishEntries } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { confirm, printResult, succeedIfUnchanged } from '../output.ts';
-import { hostWarnings, strandedAddressNotes } from '../poolWarnings.ts';
+import { hostWarnings, loneBootNotes, strandedAddressNotes } from '../poolWarnings.ts';
 import { poolsText } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -70,7 +70,8 @@ export const poolAdd: CommandSpec = {
     const { liveAddressWarnings } = await import('../earlierCluster.ts');
     // Only warn of live addresses in the pool. Asking for confirmation would stop scripts.
     const liveWarnings = migrating ? [] : await liveAddressWarnings([pool]);
-    for (const note of strandedAddressNotes([pool])) io.err(`note: ${note}`);
+    for (const note of [...strandedAddressNotes([pool]), ...loneBootNotes(pool)])
+      io.err(`note: ${note}`);
     for (const warning of [...rangeWarnings(pool), ...warnings, ...liveWarnings])
       io.err(`warning: ${warning}`);
     if (!isAsked) {
