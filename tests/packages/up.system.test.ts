@@ -122,7 +122,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(JSON.parse(await alder.sh('hedgerow token ls --json'))).toMatchObject([
       { state: 'used' },
     ]);
-    token = tokenIn(await alder.sh('hedgerow up'));
+    const repeated = await alder.sh('hedgerow up');
+    expect(repeated).not.toMatch(/Start a container|resolves as web/);
+    token = tokenIn(repeated);
     expect(await alder.sh('cat /run/docker.pid')).toBe(dockerd);
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
   });

@@ -1,5 +1,6 @@
 /** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { upDoneFile } from '../../config/paths.ts';
 import { dnsObstacle } from '../../system/dnsmasq.ts';
 import { type Host, hasService, type LocalMember } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
@@ -9,6 +10,7 @@ import { ownPaths } from '../../system/ownFiles.ts';
 import { installAdvice } from '../../system/packages.ts';
 import { hostRanges, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
+import { recordedRuntimes } from '../../system/runtimeRecord.ts';
 import { liveAddresses } from './abandon.ts';
 import { type DnsFacts, isDnsEnabled } from './dns.ts';
 import { gatherMembership, type MembershipFacts } from './membership.ts';
@@ -23,6 +25,8 @@ const revokedRefusal: Result<never> = refuse(
 /** The input of `planUp`. */
 export interface UpFacts extends NetworkFacts, DnsFacts {
   readonly hasService: boolean;
+  /** True if an earlier `up` has finished for this member, and has set up the same runtimes. */
+  readonly isRepeated: boolean;
   readonly missingPrograms: readonly string[];
   /** How to install `missingPrograms` on this host. */
   readonly installAdvice: string;
@@ -71,6 +75,7 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
   return ok({
     ...networks,
     hasService: hasService(host),
+    isRepeated: membership.value.state === 'member' && wasSetUp(host, networks.runtimes),
     missingPrograms,
     installAdvice: installAdvice(host, missingPrograms),
     dnsObstacle: await dnsObstacle(host),
@@ -80,6 +85,13 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
     membership: membership.value,
     hostRanges: ranges.value,
   });
+}
+
+/** True if `up` has finished on this host, and every usable runtime got its network then. */
+function wasSetUp(host: Host, runtimes: readonly Runtime[]): boolean {
+  const configured = recordedRuntimes(host, 'configured');
+  const hasNewRuntime = runtimes.some(({ id, obstacle }) => !obstacle && !configured.includes(id));
+  return host.exists(upDoneFile) && !hasNewRuntime;
 }
 
 /** Inspects the host for `planDown`, without calling the runtimes whose ids are in `skip`. */

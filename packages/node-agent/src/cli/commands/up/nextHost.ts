@@ -89,11 +89,15 @@ export function nextHostLines(
   const operators = runningOperators(roster);
   const needsOperators = operators.length < minSafeClusterSize;
   if (token !== undefined) {
-    const promotionAdvice = `Such a host needs authority.key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
+    const promotionAdvice = [
+      'The new host will be an ordinary member, which cannot add or remove hosts. To make it an operator, run this after it has joined:',
+      `  ${promotionCommand('HOST')}`,
+      'HOST is its name, and FILE is your saved copy of authority.key, from the first host.',
+    ];
     return [
       `On the next host${tokenDeadlineText(token)} (this line works once; keep it secret):`,
       `  hedgerow up ${[...flags, token].join(' ')}`,
-      ...(needsOperators && !admitsOperator ? [promotionAdvice] : []),
+      ...(needsOperators && !admitsOperator ? promotionAdvice : []),
     ];
   }
   if (operators.length === 0)

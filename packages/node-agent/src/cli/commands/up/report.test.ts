@@ -11,6 +11,7 @@ import { startApi } from '../../../api/server.ts';
 import { removalStep } from '../../../api/testAgent.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { type Finding, faultFinding } from '../../doctor/findings.ts';
+import type { Runtime } from '../../system/runtime.ts';
 import type { CallerContext } from '../types.ts';
 import { explainFailure, printClosingLines } from './report.ts';
 import type { UpRequest } from './request.ts';
@@ -71,13 +72,18 @@ async function serve({
 
 async function printed(
   { config }: CallerContext,
-  state: 'new' | 'member',
+  state: 'new' | 'member' | 'repeated',
   request: Partial<UpRequest> = {},
   problems = 0,
   diagnosis: Partial<Diagnosis> = {},
 ): Promise<string> {
   const { io, out } = new FakeHost();
-  const facts = { runtimes: [], hasService: true, membership: { state, hasAgentRun: true } };
+  const facts = {
+    runtimes: [{ example: 'docker run busybox' } as Runtime],
+    hasService: true,
+    isRepeated: state === 'repeated',
+    membership: { state: state === 'new' ? state : ('member' as const), hasAgentRun: true },
+  };
   const doctor = { findings: [], problems, warnings: 0, ...diagnosis };
   expect((await printClosingLines({ config, io }, facts, request, doctor)).ok).toBe(problems === 0);
   return out.join('\n');
@@ -93,6 +99,25 @@ it('up says whether it founded or joined the cluster, and names the hosts', asyn
     'joined the cluster c1. Hosts: birch (this host), alder.',
   );
   expect(await printed(await serve(), 'member')).toMatch(/already a member.*first host, alder/s);
+});
+
+it('a repeated up omits the first steps, and prints only the token after its advice', async () => {
+  const healthy = await serve({ names: three });
+  expect(await printed(healthy, 'member')).toMatch(/keep authority\.key.*Start a container/s);
+  expect(await printed(healthy, 'repeated')).toMatch(
+    /no problems found\n\nOn the next host.*\n {2}hedgerow up member-token$/,
+  );
+  expect(await printed(await serve({ names: three, dead: 'alder' }), 'repeated')).toMatch(
+    /hedgerow forget alder\n\nOn the next host.*\n {2}hedgerow up member-token/,
+  );
+  expect(await printed(await serve(), 'repeated')).toContain('add 1 more host');
+  expect(await printed(healthy, 'repeated', {}, 1)).toMatch(/VXLAN.*1 problem.*problems above/s);
+});
+
+it('up says that the next host will be an ordinary member, and how to make it an operator', async () => {
+  expect(await printed(await serve({ names: three, dead: 'alder' }), 'member')).toMatch(
+    /new host will be an ordinary member.*\n {2}hedgerow token create --role operator --for HOST/,
+  );
 });
 
 it('up fails if doctor has found a problem', async () => {

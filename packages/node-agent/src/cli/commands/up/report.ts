@@ -44,6 +44,12 @@ const routesSettleTimeoutMs = 15_000;
 const hiddenTokenNote =
   'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
 
+const notReadyText =
+  'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".';
+
+/** The one step of the set-up that `up` cannot see done. */
+const keepKeyStep = 'keep authority.key in a safe place off the hosts';
+
 /** How long the final report of `up` waits for an agent that restarts, in milliseconds. */
 const restartTimeoutMs = 60_000;
 
@@ -70,7 +76,12 @@ export async function printUpReport(
 /** Prints the report for a diagnosis, and fails like `printUpReport`. */
 export async function printClosingLines(
   caller: CallerContext,
-  { runtimes, hasService, membership }: Pick<UpFacts, 'runtimes' | 'hasService' | 'membership'>,
+  {
+    runtimes,
+    hasService,
+    membership,
+    isRepeated,
+  }: Pick<UpFacts, 'runtimes' | 'hasService' | 'membership' | 'isRepeated'>,
   request: Pick<UpRequest, 'token' | 'hidesToken'>,
   diagnosis: Diagnosis,
 ): Promise<Result<unknown>> {
@@ -91,25 +102,33 @@ export async function printClosingLines(
   const joinOutcome = request.token ? 'joined' : 'founded';
   const outcome = membership.state === 'member' ? 'remained' : joinOutcome;
   const hasLostHosts = lostAdvice.lines.length > 0;
-  const resilienceAdvice = `To prepare for the loss of ${runningOperators(outageMembers).some(isFounder) ? 'the first' : 'another'} host: ${setupStepsLeft.join(', and ')}.`;
-  const lines = [
-    doctorParagraph(diagnosis, hasLostHosts, io),
+  const { status } = outageMembers;
+  const doctorReport = doctorParagraph(diagnosis, hasLostHosts, io);
+  const stateLines = [
     clusterText(outcome, outageMembers),
-    isReady
-      ? await hostIsUpText(config.run, outageMembers.status)
-      : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
-    ...emptyPoolLines(outageMembers.status),
-    ...liveMapLines(config, outageMembers.status, request.hidesToken),
-    ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(outageMembers.status)] : []),
+    ...(isReady ? [await hostIsUpText(config.run, status)] : []),
+    ...liveMapLines(config, status, request.hidesToken),
+    ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(status)] : []),
+  ];
+  const isResilienceAdvised = !isRepeated || setupStepsLeft.some((step) => step !== keepKeyStep);
+  const lines = [
+    // A user who repeats `up` knows the basics, and must find the advice at the end.
+    ...(isRepeated ? ['', ...stateLines, doctorReport] : [doctorReport, ...stateLines]),
+    ...(isReady ? [] : [notReadyText]),
+    ...emptyPoolLines(status),
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
-    ...(hasLostHosts ? lostAdvice.lines : [resilienceAdvice]),
+    ...lostAdvice.lines,
+    ...(!hasLostHosts && isResilienceAdvised
+      ? [resilienceText(outageMembers, setupStepsLeft)]
+      : []),
     '',
     ...nextHostLines(outageMembers, nextHostToken, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
-    ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
-    ...(isReady && existsSync(dnsProbePath(config.run)) ? dnsNotes() : []),
+    ...(isRepeated
+      ? []
+      : firstStepLines(examples, isReady && existsSync(dnsProbePath(config.run)))),
   ];
   const hosts = outageMembers.members.map(nameOrId);
   const result = {
@@ -123,7 +142,7 @@ export async function printClosingLines(
     examples,
     doctor: diagnosis,
   };
-  const printed = printResult(caller, result, () => lines.join('\n'));
+  const printed = printResult(caller, result, () => lines.join('\n').replaceAll(/\n{3,}/g, '\n\n'));
   return isReady ? printed : refuse(alreadyPrintedCode, 'the host is not ready');
 }
 
@@ -253,12 +272,13 @@ function remainingSetupSteps(
   if (members.length < minSafeClusterSize)
     todo.push(`add ${plural(minSafeClusterSize - members.length, 'more host')}`);
   else if (operators.length < 2) todo.push('add an operator, as "hedgerow status" shows');
-  todo.push(
-    key
-      ? `move ${key} to a safe place off this host`
-      : 'keep authority.key in a safe place off the hosts',
-  );
+  todo.push(key ? `move ${key} to a safe place off this host` : keepKeyStep);
   return todo;
+}
+
+function resilienceText(roster: OutageMembers, steps: readonly string[]): string {
+  const host = runningOperators(roster).some(isFounder) ? 'the first' : 'another';
+  return `To prepare for the loss of ${host} host: ${steps.join(', and ')}.`;
 }
 
 function tunnelText({ tunnel }: Status): string {
@@ -267,6 +287,14 @@ function tunnelText({ tunnel }: Status): string {
   if (vpn === undefined || tunnel?.endpoints?.some(({ inVpn }) => !inVpn))
     return 'Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.';
   return `Traffic between hosts uses VXLAN inside the VPN on ${vpn.device}. On every host, give "up" the option --advertise with that host's VPN address.`;
+}
+
+/** Shows a new user how to start a container, and how to reach it by name. */
+function firstStepLines(examples: readonly string[], hasDns: boolean): readonly string[] {
+  return [
+    ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
+    ...(hasDns ? dnsNotes() : []),
+  ];
 }
 
 function dnsNotes(): readonly string[] {
