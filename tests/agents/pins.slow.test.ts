@@ -78,7 +78,12 @@ async function forget(hub: Agent, edge: Agent): Promise<void> {
 
 it('a forgotten host can boot alone on its pinned blocks, whatever its clock says, until an operator ends the pins', async () => {
   const { hub, peer, edge, pinned, optionsOf } = await site();
+  const events: string[] = [];
+  peer.on('entry', ({ message }) => events.push(message));
   await forget(hub, edge);
+  await until('the event log says whose space moved, and why', () =>
+    events.some((message) => / now owns .*, from edge, which was forgotten$/.test(message)),
+  );
   expect(statusText(hub.status(), { colour: false })).toMatch(
     /named edge \S+ was forgotten, .* boots again: \S+, \S+\n.*: hedgerow forget edge --now\n +Risk: /,
   );

@@ -128,7 +128,7 @@ describe.skipIf(blocked)('after three of five machines are permanently lost', ()
     );
     for (const each of who)
       expect(said.stdout).toContain(
-        `${each} is forgotten: ${shown(heir())} now has its addresses.`,
+        `${each} is forgotten: its addresses now belong to ${shown(heir())}.`,
       );
     // It is no longer known which blocks were open, so all their space goes into hold-down.
     const resting = await has(heir(), 'resting');

@@ -102,7 +102,7 @@ describe('forget', () => {
     expect(ran.err).toMatch(/256 addresses of pool default.*unused for 24 h.*Risk: .*Type birch /s);
     expect(ran).toMatchObject({
       code: 0,
-      out: 'birch (12D3b) is forgotten: alder (12D3a) now has its addresses.',
+      out: 'birch (12D3b) is forgotten: its addresses now belong to alder (12D3a).',
     });
     expect(asked.slice(0, 2)).toEqual(['about birch', 'forget 12D3b']);
   });

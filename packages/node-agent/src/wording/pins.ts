@@ -5,6 +5,19 @@ import { formatList, shortId } from '../support/text.ts';
 /** The most blocks to list for one member. */
 const maxListedBlocks = 4;
 
+/** Names a forgotten member. A replacement can have the same name, and may be the host that prints this. */
+export function forgottenHostText({
+  member,
+  name,
+}: {
+  readonly member: string;
+  readonly name?: string | undefined;
+}): string {
+  return name
+    ? `an earlier host named ${name} (${shortId(member)})`
+    : `the host ${shortId(member)}`;
+}
+
 /** Says which blocks the member pins, how to get them back, and the risk of that. */
 export function pinAdvice({
   member,
@@ -12,10 +25,9 @@ export function pinAdvice({
   blocks,
 }: PinStatus): Readonly<Record<'cause' | 'remedy' | 'risk', string>> {
   const prefixes = blocks.map(({ prefix }) => prefix);
-  // A replacement can have the same name, and may be the host that prints this.
-  const hostText = name
-    ? `An earlier host named ${name} (${shortId(member)})`
-    : `The host ${shortId(member)}`;
+  const hostText = forgottenHostText({ member, name }).replace(/^./, (first) =>
+    first.toUpperCase(),
+  );
   return {
     cause: `${hostText} was forgotten, and these addresses stay unused in case it boots again: ${formatList(prefixes, maxListedBlocks)}`,
     remedy: 'If its disk will never boot again, reuse them with:',

@@ -51,7 +51,7 @@ test.each([
   ['in-use', 'addresses of 10.244.9.0/30 are in use there'],
   ['in-use', 'Choose an address outside that range'],
   ['idle', 'only after its cooldown of 30 s'],
-  ['hold-down', 'a?detail. Run `hedgerow status` for the command that frees it'],
+  ['hold-down', 'default is not available: a?detail. Run `hedgerow status` for the command'],
   ['unreachable', 'that host is unreachable, and a?detail. Start node-b'],
   ['unreachable', 'forgetting a running host duplicates addresses'],
   ['pending', 'still on its way'],

@@ -110,9 +110,12 @@ export function whyBlockNotOpen(
     const holderText = holder === undefined ? '' : `, and in use by ${holder}`;
     return `${text} is in a block that this host is giving up${holderText}. Try again later`;
   }
-  return owner === undefined
-    ? `${text} is not ready on this host yet. Try again, or run \`hedgerow status\``
-    : `${text} belongs to host ${owner.name}: ${obstacleText(pool, address, owner)}`;
+  if (owner === undefined || owner.obstacle === 'own')
+    return `${text} is not ready on this host yet. Try again, or run \`hedgerow status\``;
+  // The present owner of a block in hold-down is not the obstacle, and may be this node.
+  const state =
+    owner.obstacle === 'hold-down' ? 'is not available' : `belongs to host ${owner.name}`;
+  return `${text} ${state}: ${obstacleText(pool, address, owner)}`;
 }
 
 /** Why the owner has not transferred the block of a requested address, and what to do. */
@@ -129,9 +132,10 @@ export function obstacleText(
         ? `a durable name or a container there uses the address. Release or stop it first; ${showCommand} names it`
         : `addresses of ${formatPrefix(block)} are in use there, and they can only move together. Choose an address outside that range, or use this one on ${name}`;
     case 'idle':
-      return `it is free, but moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then`;
+      return `the address is free, but moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then`;
     case 'hold-down':
-      if (detail !== '') return `${detail}. Run \`hedgerow status\` for the command that frees it`;
+      if (detail !== '')
+        return `${detail}. Run \`hedgerow status\` for the command that frees the address`;
       return `it stays unused in case a forgotten host still has it. Run \`hedgerow status\` on ${name} to see for how long, and how to reuse it sooner`;
     case 'unreachable':
       return `that host is unreachable${detail && `, and ${detail}`}. Start ${name}. If it is permanently off, \`hedgerow doctor\` says how to forget it; forgetting a running host duplicates addresses`;

@@ -4,6 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { poolProperties } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
+import { decodeProof } from '@hedgerow/core/register';
 import type { JournalEvent } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
@@ -77,7 +78,7 @@ function memberEvents(before: Status, after: Status): readonly JournalEvent[] {
     ),
     ...joined.map(([member, name]) => memberEntry(member, `${name || shortId(member)} joined`)),
     ...departed.map(([member, name]) =>
-      memberEntry(member, `${name || shortId(member)} left or was forgotten`),
+      memberEntry(member, `${name || shortId(member)} is no longer a member`),
     ),
   ];
 }
@@ -111,17 +112,27 @@ function guardianEvents(
 
 /** The journal entry for a grant or a reclaim. Undefined for other kinds of record. */
 export function transferEvent(
-  { body, writer }: SignedRecord,
+  { body, writer, certificate }: SignedRecord,
   nameOf: MemberNameLookup,
 ): JournalEvent | undefined {
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
   const originText =
-    writer === owner
-      ? 'from a host that was unreachable, left or was forgotten'
-      : `from ${nameOf(writer)}`;
+    kind === 'reclaim' ? reclaimOriginText(certificate, nameOf) : `from ${nameOf(writer)}`;
   const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${originText}`;
   return { level: 'info', code: 'space', message, member: owner, pool, prefix };
+}
+
+/**
+ * Says whose space a reclaim took, and why. A member that leaves grants all its space before the seal, so a reclaim from
+ * a sealed register follows a `forget`.
+ */
+function reclaimOriginText(certificate: Uint8Array | undefined, nameOf: MemberNameLookup): string {
+  const decoded = certificate && decodeProof(certificate);
+  if (!decoded?.ok) return 'reclaimed from another host';
+  const proof = decoded.value;
+  const isForgotten = 'kind' in proof || proof.head.sealed;
+  return `from ${nameOf(proof.owner)}, which was ${isForgotten ? 'forgotten' : 'unreachable'}`;
 }
 
 /** The journal entry for a changed pool. It lists all the properties that are set, in command-line syntax. */

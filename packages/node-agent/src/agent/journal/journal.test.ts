@@ -1,5 +1,6 @@
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { waiting } from '@hedgerow/core/internal/diagnostics';
+import { encodeCertificate, encodeOverride } from '@hedgerow/core/register';
 import { describe, expect, test } from 'vitest';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
@@ -106,6 +107,31 @@ describe('the journal, for a lasting condition,', () => {
   });
 });
 
+const hash = '0'.repeat(64);
+
+function reclaimCertificate(sealed: boolean): Uint8Array {
+  return encodeCertificate({
+    owner: '12D3c',
+    epoch: 1,
+    ballot: { counter: 1, proposer: '12D3b', bootNonce: '' },
+    head: { version: 1, mark: '', estate: hash, records: hash, sealed },
+    votes: [],
+  });
+}
+
+function forceForgetProof(): Uint8Array {
+  const signed = { heir: '12D3b', signature: new Uint8Array() };
+  const order = { ...signed, member: '12D3c', by: 'authority' };
+  return encodeOverride({
+    ...signed,
+    kind: 'override',
+    owner: '12D3c',
+    epoch: 1,
+    records: hash,
+    order,
+  });
+}
+
 describe('the journal, for a change,', () => {
   test('logs the new state, blocks, members and guardians', () => {
     const { journal, lines } = opened();
@@ -124,7 +150,7 @@ describe('the journal, for a change,', () => {
       'info block: opened 10.0.0.64/26 of default',
       'info block: closed 10.0.0.0/26 of default',
       'info member: cedar joined',
-      'info member: birch left or was forgotten',
+      'info member: birch is no longer a member',
       'info guardians: guardians of this host: birch',
     ]);
   });
@@ -150,14 +176,19 @@ describe('the journal, for a change,', () => {
     ]);
   });
 
-  test('does not call the former owner of reclaimed space gone, because it may only have been unreachable', () => {
+  test.each([
+    ['unreachable', reclaimCertificate(false)],
+    ['forgotten', reclaimCertificate(true)],
+    ['forgotten', forceForgetProof()],
+  ])('says that reclaimed space came from a host that was %s', (cause, certificate) => {
     const { journal, lines } = opened();
     const body = { kind: 'reclaim', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3b' };
-    journal.queueRecords([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
-    for (const nowMs of [1000, 12_000]) journal.logChanges(calm, nowMs);
-    expect(lines).toContain(
-      'info space: birch now owns 10.0.1.0/24 of default, from a host that was unreachable, left or was forgotten',
-    );
+    const record = { body, writer: '12D3b', certificate } as SignedRecord;
+    journal.queueRecords([record], (member) => (member === '12D3b' ? 'birch' : 'cedar'));
+    journal.logChanges(calm, 1000);
+    expect(lines).toEqual([
+      `info space: birch now owns 10.0.1.0/24 of default, from cedar, which was ${cause}`,
+    ]);
   });
 
   test('logs only 30 lines of a burst of 1,000, and returns the entries after a given number', () => {
@@ -198,5 +229,5 @@ test('a journal update for some peers does not affect the other peers', () => {
   expect(lines).toEqual(['info member: cedar joined']);
   journal.logChanges({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
   journal.logChanges(calm, 4000);
-  expect(lines.slice(1)).toEqual(['info member: cedar left or was forgotten']);
+  expect(lines.slice(1)).toEqual(['info member: cedar is no longer a member']);
 });

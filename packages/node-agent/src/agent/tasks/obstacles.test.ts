@@ -35,13 +35,17 @@ test.each(['own', 'hold-down'])(
     const request = { pool: 'lan', block: '10.0.0.9/32', owner: 'b', obstacle: { kind } };
     const hints = (prefix: string, isGone: boolean) => {
       const pins = { inForce: () => [{ member: 'c', blocks: [{ pool: 'lan', prefix }] }] };
-      const replica = { members: new Map(), pins, registers: { isGone: () => isGone } };
+      const members = new Map([['c', { name: 'cedar' }]]);
+      const replica = { members, pins, registers: { isGone: () => isGone } };
       const state = { requests: new Map([['key', request]]) };
       const parts = { shell: { state }, env: { replica } } as unknown as HostParts;
       return watchGrantObstacles(parts, () => undefined).hints('lan');
     };
     expect(hints(request.block, true)).toMatchObject([
-      { obstacle: 'hold-down', detail: expect.stringContaining('no time limit') },
+      {
+        obstacle: 'hold-down',
+        detail: expect.stringContaining('kept for an earlier host named cedar (c)'),
+      },
     ]);
     expect(hints(request.block, false)[0]).not.toHaveProperty('detail');
     expect(hints('10.0.0.8/32', true)[0]).not.toHaveProperty('detail');

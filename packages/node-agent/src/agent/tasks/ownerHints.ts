@@ -11,6 +11,7 @@ import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { departedPins } from '@hedgerow/core/internal/offline';
 import { internalState } from '@hedgerow/core/internal/state';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
+import { forgottenHostText } from '../../wording/pins.ts';
 import type { HostParts } from '../runtime/parts.ts';
 import type { HostTasks } from '../runtime/tasks.ts';
 
@@ -146,9 +147,11 @@ function pinnedBlockObstacle(
   pool: string,
   block: string,
 ): { readonly kind: 'hold-down'; readonly detail: string } | undefined {
-  const isPinned = departedPins(env).some(({ blocks }) =>
+  const pin = departedPins(env).find(({ blocks }) =>
     blocks.some((each) => each.pool === pool && each.prefix === block),
   );
-  const detail = 'it stays unused, with no time limit, in case a forgotten host boots again';
-  return isPinned ? { kind: 'hold-down', detail } : undefined;
+  if (pin === undefined) return undefined;
+  const name = env.replica.members.get(pin.member)?.name;
+  const detail = `it is kept for ${forgottenHostText({ member: pin.member, name })}, which was forgotten but may boot again and use it`;
+  return { kind: 'hold-down', detail };
 }

@@ -29,8 +29,8 @@ const pinned: ForgetReport = { ...report, member: '12D3c', name: 'oak', pinnedBl
 test('the forget prompt names the host, what happens to its addresses, and the risk', () => {
   expect(forgetPlanText(report, false).split('\n')).toEqual([
     'Forget birch (12D3b): you confirm that it is permanently off. It last answered 2 h ago.',
-    'A remaining host takes over 320 addresses of pool default. Those that it may have used stay unused for 24 h.',
-    'Risk: This cannot be undone. If birch still runs or boots again, two containers can get the same address. Power it off first.',
+    'A remaining host takes over 320 addresses of pool default. Those that birch may have used stay unused for 24 h.',
+    'Risk: This cannot be undone. If birch still runs or boots again, two containers can get the same address. Power birch off first.',
   ]);
 });
 
@@ -104,7 +104,7 @@ test('the forget prompt says if it knows no contact with the member and none of 
 test('the result of a forget names the heir, if it is known', () => {
   const heir = { member: '12D3a', name: 'alder' };
   expect(forgottenText({ ...report, heir })).toBe(
-    'birch (12D3b) is forgotten: alder (12D3a) now has its addresses.',
+    'birch (12D3b) is forgotten: its addresses now belong to alder (12D3a).',
   );
   expect(forgottenText(report)).toBe('birch (12D3b) is forgotten.');
 });

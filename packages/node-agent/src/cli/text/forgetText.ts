@@ -18,11 +18,12 @@ export function forgetPlanText(
   releaseDurable?: number,
 ): string {
   const keepsDurable = report.keepsDurable === true && !releaseDurable;
+  const name = nameOrId(report);
   return [
     `Forget ${memberLabel(report)}: ${powerOffConfirmationText('it', now)} ${stillRunningWarning(report) ?? lastContactText(report)}`,
-    `A remaining host takes over ${ownedText([report])}. ${addressReuseText('Those that it may have used', [report], now)}`,
+    `A remaining host takes over ${ownedText([report])}. ${addressReuseText(`Those that ${name} may have used`, [report], now)}`,
     ...durableLines(report, keepsDurable),
-    `${riskText([report])} Power it off first.`,
+    `${riskText([report])} Power ${name} off first.`,
   ].join('\n');
 }
 
@@ -42,7 +43,9 @@ export function forceForgetPlanText(
     `${riskText(reports)} Check on ${isSingleMember ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
     ...(isSingleMember
       ? []
-      : ['If two of them boot and reach each other, they can use ANY of their addresses.']),
+      : [
+          'If two of those machines boot and reach each other, they can use ANY of their addresses.',
+        ]),
     `Remaining hosts: ${remaining}.`,
     isConfirmed
       ? 'If a host is missing from that list, stop its containers now: its addresses could be duplicated too.'
@@ -54,7 +57,7 @@ export function forceForgetPlanText(
 export function alreadyForgottenPlanText(report: ForgetReport): string {
   const warning = stillRunningWarning(report);
   return [
-    `${memberLabel(report)} has already left or been forgotten: ${powerOffConfirmationText('it', true)}`,
+    `${memberLabel(report)} is no longer a member: ${powerOffConfirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
     immediateReuseText('Its addresses'),
     riskText([report]),
@@ -65,7 +68,7 @@ export function alreadyForgottenPlanText(report: ForgetReport): string {
 export function forgottenText(report: ForgetReport): string {
   const { heir } = report;
   if (heir === undefined) return `${memberLabel(report)} is forgotten.`;
-  return `${memberLabel(report)} is forgotten: ${memberLabel(heir)} now has its addresses.`;
+  return `${memberLabel(report)} is forgotten: its addresses now belong to ${memberLabel(heir)}.`;
 }
 
 /** Says on which host `up` prints a token. The founder comes first, because only its tokens admit operators. */
@@ -77,9 +80,9 @@ export function replacementHostAdvice(members: readonly MemberReport[], self: st
   const host =
     operators.find(isFounder) ?? operators.find(({ member }) => member === self) ?? operators[0];
   if (host === undefined)
-    return 'To replace it, run "hedgerow up" here, which prints the next step.';
+    return 'To add a replacement, run "hedgerow up" here, which prints the next step.';
   const whereText = host.member === self ? 'here' : `on ${nameOrId(host)}`;
-  return `To replace it, run "hedgerow up" ${whereText}, which prints the line for the new host.`;
+  return `To add a replacement, run "hedgerow up" ${whereText}, which prints the line for the new host.`;
 }
 
 /** The result of `--now` for a member that was forgotten earlier. */
@@ -109,8 +112,9 @@ function stillRunningWarning(report: ForgetReport): string | undefined {
     : undefined;
 }
 
-function lastContactText({ lastHeardMs }: ForgetReport): string {
-  if (lastHeardMs === null) return 'This host has no record of contact with it.';
+function lastContactText(report: ForgetReport): string {
+  const { lastHeardMs } = report;
+  if (lastHeardMs === null) return `This host has no record of contact with ${nameOrId(report)}.`;
   return `It last answered ${roundedDurationText(lastHeardMs)} ago.`;
 }
 
@@ -142,7 +146,7 @@ function durableLines(report: ForgetReport, keepsAddresses: boolean): readonly s
   const addresses = `${plural(report.durable, 'durable address')} of ${nameOrId(report)}`;
   return [
     keepsAddresses
-      ? `That host keeps the ${addresses} allocated.`
+      ? `The host that takes over keeps the ${addresses} allocated.`
       : `This releases the ${addresses}.`,
   ];
 }
