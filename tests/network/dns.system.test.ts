@@ -132,6 +132,27 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('DNS', { timeou
     await expect.poll(() => existsSync(hosts), patience).toBe(true);
   });
 
+  it('drops the name of a container that ended during a restart, without waiting for the firewall rules', async () => {
+    const [bin, resume] = [`${cluster.home}/held`, `${cluster.home}/resume`];
+    const pod = await startPod(cluster, a, {}, 'brief');
+    await expect.poll(() => resolveIn(a.host, 'brief.lab'), patience).toEqual(pod.addresses);
+    await a.agent.stop();
+    await pod.remove();
+    mkdirSync(bin);
+    const script = `#!/bin/sh\nuntil [ -e ${resume} ]; do sleep 0.1; done; PATH=\${PATH#*:} exec $(basename $0) "$@"`;
+    for (const tool of ['nft', 'iptables-save'])
+      writeFileSync(`${bin}/${tool}`, script, { mode: 0o755 });
+    vi.stubEnv('PATH', `${bin}:${process.env['PATH']}`);
+    const restarted = restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+    try {
+      await expect.poll(() => resolveIn(a.host, 'brief.lab'), patience).toEqual([]);
+    } finally {
+      vi.unstubAllEnvs();
+      writeFileSync(resume, '');
+      await restarted;
+    }
+  });
+
   it('is reported as failing by doctor while dnsmasq does not run', async () => {
     const [, , c] = cluster.members;
     expect(await doctor(c)).toContain('a lookup in hedgerow.internal from this host failed');

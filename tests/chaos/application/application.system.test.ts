@@ -302,8 +302,11 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
       const container = `${name}-${server.name}`;
       const lookup = async () =>
         (await server.try(`getent ahostsv4 ${name}.hedgerow.internal`)).stdout;
+      const ownCopy = await lookup();
       await server.sh(`${runtime} stop -t 0 ${container}; systemctl restart hedgerow`);
       await expect.poll(() => server.sh('hedgerow status')).toContain(`${runtime} rm ${container}`);
+      // dnsmasq serves the stopped copy's address until it has read the new hosts file.
+      await expect.poll(lookup).not.toBe(ownCopy);
       expect(await lookup()).toBe('');
       await server.sh(`${runtime} rm ${container}`);
       await expect.poll(lookup).not.toBe('');

@@ -9,6 +9,7 @@ import { formatAddress } from '@hedgerow/core/address';
 import { attachmentsPath } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { DnsName } from '../../contract/status.ts';
 import type { NameClaim } from '../../host/dns/claims.ts';
@@ -96,7 +97,10 @@ class DnsNameService {
   #podmanClients: readonly PodmanClient[] = [];
   #isConnecting = true;
   #isRunning = false;
-  /** dnsmasq starts with the first hosts file, which must wait for the rules that close its port to other machines. */
+  /**
+   * dnsmasq starts with the first hosts file, which must wait for the rules that close its port to other machines. The
+   * files of an earlier start are served already, so their updates do not wait.
+   */
   #mayServe = false;
 
   constructor(parts: HostParts) {
@@ -130,6 +134,7 @@ class DnsNameService {
       this.#parts.events.on(event, () => this.#exchange.ownershipChanged());
     this.#parts.events.on('members', this.#write);
     this.#isRunning = true;
+    this.#mayServe = existsSync(dnsProbePath(runLocation(this.#parts).root));
     this.#updateMembers();
     this.#read();
     this.#write();
