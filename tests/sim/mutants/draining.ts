@@ -63,6 +63,17 @@ export function cordoned(testing: Simulator): string | undefined {
   return cluster.violation?.message;
 }
 
+/** One of five nodes dies, and another drains. The three that stay are too few to replace a guardian of a set of four. */
+export function drainedBesideDead(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 5);
+  testing.bury(nodeAt(cluster, 4), 'die');
+  cluster.tried.add('die');
+  wait(cluster, 5_000);
+  managerOf(cluster).drain(nodeAt(cluster, 3));
+  wait(cluster, 10 * minute);
+  return checkDrainsComplete(cluster) ?? cluster.violation?.message;
+}
+
 /** Two of three nodes drain and are switched off in turn, each with a container. The last reboots, and two new nodes join. */
 export function scaledToOne(testing: Simulator): string | undefined {
   const cluster = drainCluster(testing, 3);

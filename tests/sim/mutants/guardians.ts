@@ -167,7 +167,7 @@ export const guardians: readonly Mutant[] = [
       'shrinkEarly',
       'a set shrinks to three guardians before the reclaim delay',
       'cluster/register/guardians.ts',
-      'others.length >= Math.min(smallGuardianSetSize, current.length)',
+      'others.length >= Math.min(minSize, current.length)',
       'others.length >= minMembersForGuardians',
     ),
   ),

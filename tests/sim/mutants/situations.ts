@@ -12,6 +12,7 @@ import { loserYields } from './disputeResolution.ts';
 import {
   cordoned,
   deletedWhileRunning,
+  drainedBesideDead,
   drainedInCooldown,
   forgedDrain,
   scaledToOne,
@@ -227,6 +228,7 @@ export const situations = {
   cordoned,
   scaledToOne,
   deletedWhileRunning,
+  drainedBesideDead,
   drainedInCooldown,
   forgedDrain,
   firstSuccessorDies,

@@ -3,6 +3,18 @@ import type { Regression } from './regression.ts';
 
 export const registers: readonly Regression[] = [
   {
+    name: 'drainWaitsForDead',
+    says: 'a draining node stays a guardian beside a dead one while only three members stay',
+    patches: [
+      {
+        file: 'cluster/register/guardians.ts',
+        search: 'hasDrainingGuardian ? minMembersForGuardians : smallGuardianSetSize',
+        replace: 'smallGuardianSetSize',
+      },
+    ],
+    situation: 'drainedBesideDead',
+  },
+  {
     name: 'refusedEpochKept',
     says: 'an owner never again enlists a member that refused the next epoch',
     patches: [

@@ -16,6 +16,7 @@ import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import {
   hasSynchronized,
+  isDraining,
   isDrainingOrDeleted,
   isMemberDeleted,
   isOnlyOneMemberStaying,
@@ -118,8 +119,9 @@ function changedGuardians(
 
 /**
  * The guardians that this node should have. The `lost` ones are left out, unless that leaves a set too small to survive
- * a rollback. If the members of a draw do not connect in time, connected members replace them: many members, or a whole
- * zone, may be dead.
+ * a rollback. A draining guardian must go even then, and cannot while a lost one stays: all next guardians must enlist.
+ * If the members of a draw do not connect in time, connected members replace them: many members, or a whole zone, may
+ * be dead.
  */
 function nextGuardians(
   turn: Turn,
@@ -127,10 +129,12 @@ function nextGuardians(
   lost: readonly MemberId[],
 ): readonly Guardian[] {
   const { member, register } = turn.state;
+  const hasDrainingGuardian = current.some((each) => isDraining(turn.state, each.member));
+  const minSize = hasDrainingGuardian ? minMembersForGuardians : smallGuardianSetSize;
   const drawGuardians = (isConnectedOnly: boolean): readonly Guardian[] => {
     if (lost.length > 0) {
       const others = wantedGuardians(turn, member, current, { lost, isConnectedOnly });
-      if (others.length >= Math.min(smallGuardianSetSize, current.length)) return others;
+      if (others.length >= Math.min(minSize, current.length)) return others;
     }
     return wantedGuardians(turn, member, current, { isConnectedOnly });
   };
