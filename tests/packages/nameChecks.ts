@@ -125,11 +125,11 @@ export async function checkDoctor(host: BareHost): Promise<void> {
   await host.sh('docker rm -f both');
 }
 
-/** By the guide, a machine on the host's link resolves the container `web`, and reaches it at that address, on whichever host it runs. */
+/** By the manual, a machine on the host's link resolves the container `web`, and reaches it at that address, on whichever host it runs. */
 export async function checkLaptop(host: BareHost, laptop: Namespace, web: string): Promise<void> {
-  const guide = openPage('how-to/host-networking.md');
+  const page = openPage('reference/host-networking.md');
   const scriptAfter = (end: string): string =>
-    guide
+    page
       .after(end)
       .replaceAll('192.168.1.50', host.address.replace(/\d+$/, '1'))
       .replaceAll('192.168.1.10', host.address)
