@@ -96,7 +96,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       self: () => 'a host cannot forget itself: run `hedgerow leave` instead',
       unknown: ({ member }) => `no host ${member} is known here: \`hedgerow member ls\` lists them`,
       ended: () =>
-        'this host is no longer a member, so it cannot take over space: run the command on another host',
+        'this host is no longer in the cluster, so it cannot take over space: run the command on another host',
       starting: () =>
         'this host has not finished starting: try again later. If it waits for hosts that are permanently off, name all of them in one command with `unsafe`; `hedgerow doctor` prints it',
       quarantined: () => 'this host is in quarantine: run the command on another host',

@@ -596,7 +596,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
       unreachable: ({ member }) =>
         `this host cannot finish leaving without ${member}. Start it. If it is permanently off, \`hedgerow doctor\` on a host that stays says how to forget it`,
       stranded: ({ member }) =>
-        `this host cannot finish leaving until another host has the addresses of ${member}, which is no longer a member. Run \`hedgerow doctor\` on a host that stays`,
+        `this host cannot finish leaving until another host has the addresses of ${member}, which is no longer in the cluster. Run \`hedgerow doctor\` on a host that stays`,
     },
   },
   'run-directory': {

@@ -78,7 +78,7 @@ function memberEvents(before: Status, after: Status): readonly JournalEvent[] {
     ),
     ...joined.map(([member, name]) => memberEntry(member, `${name || shortId(member)} joined`)),
     ...departed.map(([member, name]) =>
-      memberEntry(member, `${name || shortId(member)} is no longer a member`),
+      memberEntry(member, `${name || shortId(member)} is no longer in the cluster`),
     ),
   ];
 }

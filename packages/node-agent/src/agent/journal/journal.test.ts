@@ -150,7 +150,7 @@ describe('the journal, for a change,', () => {
       'info block: opened 10.0.0.64/26 of default',
       'info block: closed 10.0.0.0/26 of default',
       'info member: cedar joined',
-      'info member: birch is no longer a member',
+      'info member: birch is no longer in the cluster',
       'info guardians: guardians of this host: birch',
     ]);
   });
@@ -229,5 +229,5 @@ test('a journal update for some peers does not affect the other peers', () => {
   expect(lines).toEqual(['info member: cedar joined']);
   journal.logChanges({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
   journal.logChanges(calm, 4000);
-  expect(lines.slice(1)).toEqual(['info member: cedar is no longer a member']);
+  expect(lines.slice(1)).toEqual(['info member: cedar is no longer in the cluster']);
 });

@@ -89,7 +89,7 @@ function barredMemberMessage({ env }: Parts, member: MemberId | undefined): stri
   const isRevoked = env.replica.admissions.isRevoked(member);
   if (!isRevoked && !isRetired(env.replica, member)) return undefined;
   return (
-    `${member} ${isRevoked ? 'was revoked' : 'is no longer a member'}, and its key can never join again. On that machine, move the state directory ` +
+    `${member} ${isRevoked ? 'was revoked' : 'is no longer in the cluster'}, and its key can never join again. On that machine, move the state directory ` +
     'away and use the new id that "hedgerow key" prints. Nothing was changed.'
   );
 }

@@ -57,7 +57,7 @@ export function forceForgetPlanText(
 export function alreadyForgottenPlanText(report: ForgetReport): string {
   const warning = stillRunningWarning(report);
   return [
-    `${memberLabel(report)} is no longer a member: ${powerOffConfirmationText('it', true)}`,
+    `${memberLabel(report)} is no longer in the cluster: ${powerOffConfirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
     immediateReuseText('Its addresses'),
     riskText([report]),

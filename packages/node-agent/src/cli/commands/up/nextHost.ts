@@ -90,7 +90,7 @@ export function nextHostLines(
   const needsOperators = operators.length < minSafeClusterSize;
   if (token !== undefined) {
     const promotionAdvice = [
-      'The new host will be an ordinary member, which cannot add or remove hosts. To make it an operator, run this after it has joined:',
+      'The new host will not be an operator, so it cannot add or remove hosts. To make it one, run this after it has joined:',
       `  ${promotionCommand('HOST')}`,
       'HOST is its name, and FILE is your saved copy of authority.key, from the first host.',
     ];

@@ -114,9 +114,9 @@ it('a repeated up omits the first steps, and prints only the token after its adv
   expect(await printed(healthy, 'repeated', {}, 1)).toMatch(/VXLAN.*1 problem.*problems above/s);
 });
 
-it('up says that the next host will be an ordinary member, and how to make it an operator', async () => {
+it('up says that the next host will not be an operator, and how to make it one', async () => {
   expect(await printed(await serve({ names: three, dead: 'alder' }), 'member')).toMatch(
-    /new host will be an ordinary member.*\n {2}hedgerow token create --role operator --for HOST/,
+    /new host will not be an operator.*\n {2}hedgerow token create --role operator --for HOST/,
   );
 });
 
