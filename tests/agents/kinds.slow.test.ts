@@ -3,18 +3,11 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import {
-  alarms,
-  recoveryActions,
-  recoveryStep,
-  waitingCatalogue,
-} from '@hedgerow/core/internal/diagnostics';
 import { createAgent, joinCluster, must, openIpam } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
-import { rewordForLibrary } from '../../packages/node-agent/src/wording/libraryAdvice.ts';
-import { alarmExamples, waitingExamples } from '../generators/diagnosticExamples.ts';
 import { fastTuning } from '../support/embedded.ts';
+import { catalogueFor, missingCalls, recoveryFor } from '../support/libraryAdvice.ts';
 import { listen, own, pods, refused, stop, useRangePeers } from '../support/rangePeers.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
@@ -116,44 +109,13 @@ it('a host and a peer in one cluster both warn of it', async () => {
   }
 }, 120_000);
 
-/** Every text of the catalogue that a member of this kind can report. Only replicas have names. */
-function catalogueFor(kind: 'replica' | 'peer'): string[] {
-  const examples: Record<string, Record<string, readonly object[]>> = {
-    ...alarmExamples,
-    ...waitingExamples,
-  };
-  return Object.entries({ ...alarms, ...waitingCatalogue })
-    .filter(([code]) => kind === 'replica' || !code.startsWith('names'))
-    .flatMap(([code, { steps, messages }]) => [
-      ...steps,
-      ...Object.entries(messages).flatMap(([cause, render]) =>
-        (examples[code]?.[cause] ?? []).map((args) => (render as (args: object) => string)(args)),
-      ),
-    ])
-    .map((text) => rewordForLibrary(text, kind));
-}
-
-function missingCalls(handle: object, texts: readonly unknown[]): string[] {
-  const calls = [...JSON.stringify(texts).matchAll(/\b((?:agent\.)?[a-z]\w*)\(/g)].map(
-    ([, call = '']) => call,
-  );
-  expect(calls).toContain('remove');
-  const find = (call: string) => call.split('.').reduce((at, key) => Reflect.get(at, key), handle);
-  return [...new Set(calls)].filter((call) => typeof find(call) !== 'function');
-}
-
 it('a peer without a quorum advises only calls that it has, and no hold-down, flag or container', async () => {
   const a = await found(pods);
   const others = [await add('b', a), await add('c', a)];
   await until('it has guardians', () => a.agent.status().guardians.members.length === 3);
   for (const other of others) await stop(other, a);
   await until('it advises a recovery', () => a.agent.status().recovery !== undefined);
-  // Some steps appear only after minutes of silence.
-  const context = { nameOf: String, isOperator: true, isPeer: true, holdDownMs: 1 };
-  const allSteps = (Object.keys(recoveryActions) as (keyof typeof recoveryActions)[]).map(
-    (action) => recoveryStep({ action, members: ['b'] }, context),
-  );
-  const recovery = [a.agent.status().recovery, allSteps];
+  const recovery = [a.agent.status().recovery, recoveryFor('peer')];
   expect(
     JSON.stringify([recovery, a.agent.status().waiting], (key, value) =>
       key === 'args' ? undefined : value,

@@ -3,7 +3,7 @@ import { type child, nodes, packageSources, problem, type Rule } from '../source
 /** What programs embed, and so may not speak of a command line: all but what only the command line shows, and the
  * diagnostics, which quote whole commands (tests/tidy/diagnostics.test.ts checks those). */
 const LIBRARY =
-  /^packages\/(core\/src\/(?!(testing|diagnostics)\/)|node-agent\/src\/(?!(api|cli|integrations\/(docker|import|releaseV010|restart))\/|contract\/advice|agent\/runtime\/audience|wording\/(outageSteps|removals)))/;
+  /^packages\/(core\/src\/(?!(testing|diagnostics)\/)|node-agent\/src\/(?!(api|cli|integrations\/(docker|import|releaseV010|restart))\/|contract\/advice|wording\/(advice|outageSteps|removals)))/;
 /** These build the command lines of firewall-cmd, iptables, nft and systemctl. */
 const COMMAND_BUILDERS = /\/host\/network\/(firewall\/.+|kernel\/nftables)\.ts$/;
 const FLAG = /(^|[\s(])--[a-z]/;

@@ -59,11 +59,13 @@ export function parseRequested(text: string): Result<Address, Refusal<'bad-reque
 /**
  * Finds the pool and block of each requested address, in the order of the request. Duplicates count once, and two
  * addresses in one pool are refused. The caller checks whether each is free, and whether its block is open.
+ * `explain` words the refusal of a reserved address.
  */
 export function checkRequested(
   pools: readonly BookPool[],
   requested: readonly string[],
   excluded: readonly Prefix[] = [],
+  explain: typeof explainReserved = explainReserved,
 ): Result<readonly Place[], RequestRefusal> {
   const places: Place[] = [];
   for (const text of requested) {
@@ -71,7 +73,7 @@ export function checkRequested(
     if (!parsed.ok) return parsed;
     const address = parsed.value;
     if (places.some((place) => isSameAddress(place.address, address))) continue;
-    const found = locateAddress(pools, address, excluded);
+    const found = locateAddress(pools, address, excluded, explain);
     if (!found.ok) return found;
     const conflicting = places.find((place) => place.pool === found.value.pool);
     if (conflicting) return refuseTwoInOnePool(found.value, conflicting);
@@ -88,6 +90,7 @@ function locateAddress(
   pools: readonly BookPool[],
   address: Address,
   excluded: readonly Prefix[],
+  explain: typeof explainReserved,
 ): Result<Place, RequestRefusal> {
   const text = formatAddress(address);
   const pool = pools.find(({ prefix }) => contains(prefix, address));
@@ -103,7 +106,7 @@ function locateAddress(
   const reason = reservedReason(pool, block, address, excluded);
   if (!reason) return ok({ pool, block, address });
   const code = reason === 'excluded' ? reason : 'reserved';
-  return refuse(code, `${text} cannot be allocated: ${explainReserved(pool, block, reason)}`);
+  return refuse(code, `${text} cannot be allocated: ${explain(pool, block, reason)}`);
 }
 
 /** Explains why an address cannot be allocated and what to do, as a clause for an error message. */

@@ -8,7 +8,6 @@ export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, hiddenEntrySummary } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
-export { adviceForPeer } from './peerAdvice.ts';
 export {
   endPinsCommand,
   loneBootSizes,
@@ -33,6 +32,9 @@ export {
   finding,
   forgetRefusalText,
   grantRefusal,
+  libraryRemovalRefusal,
+  libraryWarning,
+  libraryWording,
   nextCommand,
   refusal,
   riskOf,
@@ -40,6 +42,7 @@ export {
   warning,
   warningText,
 } from './render.ts';
+export { type LibraryKind, type MemberKind, termsByKind } from './terms.ts';
 export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
 export { adviceForUp, replaceThisHostAdvice } from './upAdvice.ts';
 export { type Allocation, type WaitingArguments, waitingCatalogue } from './waiting.ts';

@@ -1,5 +1,6 @@
 /** Phrases that several messages share. */
 import { durationText } from '../pool/index.ts';
+import type { Terms } from './terms.ts';
 
 /** The most members that one message names. */
 const maxListedNames = 8;
@@ -18,28 +19,30 @@ export function pluralize(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** How a machine becomes a new member when its state cannot be used any more. */
-export const joinAsNewAdvice: string =
-  'move its state directory away and run `hedgerow join TOKEN`';
-
 /** How a user of `up` learns the steps that replace a host. */
 export const replaceHostAdvice: string =
   'To replace a dead host that "up" set up, run "hedgerow up" here: it prints the steps';
 
 /** The command that removes members whose registers have lost their quorum. */
-export const forceForgetCommand: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
+export const forceForget = 'forget NAME --unsafe --authority-key FILE';
+
+/** Advises the removal of a member. */
+export function runForget(say: Terms, member: string): string {
+  return say.either(`run \`hedgerow forget ${member}\``, `call remove('${member}')`);
+}
 
 /**
  * Explains why a member that guardians can still reach is not forgotten. `waitMs` is the duration of three heartbeats,
  * if the caller knows it.
  */
 export function stillRunningMessage(
+  say: Terms,
   member: string,
   guardians: readonly string[],
   waitMs?: number,
 ): string {
   const wait = waitMs === undefined ? '3 minutes by default' : durationText(waitMs);
-  return `${member} is still running, or has only just stopped: it recently answered ${joinNames(guardians)}. If it is off, wait (${wait}) and run \`hedgerow forget ${member}\` again. If it runs, run \`hedgerow leave\` on it`;
+  return `${member} is still running, or has only just stopped: it recently answered ${joinNames(guardians)}. If it is off, wait (${wait}) and ${runForget(say, member)} again. If it runs, ${say.run('leave')} on it`;
 }
 
 /**
@@ -51,13 +54,14 @@ export function shellSafeName(name: string | undefined, id: string): string {
 }
 
 /** The override for a copied state directory that its peers cannot confirm. */
-export const startAloneAdvice =
-  'Only if they are permanently off and this is the latest and only copy, start the agent once with `alone`; otherwise that can duplicate addresses';
+export function startAloneAdvice(say: Terms): string {
+  return `Only if they are permanently off and this is the latest and only copy, ${say.startOnceWith} \`alone\`; otherwise that can duplicate addresses`;
+}
 
 /** The step for other members whose machine ids changed. */
-export function confirmDiskAdvice(members: readonly string[]): string {
+export function confirmDiskAdvice(say: Terms, members: readonly string[]): string {
   const disk = members.length === 1 ? 'its disk' : 'any of their disks';
-  return `Run \`hedgerow confirm-disk\` on ${joinNames(members)}, but only if no other machine runs with a copy of ${disk}`;
+  return `${say.either('Run `hedgerow confirm-disk` on', 'Pass `adopt: true` once on')} ${joinNames(members)}, but only if no other machine runs with a copy of ${disk}`;
 }
 
 /** The command that ends a forgotten member's pins and its hold-down. */

@@ -3,6 +3,7 @@
 import { durationText } from '../pool/index.ts';
 import { freedAtOnceRisk } from './peerAdvice.ts';
 import { joinNames } from './phrases.ts';
+import type { LibraryKind, MemberKind } from './terms.ts';
 import { recoveryForUp, upWithTokenAdvice } from './upAdvice.ts';
 
 /** One action of an operator. Programs read this; `recoveryStep` words it for people. */
@@ -50,8 +51,8 @@ export interface RecoveryContext {
   readonly isKeyStored?: boolean;
   /** True if `hedgerow up` has set up this host. */
   readonly hasUp?: boolean;
-  /** True for a peer of `openRanges`. */
-  readonly isPeer?: boolean;
+  /** Whose terms the step uses. Default: a host's. */
+  readonly kind?: MemberKind;
   /** The hold-down of this node, in milliseconds. */
   readonly holdDownMs: number;
   /** Why the members of `repair-connection` are not connected, as sentences with their remedies. */
@@ -149,64 +150,89 @@ export const recoveryActions: Readonly<Record<RecoveryAction, RenderRecoveryStep
   }),
 };
 
-const rejoinPeerAdvice =
-  'Stop what uses the ranges of this peer, close it, and open an empty `stateDir` with `replicas` or `join`.';
-const findPeersAdvice =
-  'open this peer again with the current `replicas`, or with `join` set to a new result of invite()';
+/** What differs between the recovery of a replica and that of a peer. */
+interface LibraryFacts {
+  /** What the member has that others may get. */
+  readonly owned: string;
+  /** Begins the sentence that ends a member. */
+  readonly stop: string;
+  readonly removalRisk: string;
+}
 
-/** The wording for a peer of `openRanges`, whose program has calls instead of commands, and ranges instead of containers. */
-const peerActions: Readonly<Record<RecoveryAction, RenderRecoveryStep>> = {
-  'repair-connection': recoveryActions['repair-connection'],
-  'check-others': (members) => ({
-    summary: `Check from another machine whether these peers still run: ${joinNames(members)}. This peer may be the one that is cut off. If one of them runs, do not remove it. If they were all replaced, ${findPeersAdvice}.`,
-    commands: [],
-    risk: 'If they run and have removed this peer, others may have its ranges.',
+function step(summary: string, risk?: string): ReturnType<RenderRecoveryStep> {
+  return { summary, commands: [], ...(risk && { risk }) };
+}
+
+/** The wording for a library member, whose program has calls instead of commands, and no containers. */
+function libraryActions(
+  kind: LibraryKind,
+  { owned, stop, removalRisk }: LibraryFacts,
+): Readonly<Record<RecoveryAction, RenderRecoveryStep>> {
+  const rejoin = `${stop}, and open an empty \`stateDir\` with \`replicas\` or \`join\`.`;
+  const findOthers = `open this ${kind} again with the current \`replicas\`, or with \`join\` set to a new result of invite()`;
+  return {
+    'repair-connection': recoveryActions['repair-connection'],
+    'check-others': (members) =>
+      step(
+        `Check from another machine whether these ${kind}s still run: ${joinNames(members)}. This ${kind} may be the one that is cut off. If one of them runs, do not remove it. If they were all replaced, ${findOthers}.`,
+        `If they run and have removed this ${kind}, others may have its ${owned}.`,
+      ),
+    reconnect: (members) =>
+      step(
+        `Start ${joinNames(members)} or repair the network, if you can. Then call agent.status() again before you take any other step.`,
+      ),
+    synchronize: (members) =>
+      step(
+        `This ${kind} has never synchronized with the cluster, so it cannot remove any other. Start ${joinNames(members)} or repair the network. Otherwise ${findOthers}.`,
+      ),
+    'catch-up': recoveryActions['catch-up'],
+    'power-off': (members) =>
+      step(
+        `Power off ${joinNames(members)}: they may still run, and remove() with \`force\` must name them.`,
+        `They can return only as new ${kind}s.`,
+      ),
+    forget: (members) =>
+      step(
+        `Only for a ${kind} that is destroyed, ${members.map((each) => `call remove('${each}')`).join(', and ')}. A ${kind} that is merely off keeps its ${owned}, and needs no step.`,
+        removalRisk,
+      ),
+    'force-forget': (members) =>
+      step(
+        `Too few ${kind}s are left for a plain removal. Only if all of these are destroyed, call remove([${members.map((each) => `'${each}'`).join(', ')}], { force: true }) on one ${kind}.`,
+        `This cannot be undone, and splits the cluster if one of them still runs. ${removalRisk}`,
+      ),
+    'accept-loss': () => step(rejoin),
+    adopt: () =>
+      step(
+        `Only if no other machine runs with this \`stateDir\`, open it once with \`adopt: true\`. For a copy: ${rejoin}`,
+        `If the original still runs, both machines use the same ${owned}.`,
+      ),
+    'stop-copy': () =>
+      step(
+        `Find the other machine with this \`stateDir\`. On the copy: ${stop}. Then open the original again.`,
+        `While both run, they use the same ${owned}.`,
+      ),
+    rejoin: () => step(rejoin, `Other ${kind}s may have its ${owned}.`),
+    replace: () =>
+      step(
+        `${rejoin} Then call remove() with its old id on another ${kind}.`,
+        'Never open the old `stateDir` again.',
+      ),
+  };
+}
+
+const actionsByKind: Readonly<Record<MemberKind, typeof recoveryActions>> = {
+  host: recoveryActions,
+  replica: libraryActions('replica', {
+    owned: 'addresses',
+    stop: 'Close this replica',
+    removalRisk:
+      'Erase the volumes of removed replicas: if a majority starts again, it allocates addresses twice.',
   }),
-  reconnect: (members) => ({
-    summary: `Start ${joinNames(members)} or repair the network, if you can. Then call agent.status() again before you take any other step.`,
-    commands: [],
-  }),
-  synchronize: (members) => ({
-    summary: `This peer has never synchronized with the cluster, so it cannot remove any other. Start ${joinNames(members)} or repair the network. Otherwise ${findPeersAdvice}.`,
-    commands: [],
-  }),
-  'catch-up': recoveryActions['catch-up'],
-  'power-off': (members) => ({
-    summary: `Power off ${joinNames(members)}: they may still run, and remove() with \`force\` must name them.`,
-    commands: [],
-    risk: 'They can return only as new peers.',
-  }),
-  forget: (members) => ({
-    summary: `Only for a peer that is destroyed, free its ranges: ${members.map((each) => `call remove('${each}')`).join(', and ')}. A peer that is merely off keeps its ranges, and needs no step.`,
-    commands: [],
-    risk: freedAtOnceRisk,
-  }),
-  'force-forget': (members) => ({
-    summary: `Too few peers are left for a plain removal. Only if all of these are destroyed, call remove([${members.map((each) => `'${each}'`).join(', ')}], { force: true }) on one peer.`,
-    commands: [],
-    risk: `This cannot be undone, and splits the cluster if one of them still runs. ${freedAtOnceRisk}`,
-  }),
-  'accept-loss': () => ({ summary: rejoinPeerAdvice, commands: [] }),
-  adopt: () => ({
-    summary: `Only if no other machine runs with this \`stateDir\`, open it once with \`adopt: true\`. For a copy: ${rejoinPeerAdvice}`,
-    commands: [],
-    risk: 'If the original still runs, both machines use the same ranges.',
-  }),
-  'stop-copy': () => ({
-    summary:
-      'Find the other machine with this `stateDir`. Stop the copy and what uses its ranges, then open the original again.',
-    commands: [],
-    risk: 'While both run, they use the same ranges.',
-  }),
-  rejoin: () => ({
-    summary: rejoinPeerAdvice,
-    commands: [],
-    risk: 'Other peers may have its ranges.',
-  }),
-  replace: () => ({
-    summary: `${rejoinPeerAdvice} Then call remove() with its old id on another peer.`,
-    commands: [],
-    risk: 'Never open the old `stateDir` again.',
+  peer: libraryActions('peer', {
+    owned: 'ranges',
+    stop: 'Stop what uses the ranges of this peer, close it',
+    removalRisk: freedAtOnceRisk,
   }),
 };
 
@@ -216,7 +242,7 @@ export function recoveryStep(
   context: RecoveryContext,
 ): RecoveryStep {
   const memberNames = members.map(context.nameOf);
-  const actions = context.isPeer ? peerActions : recoveryActions;
+  const actions = actionsByKind[context.kind ?? 'host'];
   const wording = actions[action](memberNames, { ...context, mustWait });
   return { action, members, ...wording, ...(context.hasUp && recoveryForUp(action, memberNames)) };
 }

@@ -2,7 +2,8 @@
  * Refusals of operator commands that the state of the node or the cluster causes. A refusal of bad input is worded by the parser
  * that finds it.
  */
-import { forceForgetCommand, joinAsNewAdvice, joinNames, stillRunningMessage } from './phrases.ts';
+import { forceForget, joinNames, stillRunningMessage } from './phrases.ts';
+import { hostTerms, type Terms } from './terms.ts';
 import type { Catalogue, NoArguments } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -104,13 +105,13 @@ export const refusals: Catalogue<RefusalArguments> = {
         `${member} is connected right now: if it runs, run \`hedgerow leave\` on it; if it has just lost power, try again in a minute`,
       restarted: ({ member }) =>
         `${member} has started since this host last knew of it, possibly after the command was given, so it may run containers: check that it is off, then run \`hedgerow forget ${member}\` again`,
-      'still-running': ({ member, seenBy }) => stillRunningMessage(member, seenBy),
+      'still-running': ({ member, seenBy }) => stillRunningMessage(hostTerms, member, seenBy),
       'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
         `${heir} cannot take over the addresses of ${member}: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Forget the other permanently stopped hosts first, or all of them at once with \`unsafe\``,
       'not-operator': ({ operators }) =>
         `only an operator or an authority may forget a host: ${operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `}pass an authority key with \`authorityKey\``,
       frozen: ({ member }) =>
-        `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: run ${forceForgetCommand}`,
+        `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: ${hostTerms.run(forceForget)}`,
       'never-started': ({ member }) =>
         `${member} was admitted but has never started, as far as this host knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
       'no-guardians': ({ member }) =>
@@ -245,11 +246,14 @@ export const refusals: Catalogue<RefusalArguments> = {
     title: 'A rolled-back host cannot rejoin',
     severity: 'warning',
     impact: 'Nothing was changed. The old member still owns its address space.',
-    steps: [`Stop the agent, ${joinAsNewAdvice}.`, `On another host, run ${forceForgetCommand}.`],
+    steps: [
+      `Stop the agent, ${hostTerms.joinAsNew}.`,
+      `On another host, ${hostTerms.run(forceForget)}.`,
+    ],
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
     messages: {
       rejoin: ({ member }) =>
-        `This host's state was rolled back, and the host has not been forgotten yet. Stop its agent, ${joinAsNewAdvice}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another host.`,
+        `This host's state was rolled back, and the host has not been forgotten yet. Stop its agent, ${hostTerms.joinAsNew}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another host.`,
     },
   },
   'agent-down': {
@@ -275,3 +279,37 @@ export const refusals: Catalogue<RefusalArguments> = {
     },
   },
 };
+
+/**
+ * The causes of `refused` for a library member. Another member may have refused, and sends only the cause and a host's
+ * message. So these texts have no other arguments. Undefined keeps the host's message.
+ */
+export const removalRefusalsIn = (
+  say: Terms,
+  member: string,
+): Readonly<Record<keyof RefusalArguments['refused'], string | undefined>> => ({
+  self: `a ${say.kind} cannot remove itself by force: ${say.run('leave')}`,
+  unknown: `no member ${member} is known here: agent.members() lists them`,
+  ended: `this ${say.kind} has left its cluster or was removed: make the call on another`,
+  starting: `this ${say.kind} has not finished starting: try again later. If it waits for members that are permanently off, pass them all to remove() with \`force\``,
+  quarantined: `this ${say.kind} is in quarantine: make the call on another`,
+  connected: `${member} is connected right now: if it runs, ${say.run('leave')} on it; if it has just lost power, try again in a minute`,
+  restarted: `${member} may have started since this call began: check that it is permanently off, then repeat the call`,
+  'still-running': `${member} is still running, or has only just stopped. If it is off, wait (3 minutes by default) and repeat the call. If it runs, ${say.run('leave')} on it`,
+  'no-heir': `too few members answer to remove ${member}. Start the others, or pass all lost ones to remove() with \`force\``,
+  'not-operator': `this ${say.kind} has no authority key: make the call on the founder, or on a ${say.kind} that joined with the result of invite()`,
+  frozen: `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: call remove() with \`force\``,
+  'never-started': `${member} was admitted but has never started, so it owns nothing and needs no removal`,
+  'no-guardians': `only the disk of ${member} records which addresses it owned: start it and ${say.run('leave')} on it, or, if that disk is lost, call remove() with \`force\``,
+  'needs-force': `too few members answer: if ${member} is permanently off, call remove() with \`force\``,
+  'not-signed': `the authority key of this ${say.kind} is no longer valid: make the call on another`,
+  behind: `this ${say.kind} is behind the checkpoints of the cluster: follow the alarm \`checkpoint\` in agent.status() first`,
+  'never-synchronized': `this ${say.kind} has never synchronized with the cluster: make the call on another, or open it again with the address of one in \`peers\``,
+  'census-running': undefined,
+  'census-begun': `a forced removal has already excluded ${member}: call remove() with \`force\` to finish it`,
+  'quorum-reachable': `enough members answer to remove ${member} normally: call remove() without \`force\` first`,
+  'census-incomplete':
+    'every remaining member must answer. Start those that agent.status() lists as unreachable, or pass all lost ones to remove() as one list',
+  durable: undefined,
+  'heir-full': undefined,
+});

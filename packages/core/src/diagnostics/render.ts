@@ -1,10 +1,12 @@
 /** Turns a code, a cause and typed arguments into a diagnostic, and finds the advice for a code. */
 
 import { type Refusal, refuse } from '../result.ts';
-import { type AlarmArguments, alarms } from './alarms.ts';
+import { type AlarmArguments, alarms, alarmsIn } from './alarms.ts';
 import { type FindingArguments, findings } from './findings.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
-import { type RefusalArguments, refusals } from './refusals.ts';
+import { adviceForPeer } from './peerAdvice.ts';
+import { type RefusalArguments, refusals, removalRefusalsIn } from './refusals.ts';
+import { type LibraryKind, termsByKind } from './terms.ts';
 import type {
   Advice,
   Catalogue,
@@ -13,8 +15,13 @@ import type {
   ReportedDiagnostic,
   Wording,
 } from './types.ts';
-import { cooldownAdvice, type WaitingArguments, waitingCatalogue } from './waiting.ts';
-import { type WarningArguments, warnings } from './warnings.ts';
+import {
+  cooldownAdvice,
+  type WaitingArguments,
+  waitingCatalogue,
+  waitingCatalogueIn,
+} from './waiting.ts';
+import { type WarningArguments, warnings, warningsIn } from './warnings.ts';
 
 /**
  * A function that renders a diagnostic. Its type accepts only a cause of the given code, and that cause's arguments.
@@ -139,6 +146,40 @@ export function adviceFor(
   if (entry === undefined) return undefined;
   const { title, severity, impact, steps, risk, runbook } = entry;
   return { title, severity, impact, steps, runbook, ...(risk && { risk }) };
+}
+
+/** Any catalogue. A diagnostic has the arguments of its cause, although its type does not say so. */
+type AnyCatalogue<Text> = Catalogue<Record<string, Record<string, never>>, Text>;
+
+/** The message and the advice of an alarm or a waiting entry, as a library member reads them. */
+export function libraryWording(
+  kind: LibraryKind,
+  type: 'alarm' | 'waiting',
+  { code, cause = '', args, message }: ReportedDiagnostic & Pick<Diagnostic, 'message'>,
+): Partial<Advice> & Pick<Diagnostic, 'message'> {
+  const catalogueIn = type === 'alarm' ? alarmsIn : waitingCatalogueIn;
+  const entry = (catalogueIn(termsByKind[kind]) as AnyCatalogue<string>)[code];
+  return {
+    message: entry?.messages[cause]?.(args as never) ?? message,
+    ...(entry && { steps: entry.steps }),
+    ...(kind === 'peer' && adviceForPeer(code)),
+  };
+}
+
+/** A warning, as a library member reads it. */
+export function libraryWarning(kind: LibraryKind, condition: Condition): Condition {
+  const entry = (warningsIn(termsByKind[kind]) as AnyCatalogue<Wording>)[condition.code];
+  return { ...condition, ...entry?.messages[condition.cause]?.(condition.args as never) };
+}
+
+/** Why a library member could not remove `member`, if the cause of `refused` has its own text. */
+export function libraryRemovalRefusal(
+  kind: LibraryKind,
+  cause: string,
+  member: string,
+): string | undefined {
+  // The cause may come from another member.
+  return new Map(Object.entries(removalRefusalsIn(termsByKind[kind], member))).get(cause);
 }
 
 /** The risk to print beside an alarm, or beside the message of a waiting entry. Undefined if there is none. */

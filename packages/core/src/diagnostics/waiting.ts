@@ -5,13 +5,15 @@ import { addAddressesAdvice } from './fullPool.ts';
 import {
   confirmDiskAdvice,
   endPinsCommand,
-  forceForgetCommand,
+  forceForget,
   joinNames,
   pluralize,
+  runForget,
   startAloneAdvice,
   stillRunningMessage,
 } from './phrases.ts';
 import { risks } from './risks.ts';
+import { hostTerms, type Terms } from './terms.ts';
 import type { Advice, Catalogue, NoArguments } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -186,8 +188,8 @@ const unfilteredTunnelTexts = {
   outdated: 'it ignores hosts that join or are removed',
 };
 
-const lastMemberAdvice =
-  'Only if all other hosts are permanently off and no copy of this host runs, start the agent once with `alone`; otherwise that can duplicate addresses';
+const lastMemberAdvice = (say: Terms): string =>
+  `Only if all other hosts are permanently off and no copy of this host runs, ${say.startOnceWith} \`alone\`; otherwise that can duplicate addresses`;
 
 /** `removal` is the sentence with the command of the removal plan, which the agent adds. */
 type WithRemovalAdvice = { readonly removal?: string };
@@ -195,8 +197,8 @@ type WithRemovalAdvice = { readonly removal?: string };
 /** The agent adds `needsKey` if its node is not an operator. */
 type WithNeedsKey = { readonly needsKey?: boolean };
 
-const forgetIfOffAdvice =
-  'If a host is permanently off, run `hedgerow forget` as `hedgerow doctor` advises';
+const forgetIfOffAdvice = (say: Terms): string =>
+  `If a host is permanently off, ${say.run('forget')} as ${say.name('doctor')} advises`;
 
 const allocationStatusTexts: Readonly<Record<Allocation, (limit: string) => string>> = {
   continues: () => ' It still allocates from its open blocks.',
@@ -211,11 +213,15 @@ const allocationStatusTexts: Readonly<Record<Allocation, (limit: string) => stri
   quarantined: () => '',
 };
 
+function addAddresses(say: Terms, args: ShortageArgs): string {
+  return say.either(addAddressesAdvice(args), 'add addresses with setPool()');
+}
+
 function shortageText({ free }: ShortageArgs): string {
   return free === 0 ? 'no free address on this host' : 'few free addresses on this host';
 }
 
-function spaceRequestText(args: SpaceRequestArgs): string {
+function spaceRequestText(say: Terms, args: SpaceRequestArgs): string {
   const { asking, donors, partnerLimit, answers } = args;
   const facts = [
     shortageText(args),
@@ -229,48 +235,48 @@ function spaceRequestText(args: SpaceRequestArgs): string {
     ),
   ].join('; ');
   if (partnerLimit !== undefined) {
-    return `${facts}. This host has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
+    return `${facts}. This host has reached its limit of ${partnerLimit} trading partners and asks no new one: ${say.run('leave')}, then join again`;
   }
-  if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
+  if (donors === 'unreachable') return `${facts}. Check the network with ${say.name('doctor')}`;
   // Suggest that the pool is too small only if every donor that answered has no free block.
   const isUsedUp = answers.length > 0 && answers.every(({ freeBlocks = 0 }) => freeBlocks === 0);
   if (donors === 'reachable' && !isUsedUp)
-    return `${facts}. If this lasts, check the pool's free addresses with \`hedgerow pool ls\``;
-  return `${facts}. If this lasts, stop containers or ${addAddressesAdvice(args)}`;
+    return `${facts}. If this lasts, check the pool's free addresses with ${say.name('pool ls')}`;
+  return `${facts}. If this lasts, ${say.either('stop containers', 'release addresses')} or ${addAddresses(say, args)}`;
 }
 
 function freeAddressesText(count: number): string {
   return count === 1 ? '1 free address is' : `${count} free addresses are`;
 }
 
-function strandedAddressesText(args: WaitingArguments['space']['stranded']): string {
+function strandedAddressesText(say: Terms, args: WaitingArguments['space']['stranded']): string {
   const { members, stranded, held } = args;
   const firstRemedy = stranded > 0 ? 'Start the container there' : 'Stop containers here';
-  return `${freeAddressesText(stranded + held)} on ${joinNames(members)}, and cannot move to this host. ${firstRemedy}, or ${addAddressesAdvice(args)}`;
+  return `${freeAddressesText(stranded + held)} on ${joinNames(members)}, and cannot move to this host. ${firstRemedy}, or ${addAddresses(say, args)}`;
 }
 
-function unreachableOwnersText({
-  members,
-  removal = forgetIfOffAdvice,
-}: Members & WithRemovalAdvice): string {
+function unreachableOwnersText(
+  say: Terms,
+  { members, removal = forgetIfOffAdvice(say) }: Members & WithRemovalAdvice,
+): string {
   const cause = `the rest of the pool belongs to ${joinNames(members)}, which this host cannot reach`;
   return `${cause}. Start ${members.length > 1 ? 'them' : members[0]}. ${removal}`;
 }
 
-function holdDownText(args: WaitingArguments['space']['hold-down']): string {
+function holdDownText(say: Terms, args: WaitingArguments['space']['hold-down']): string {
   const { minutes, isExtended, heldFor, needsKey } = args;
   if (isExtended)
-    return `this host's free addresses came from a forgotten host, and stay unused while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddressesAdvice(args)}`;
+    return `this host's free addresses came from a forgotten host, and stay unused while its containers may still run. ${say.Run('status')} for the reason, or ${addAddresses(say, args)}`;
   const timeLeft = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-  const cause = `this host's free addresses came from a forgotten host, and stay unused for another ${timeLeft}. Stop containers, or ${addAddressesAdvice(args)}`;
+  const cause = `this host's free addresses came from a forgotten host, and stay unused for another ${timeLeft}. ${say.either('Stop containers', 'Release addresses')}, or ${addAddresses(say, args)}`;
   if (heldFor === undefined) return cause;
-  return `${cause}. If that host will never boot again, run \`${endPinsCommand(heldFor, needsKey)}\`; a later boot would duplicate addresses`;
+  return `${cause}. If that host will never boot again, ${say.either(`run \`${endPinsCommand(heldFor, needsKey)}\``, runForget(say, heldFor))}; a later boot would duplicate addresses`;
 }
 
-function unacknowledgedAdvice(member: string, isConnected: boolean): string {
+function unacknowledgedAdvice(say: Terms, member: string, isConnected: boolean): string {
   return isConnected
-    ? `If this lasts, run \`hedgerow doctor\` on ${member}`
-    : `${member} is unreachable: start it. ${forgetIfOffAdvice}`;
+    ? `If this lasts, ${say.run('doctor')} on ${member}`
+    : `${member} is unreachable: start it. ${forgetIfOffAdvice(say)}`;
 }
 
 const routeMessages: Omit<Catalogue<WaitingArguments>['route']['messages'], 'encryption'> = {
@@ -287,15 +293,16 @@ export const cooldownAdvice: Advice = {
   runbook: 'docs/how-to/pools.md#keep-static-addresses',
 };
 
-/** All waiting codes. */
-export const waitingCatalogue: Catalogue<WaitingArguments> = {
+/** All waiting codes, in the terms of one kind of member. */
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: a table
+export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => ({
   start: {
     title: 'The host is not ready',
     severity: 'warning',
     impact:
       'The host opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.',
     steps: [
-      'Run `hedgerow status` and resolve any alarm, `quorum` or `connection` entry first.',
+      `${say.Run('status')} and resolve any alarm, \`quorum\` or \`connection\` entry first.`,
       'Make sure that no other machine runs with a copy of this state directory.',
     ],
     risk: risks.alone,
@@ -312,13 +319,13 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
       'write-refused': () =>
         "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this host's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
-        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and ${joinNames(members)} can no longer vote for it. Run \`hedgerow doctor\` for the recovery steps`,
+        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and ${joinNames(members)} can no longer vote for it. ${say.Run('doctor')} for the recovery steps`,
       doubted: ({ members }) =>
-        `the agent cannot finish starting: more grants are known to ${joinNames(members)} than to this host, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
-      confirmation: ({ members, removal = lastMemberAdvice }) =>
+        `the agent cannot finish starting: more grants are known to ${joinNames(members)} than to this host, so its disk may have been rolled back. Only if you are sure that it was not, ${say.startOnceWith} \`alone\`; otherwise that can duplicate addresses`,
+      confirmation: ({ members, removal = lastMemberAdvice(say) }) =>
         `the agent cannot finish starting until another host confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${joinNames(members) || 'another host'} or repair the network. ${removal}`,
       copied: ({ members }) =>
-        `the state directory was copied, moved or restored, so this host neither votes nor opens blocks until other hosts confirm it. Start ${joinNames(members)} or repair the network. ${startAloneAdvice}`,
+        `the state directory was copied, moved or restored, so this host neither votes nor opens blocks until other hosts confirm it. Start ${joinNames(members)} or repair the network. ${startAloneAdvice(say)}`,
       behind: () =>
         "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once hosts that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>
@@ -330,7 +337,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
       'offline-clock': ({ time }) =>
         `the offline blocks stay closed, because the clock is unset or was set back: it has already shown ${time}. Set the clock, or start the other hosts`,
       suspended: () =>
-        `this host was suspended and may have been forgotten. It allocates no new addresses until other hosts confirm its blocks. ${lastMemberAdvice}`,
+        `this host was suspended and may have been forgotten. It allocates no new addresses until other hosts confirm its blocks. ${lastMemberAdvice(say)}`,
     },
   },
   storage: {
@@ -341,7 +348,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       retrying: () =>
-        'the state database rejects writes, so this host cannot open blocks or transfer space. Run `hedgerow status` for the cause, such as a full disk',
+        `the state database rejects writes, so this host cannot open blocks or transfer space. ${say.Run('status')} for the cause, such as a full disk`,
     },
   },
   quorum: {
@@ -350,10 +357,10 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     impact:
       'The host allocates from its open blocks, but cannot open blocks, transfer space or leave.',
     steps: [
-      'Run `hedgerow status --verbose` to see which guardians are unreachable.',
+      `${say.Run('status --verbose')} to see which guardians are unreachable.`,
       'Check on those machines whether they still run: this host may be the one that is cut off. Start their agents or repair the network.',
-      'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a host that still runs duplicates addresses.',
-      'If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.',
+      `If they are permanently off, follow the recovery steps of ${say.name('status --verbose')}. Removing a host that still runs duplicates addresses.`,
+      `If the machine id of a guardian changed, and it is not a copy, ${say.either('run `hedgerow confirm-disk` there', 'open it once with `adopt`')}.`,
     ],
     risk: risks.adopt,
     riskyCauses: ['unconfirmed'],
@@ -361,9 +368,9 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
-        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocationStatusTexts[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as unreachable`,
+        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocationStatusTexts[allocation](durationText(limitMs))} Bring back the guardians that ${say.name('status --verbose')} lists as unreachable`,
       unconfirmed: ({ members }) =>
-        `no quorum: the machine id of ${joinNames(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskAdvice(members)}`,
+        `no quorum: the machine id of ${joinNames(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskAdvice(say, members)}`,
     },
   },
   names: {
@@ -382,9 +389,9 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
       census: ({ members }) =>
         `the table of the durable=only pools is being created or recovered, which needs every host${startMembersAdvice(members)}`,
       lost: () =>
-        'most hosts that stored the names of the durable=only pools are lost: run `hedgerow addr import FILE` with the latest export to recover them',
+        `most hosts that stored the names of the durable=only pools are lost: ${say.either('run `hedgerow addr import FILE`', 'call import(data)')} with the latest export to recover them`,
       unverified: () =>
-        'recent names of the durable=only pools may be lost, so only requested addresses are allocated: run `hedgerow addr import FILE --complete` with every address that devices use',
+        `recent names of the durable=only pools may be lost, so only requested addresses are allocated: ${say.either('run `hedgerow addr import FILE --complete`', 'call import(data, { complete: true })')} with every address that devices use`,
       storage: ({ detail }) => `this host cannot store durable names: ${detail}`,
       leaving: () =>
         'another host must take over the vote of this host on the durable=only pools before it leaves',
@@ -397,7 +404,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
       'The host allocates addresses, but only its own disk records which space it owns. If that disk is lost, the space needs a force-forget. Restoring it from a backup can duplicate addresses.',
     steps: [
       'Open the agent port (TCP 4710 by default) between all hosts.',
-      'Forget each host that is permanently off or was reinstalled. `hedgerow doctor` prints the command.',
+      `Forget each host that is permanently off or was reinstalled. ${say.name('doctor')} ${say.either('prints the command', 'says how')}.`,
     ],
     risk: risks.forget,
     riskyCauses: ['unreachable'],
@@ -405,7 +412,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this host has no connection to ${joinNames(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts. ${forgetIfOffAdvice}`,
+        `this host has no connection to ${joinNames(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts. ${forgetIfOffAdvice(say)}`,
       connecting: ({ members }) =>
         `this host is connecting to ${joinNames(members)}, because two other hosts must record which addresses it owns. This normally takes seconds`,
     },
@@ -417,7 +424,7 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
       'An unreachable host keeps its open blocks, and containers on both sides keep their addresses.',
     steps: [
       'Check that its agent runs and that its port (TCP 4710 by default) is open.',
-      'If the machine is permanently off, run `hedgerow forget` as `hedgerow doctor` advises.',
+      `If the machine is permanently off, ${say.run('forget')} as ${say.name('doctor')} advises.`,
     ],
     risk: risks.forget,
     riskyCauses: [],
@@ -448,30 +455,33 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     severity: 'warning',
     impact: 'When no address is free, new containers fail with CNI code 11.',
     steps: [
-      'Run `hedgerow map` to see which hosts own the pool.',
-      'Reclaim the space of permanently stopped hosts with `hedgerow forget NAME`.',
-      'Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
+      `${say.Run('map')} to see which hosts own the pool.`,
+      `Reclaim the space of permanently stopped hosts with ${say.name('forget NAME')}.`,
+      say.either(
+        'Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
+        'Add addresses with setPool().',
+      ),
     ],
     risk: risks.forget,
     riskyCauses: ['pinned', 'hold-down', 'owners-unreachable'],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
-      requesting: spaceRequestText,
+      requesting: (args) => spaceRequestText(say, args),
       full: (args) =>
-        `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddressesAdvice(args)}`,
-      stranded: strandedAddressesText,
+        `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. ${say.either('Stop containers', 'Release addresses')}, or ${addAddresses(say, args)}`,
+      stranded: (args) => strandedAddressesText(say, args),
       pinned: (args) =>
-        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\`; a later boot would duplicate addresses. Otherwise ${addAddressesAdvice(args)}`,
-      'hold-down': holdDownText,
+        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, ${say.either(`run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\``, runForget(say, args.pinnedBy))}; a later boot would duplicate addresses. Otherwise ${addAddresses(say, args)}`,
+      'hold-down': (args) => holdDownText(say, args),
       cooldown: ({ pool, cooling, members, seconds }) =>
-        `no address is available yet: ${freeAddressesText(cooling)} in cooldown on ${joinNames(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
-      'owners-unreachable': unreachableOwnersText,
+        `no address is available yet: ${freeAddressesText(cooling)} in cooldown on ${joinNames(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with ${say.either(`\`hedgerow pool set ${pool} cooldown=TIME\``, 'setPool()')}`,
+      'owners-unreachable': (args) => unreachableOwnersText(say, args),
       'no-quorum': ({ free }) =>
-        `the open blocks of this host are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
+        `the open blocks of this host are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. ${say.Run('doctor')} for the recovery steps`,
       migration: (args) =>
-        `${shortageText(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
+        `${shortageText(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run ${say.cli('migration status')}`,
       storage: (args) =>
-        `${shortageText(args)}, and it cannot open a block because its database rejects writes. Run \`hedgerow status\` for the cause, such as a full disk`,
+        `${shortageText(args)}, and it cannot open a block because its database rejects writes. ${say.Run('status')} for the cause, such as a full disk`,
     },
   },
   'hold-down': {
@@ -517,15 +527,15 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     impact: 'Neither host allocates from the granted space until the recipient accepts it.',
     steps: [
       'If the recipient is down, start it.',
-      'If it is permanently off, run `hedgerow forget NAME`.',
+      `If it is permanently off, ${say.run('forget NAME')}.`,
     ],
     risk: risks.forget,
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       grant: ({ member, prefix, counter, isConnected }) =>
-        `grant ${counter} of ${prefix} to ${member} is not acknowledged. ${unacknowledgedAdvice(member, isConnected)}`,
+        `grant ${counter} of ${prefix} to ${member} is not acknowledged. ${unacknowledgedAdvice(say, member, isConnected)}`,
       several: ({ member, count, isConnected }) =>
-        `a batch of ${count} grants to ${member} is not acknowledged. ${unacknowledgedAdvice(member, isConnected)}`,
+        `a batch of ${count} grants to ${member} is not acknowledged. ${unacknowledgedAdvice(say, member, isConnected)}`,
     },
   },
   handover: {
@@ -551,18 +561,19 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     severity: 'info',
     impact: "The host's address space stays unavailable until a quorum of its guardians agrees.",
     steps: [
-      'Run `hedgerow forget NAME` again to wait for the result.',
-      `A force-forget of a host that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForgetCommand}, naming all of them.`,
+      `${say.Run('forget NAME')} again to wait for the result.`,
+      `A force-forget of a host that still runs duplicates addresses. Only if its guardians are permanently off too, ${say.run(forceForget)}, naming all of them.`,
     ],
     risk: risks.forget,
     riskyCauses: ['no-quorum', 'still-running'],
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       'no-quorum': ({ member, quorum, guardians, reachable }) =>
-        `cannot forget ${member} yet: this host reaches ${reachable} of the ${guardians} hosts that record its addresses, and needs ${quorum}. If this host is cut off, run the command on another. Only if the missing hosts are permanently off too, forget all of them at once with \`unsafe\`; if one still runs, that duplicates addresses`,
+        `cannot forget ${member} yet: this host reaches ${reachable} of the ${guardians} hosts that record its addresses, and needs ${quorum}. If this host is cut off, ${say.either('run the command', 'make the call')} on another. Only if the missing hosts are permanently off too, ${say.either('forget all of them at once with `unsafe`', 'pass all of them to remove() with `force`')}; if one still runs, that duplicates addresses`,
       'no-own-quorum': ({ member, quorum, guardians, reachable }) =>
-        `${member} is forgotten, but this host cannot take over its addresses yet: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
-      'still-running': ({ member, seenBy, waitMs }) => stillRunningMessage(member, seenBy, waitMs),
+        `${member} is forgotten, but this host cannot take over its addresses yet: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. ${say.Run('doctor')} for the recovery steps`,
+      'still-running': ({ member, seenBy, waitMs }) =>
+        stillRunningMessage(say, member, seenBy, waitMs),
       'contact-unknown': ({ member }) =>
         `forgetting ${member}: a host that has just connected is still checking whether it can reach ${member}, which takes about 30 s`,
       voting: ({ member }) => `forgetting ${member}: the other hosts have not answered yet`,
@@ -576,27 +587,27 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
     impact:
       'The host allocates no new addresses. Its agent stops once others own all of its space.',
     steps: [
-      'Stop the containers that `hedgerow addr ls` lists.',
+      `Stop the containers that ${say.name('addr ls')} lists.`,
       'Keep at least one other host running and reachable.',
     ],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       containers: () =>
-        'this host is leaving. It waits for the cooldown of released addresses, and for you to stop any container that `hedgerow addr ls` lists',
+        `this host is leaving. It waits for the cooldown of released addresses, and for you to stop any container that ${say.name('addr ls')} lists`,
       'hold-down': () =>
         'this host is leaving once the addresses of a forgotten host can be reused',
       migration: ({ addresses }) =>
-        `this host cannot leave while addresses of the old allocator are in use on it (${addresses} left). \`hedgerow migration status\` lists them`,
+        `this host cannot leave while addresses of the old allocator are in use on it (${addresses} left). ${say.cli('migration status')} lists them`,
       handover: () =>
         'this host is leaving: other hosts are taking over its remaining addresses and duties',
       'no-recipient': () =>
         'this host cannot leave until it reaches a host that stays and can take its space. To shut down the whole cluster, stop the remaining agents instead',
       needed: ({ member }) =>
-        `this host cannot finish leaving, because ${member} still depends on it. Run \`hedgerow doctor\` on ${member}`,
+        `this host cannot finish leaving, because ${member} still depends on it. ${say.Run('doctor')} on ${member}`,
       unreachable: ({ member }) =>
-        `this host cannot finish leaving without ${member}. Start it. If it is permanently off, \`hedgerow doctor\` on a host that stays says how to forget it`,
+        `this host cannot finish leaving without ${member}. Start it. If it is permanently off, ${say.name('doctor')} on a host that stays says how to forget it`,
       stranded: ({ member }) =>
-        `this host cannot finish leaving until another host has the addresses of ${member}, which is no longer in the cluster. Run \`hedgerow doctor\` on a host that stays`,
+        `this host cannot finish leaving until another host has the addresses of ${member}, which is no longer in the cluster. ${say.Run('doctor')} on a host that stays`,
     },
   },
   'run-directory': {
@@ -732,7 +743,10 @@ export const waitingCatalogue: Catalogue<WaitingArguments> = {
         `IP forwarding is off, so containers on other hosts cannot reach those here. Run: sysctl -w ${setting}=1`,
     },
   },
-};
+});
+
+/** All waiting codes of a host. */
+export const waitingCatalogue: Catalogue<WaitingArguments> = waitingCatalogueIn(hostTerms);
 
 function startMembersAdvice(members: readonly string[]): string {
   return members.length === 0 ? '' : `: start or reconnect ${joinNames(members)}`;

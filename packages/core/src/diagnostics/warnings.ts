@@ -5,6 +5,7 @@
 
 import { confirmDiskAdvice, joinNames, startAloneAdvice } from './phrases.ts';
 import { risks } from './risks.ts';
+import { hostTerms, type Terms } from './terms.ts';
 import type { Catalogue, NoArguments, Wording } from './types.ts';
 
 type PoolPrefix = { readonly pool: string; readonly prefix: string };
@@ -166,8 +167,12 @@ function claimExpiryText({ projects }: NameConflict): string {
     : '';
 }
 
-function promotionAdvice({ member, name }: OperatorPromotionArgs): string {
-  return `To make ${name} an operator, run "${promotionCommand(member)}"`;
+function needsApi(say: Terms): string {
+  return say.either('', ' (needs `api: true`)');
+}
+
+function promotionAdvice(say: Terms, { member, name }: OperatorPromotionArgs): string {
+  return `To make ${name} an operator, run "${promotionCommand(member)}"${needsApi(say)}`;
 }
 
 function noOperatorImpact({ sponsors }: OperatorPromotionArgs): string {
@@ -176,8 +181,9 @@ function noOperatorImpact({ sponsors }: OperatorPromotionArgs): string {
   return `no host may forget hosts${sponsorSuffix}`;
 }
 
-/** All warnings and advice. */
-export const warnings: Catalogue<WarningArguments, Wording> = {
+/** All warnings and advice, in the terms of one kind of member. */
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: a table
+export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => ({
   overlap: {
     title: 'A pool overlaps a network of this host',
     severity: 'warning',
@@ -372,7 +378,10 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       database: ({ path }) => ({
         message: `the database ${path} was removed while this agent was running. When the agent stops, this host loses its membership, and its space is unusable until it is forgotten`,
-        remedy: 'Run "hedgerow leave" before stopping it, then "hedgerow join"',
+        remedy: say.either(
+          'Run "hedgerow leave" before stopping it, then "hedgerow join"',
+          `${say.Run('leave')} before you close it, then ${say.joinAsNew}`,
+        ),
       }),
     },
   },
@@ -388,13 +397,12 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       unconfirmed: ({ members }) => ({
         message:
           'the state directory was copied, moved or restored, so this host withholds votes until other hosts confirm it',
-        remedy: `Start or upgrade ${joinNames(members)}, or repair the network. ${startAloneAdvice}`,
+        remedy: `Start or upgrade ${joinNames(members)}, or repair the network. ${startAloneAdvice(say)}`,
       }),
       'no-peers': () => ({
         message:
           'the state directory was copied, moved or restored, and no other host can confirm that it is current. An old copy allocates addresses again that were allocated after it was made',
-        remedy:
-          'Compare "hedgerow addr ls" with the addresses in use. The next start clears this warning',
+        remedy: `Compare ${say.either('"hedgerow addr ls"', say.name('addr ls'))} with the addresses in use. The next start clears this warning`,
       }),
     },
   },
@@ -408,7 +416,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       'machine-changed': ({ members }) => ({
         message: `the machine id of ${joinNames(members)} changed, so containers cannot start there`,
-        remedy: confirmDiskAdvice(members),
+        remedy: confirmDiskAdvice(say, members),
       }),
     },
   },
@@ -438,7 +446,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       'none-left': (args) => ({
         message: `no operator is left: ${noOperatorImpact(args)}`,
-        remedy: promotionAdvice(args),
+        remedy: promotionAdvice(say, args),
       }),
     },
   },
@@ -451,7 +459,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       only: (args) => ({
         message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmissionText : 'no host may forget hosts'}`,
-        remedy: promotionAdvice(args),
+        remedy: promotionAdvice(say, args),
       }),
     },
   },
@@ -559,15 +567,16 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       one: () => ({
         message:
           'the cluster has only one authority key. If it is lost, pools cannot be changed and hosts cannot be revoked or promoted',
-        remedy:
-          'Create two more with "hedgerow authority create FILE", add them with "hedgerow authority set KEY KEY KEY", and keep the three in different places',
+        remedy: `Create two more with "hedgerow authority create FILE", add them with "hedgerow authority set KEY KEY KEY", and keep the three in different places${needsApi(say)}`,
       }),
       two: () => ({
         message:
           'with two authority keys, a change of the keys needs both, so a lost key can never be replaced',
-        remedy:
-          'Create a third with "hedgerow authority create FILE", and add it with "hedgerow authority set KEY KEY KEY", run once with each of the two',
+        remedy: `Create a third with "hedgerow authority create FILE", and add it with "hedgerow authority set KEY KEY KEY", run once with each of the two${needsApi(say)}`,
       }),
     },
   },
-};
+});
+
+/** All warnings and advice of a host. */
+export const warnings: Catalogue<WarningArguments, Wording> = warningsIn(hostTerms);

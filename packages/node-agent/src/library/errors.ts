@@ -1,7 +1,7 @@
 /** Maps the agent's open set of error codes to the closed set of `IpamErrorCode`. */
 import { type Result, refuse } from '@hedgerow/core';
+import { type LibraryKind, termsByKind } from '@hedgerow/core/internal/diagnostics';
 import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
-import { type LibraryKind, rewordForLibrary } from '../wording/libraryAdvice.ts';
 
 /** Each public code, with the other codes of the agent that it stands for. */
 export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
@@ -40,9 +40,26 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   failed: [],
 };
 
-/** Replaces the message of `unverified`. The leader writes that one, and cannot know that the caller is a program. */
-const unverifiedMessage =
-  'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.';
+/** The messages of the codes whose author cannot know that a program reads them: another member, or the store. */
+function messageOfCode(code: string, kind: LibraryKind): string | undefined {
+  const { itsUsers, joinAsNew, run } = termsByKind[kind];
+  const invite = `Call invite() on a running ${kind}.`;
+  const replace = `Do not restore an old copy: addresses would be allocated twice. Stop ${itsUsers}, ${joinAsNew}.`;
+  const messages: Readonly<Record<string, string>> = {
+    unverified:
+      'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.',
+    self: `A ${kind} cannot remove itself by force. Nothing was changed. Instead ${run('leave')}.`,
+    'token-expired': `Cannot join: the invitation has expired. If that is unexpected, correct the clocks of the ${kind}s. ${invite}`,
+    'token-issuer': `Cannot join: the member that created the invitation may no longer admit others. ${invite}`,
+    'token-member': `Cannot join: the invitation is incomplete, or is for another member. ${invite}`,
+    'token-revoked': `Cannot join: the invitation was revoked. ${invite}`,
+    'token-used': `Cannot join: the invitation was used as often as it allows. ${invite}`,
+    'no-sponsor': `Cannot join: only members that may not admit others answered. Start the founder, or a ${kind} that joined with the result of invite().`,
+    'state-lost': `\`stateDir\` has a key but no database, so this ${kind} cannot run. ${replace}`,
+    'storage-corrupt': `The database in \`stateDir\` is damaged. ${replace} See docs/runbooks/storage-failure.md.`,
+  };
+  return Object.hasOwn(messages, code) ? messages[code] : undefined;
+}
 
 /** Gives an error its public code, or `fallback` if it has none. A code that changes is kept as `cause`. */
 export function withPublicCode<T>(
@@ -53,8 +70,7 @@ export function withPublicCode<T>(
   if (result.ok) return result;
   const cause = result.error.code;
   const code = publicCodeOf(cause) ?? fallback;
-  const message =
-    code === 'unverified' ? unverifiedMessage : rewordForLibrary(result.error.message, kind);
+  const message = messageOfCode(cause, kind) ?? result.error.message;
   return { ok: false, error: { ...result.error, code, message, ...(code !== cause && { cause }) } };
 }
 
@@ -98,11 +114,11 @@ export function refuseClosed(): IpamResult<never> {
   );
 }
 
-/** Replaces the agent's advice to pass `authorityKey`, an option that `invite` and `remove` do not have. */
+/** Replaces the agent's refusal of a member without the authority key. It advises `authorityKey`, which `invite` and `remove` lack. */
 export function withKeyAdvice<T>(result: Result<T>): Result<T> {
-  if (result.ok || !result.error.message.includes('`authorityKey`')) return result;
+  if (result.ok || !['not-allowed', 'not-authority'].includes(result.error.code)) return result;
   return refuse(
     result.error.code,
-    'This replica has no authority key, so it cannot invite or remove others. Use the founder, or a replica that joined with the result of invite().',
+    'This member has no usable authority key, so it cannot invite or remove others. Use the founder, or a member that joined with the result of invite().',
   );
 }

@@ -1,13 +1,13 @@
 /** Fills an empty state directory. It founds a cluster only on request, and only if nothing suggests that one exists. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
 import type { PortSharing } from '../agent/runtime/portSharing.ts';
 import { initCluster } from '../agent/setup/initCluster.ts';
 import { joinWithKeyRequest } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
-import { newTokenAdvice } from '../identity/token/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { withPublicCode } from './errors.ts';
-import { type Invitation, storeAuthorityKey } from './invitation.ts';
+import { type Invitation, refuseDamagedInvitation, storeAuthorityKey } from './invitation.ts';
 import type { Settings } from './options.ts';
 import { claimFounding } from './soleFounder.ts';
 
@@ -18,7 +18,7 @@ export async function joinOrFoundCluster(
 ): Promise<Result<PortSharing>> {
   const { stateDir, create, cluster = 'ipam' } = options;
   if (invitation !== undefined) {
-    const joined = await joinInvited(options, invitation);
+    const joined = await joinInvited(options, invitation, role.kind);
     return joined.ok ? ok({}) : joined;
   }
   const noun = role.kind;
@@ -47,6 +47,7 @@ export async function joinOrFoundCluster(
 export async function joinInvited(
   { stateDir, peers, signal }: IpamOptions,
   { token, voucher }: Invitation,
+  kind: LibraryKind,
 ): Promise<Result<unknown>> {
   // Load the network code in steps. Otherwise the join would load all of it and dial in one turn of the event loop.
   await nextTurn();
@@ -55,23 +56,8 @@ export async function joinInvited(
   const joined = await joinWithKeyRequest(
     { stateDir, token, ...(signal && { signal }) },
     voucher && { voucher, store: (key) => storeAuthorityKey(stateDir, key) },
-    peers,
+    { peers, library: kind },
   );
-  return withPublicCode(withInviteAdvice(joined), 'cannot-join');
-}
-
-/**
- * Replaces a sponsor's advice to create a new token with advice to call `invite`, because a plain token would give the
- * replica no authority key.
- */
-function withInviteAdvice<T>(joined: Result<T>): Result<T> {
-  if (joined.ok) return joined;
-  const { code, message } = joined.error;
-  const reworded = message
-    .replaceAll(newTokenAdvice, 'Call invite() on a running replica.')
-    .replace(
-      /If the hosts in the token are permanently off, [^.]*\./,
-      'If the hosts in the invitation are off, set `peers` to the address of one that runs, or call invite() on it.',
-    );
-  return refuse(code, reworded);
+  const isDamaged = !joined.ok && joined.error.code === 'token-malformed';
+  return withPublicCode(isDamaged ? refuseDamagedInvitation() : joined, 'cannot-join', kind);
 }

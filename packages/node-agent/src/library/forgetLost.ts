@@ -107,8 +107,7 @@ function forget(
 ): Result<unknown> {
   if (forcedMembers.length === 0) return agent.forget(member, options);
   const key = loadAuthorityKey(authorityKeyPath(membership.stateDir));
-  if (!key.ok)
-    return refuse('not-allowed', `A forced removal needs the authority key. ${key.error.message}`);
+  if (!key.ok) return refuse('not-allowed', 'A forced removal needs the authority key.');
   const orders = forcedMembers.map((each) =>
     signGiveUp(agent.network, signerOf(key.value), { member: each, heir: agent.member }),
   );

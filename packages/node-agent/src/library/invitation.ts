@@ -100,10 +100,11 @@ export function storeAuthorityKey(stateDir: string, key: AgentKey): Result<void>
   return existsSync(path) ? ok(undefined) : writeKey(path, key);
 }
 
-function refuseDamagedInvitation(): Result<never> {
+/** Code: `token-malformed`. */
+export function refuseDamagedInvitation(): Result<never> {
   return refuse(
     'token-malformed',
-    'The end of the invitation in `join` is missing or damaged. Copy it again, or call invite() on a running replica.',
+    'The invitation in `join` is incomplete or damaged. Copy it again, or call invite() on a running replica.',
   );
 }
 
@@ -116,6 +117,11 @@ export function becomeOperator(
   { stateDir }: Membership,
 ): Result<AgentKey | undefined> {
   const key = loadAuthorityKey(authorityKeyPath(stateDir));
+  if (!key.ok && key.error.code === 'key-malformed')
+    return refuse(
+      'key-malformed',
+      `${authorityKeyPath(stateDir)} is damaged. Copy that file from another member.`,
+    );
   if (!key.ok) return ['key-missing', 'key-sealed'].includes(key.error.code) ? ok(undefined) : key;
   if (!agent.authorities().authorities.some((each) => each.key === key.value.member))
     return ok(undefined);

@@ -52,17 +52,17 @@ describe('the reason of a failed dial', () => {
 
   it('names the address where another node answered', () => {
     const error = new AggregateError([refused, found('K3')]);
-    const { code, message } = explainDialFailure(error, ['/a', '/b'], self);
+    const { code, message } = explainDialFailure(error, ['/a', '/b'], { self });
     expect(code).toBe('wrong-identity');
     expect(message).toContain('at /b is not');
   });
 
   it('is that this node dialled itself only if no other address failed', () => {
     const error = new AggregateError([found(self), refused]);
-    const { code, message } = explainDialFailure(error, ['/a', '/b'], self);
+    const { code, message } = explainDialFailure(error, ['/a', '/b'], { self });
     expect(code).toBe('refused');
     expect(message).toContain('at /b:');
-    expect(explainDialFailure(found(self), '/a', self).code).toBe('self');
+    expect(explainDialFailure(found(self), '/a', { self }).code).toBe('self');
   });
 });
 

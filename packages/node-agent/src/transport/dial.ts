@@ -6,6 +6,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerId } from '@libp2p/interface';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
+import type { Reader } from '../wording/advice.ts';
 import { withAdaptiveTimeout } from './adaptiveTimeout.ts';
 import { memberIdOf } from './agentAddress.ts';
 import { explainDialFailure, SameAddressError } from './failures.ts';
@@ -13,7 +14,7 @@ import { dialTimeoutMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
 /** The node that dials. */
-interface Dialler {
+interface Dialler extends Reader {
   readonly self: MemberId;
   /** The multiaddrs on which the dialling node listens. */
   readonly listen: readonly string[];
@@ -23,10 +24,10 @@ interface Dialler {
 export async function dialAddresses(
   node: Pick<Libp2p, 'dial'>,
   addresses: readonly Multiaddr[],
-  { self, listen }: Dialler,
+  dialler: Dialler,
   localIps: ReadonlySet<string> = ownAddresses(),
 ): Promise<Result<PeerId, Refusal<DialFault>>> {
-  const others = addresses.filter((address) => !isOwnAddress(address, listen, localIps));
+  const others = addresses.filter((address) => !isOwnAddress(address, dialler.listen, localIps));
   const candidates = others.length > 0 ? others : addresses;
   try {
     if (others.length === 0) {
@@ -38,7 +39,7 @@ export async function dialAddresses(
     );
     return ok(remotePeer);
   } catch (error) {
-    return { ok: false, error: explainDialFailure(error, candidates.map(String), self) };
+    return { ok: false, error: explainDialFailure(error, candidates.map(String), dialler) };
   }
 }
 

@@ -2,6 +2,7 @@
 // symptoms, and may be nested.
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { adviceTexts, type Reader } from '../wording/advice.ts';
 import { maxRoundTripMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
@@ -9,18 +10,16 @@ import type { DialFault } from './types.ts';
 interface FaultPattern<Fault extends string> {
   readonly fault: Fault;
   readonly pattern: RegExp;
-  readonly message: (where: string) => string;
+  readonly message: (where: string, reader: Reader) => string;
 }
 
 const dialFaults: readonly FaultPattern<DialFault>[] = [
   {
     fault: 'wrong-key',
     pattern: /WrongKeyError/,
-    message: (where) =>
+    message: (where, reader) =>
       `wrong key: the agent at ${where} has another pre-shared key. It belongs to another cluster, or the ` +
-      'key was rotated after the token was created or while one of the two hosts was off. Get a new ' +
-      'token from a host. If this host is already a member, stop its agent, run "hedgerow key renew ' +
-      'TOKEN", and start it again.',
+      `key was rotated after the token was created or while one of the two hosts was off. ${adviceTexts(reader).wrongKey}`,
   },
   {
     fault: 'self',
@@ -62,9 +61,9 @@ const dialFaults: readonly FaultPattern<DialFault>[] = [
   {
     fault: 'no-answer',
     pattern: /SlowHandshakeError/,
-    message: (where) =>
+    message: (where, reader) =>
       `${where} accepted the connection, but the handshake timed out. The agent there may be stalled by its disk or CPU, ` +
-      `or the round trip may exceed the supported ${maxRoundTripMs / 1000} s. Run "hedgerow doctor" on that host.`,
+      `or the round trip may exceed the supported ${maxRoundTripMs / 1000} s. ${adviceTexts(reader).slowHandshake}`,
   },
   {
     fault: 'not-hedgerow',
@@ -110,25 +109,25 @@ export class SameAddressError extends Error {
 
 /**
  * Explains a failed dial. With several addresses, `error` has one error per address, in order, and the message names
- * only the addresses that had the reported fault. `self` is the dialling node's id, to detect that it reached itself.
+ * only the addresses that had the reported fault. `dialler.self` is the dialling node's id, to detect that it reached itself.
  */
 export function explainDialFailure(
   error: unknown,
   where: string | readonly string[],
-  self?: MemberId,
+  dialler: Reader & { readonly self?: MemberId } = {},
 ): Refusal<DialFault> {
   const addresses = typeof where === 'string' ? [where] : where;
   const errors = error instanceof AggregateError ? error.errors : [error];
   const perAddress = errors.length === addresses.length ? errors : [error];
   const symptoms = perAddress.map((one) => flattenErrorText(one));
-  const texts = symptoms.map((text) => (reachedSelf(text, self) ? 'dial self' : text));
+  const texts = symptoms.map((text) => (reachedSelf(text, dialler.self) ? 'dial self' : text));
   for (const { fault, pattern, message } of dialFaults) {
     const matching = addresses.filter((_, index) =>
       pattern.test(texts[Math.min(index, texts.length - 1)] ?? ''),
     );
     // Report `self` only if every address leads back to this node, because it explains no other address's failure.
     if (matching.length === 0 || (fault === 'self' && matching.length < addresses.length)) continue;
-    return { code: fault, message: message(matching.join(', ')) };
+    return { code: fault, message: message(matching.join(', '), dialler) };
   }
   const all = addresses.join(', ');
   return { code: 'failed', message: `no connection to ${all}: ${reasonOf(error)}.` };
@@ -145,7 +144,7 @@ export function explainListenFailure(error: unknown, listen: readonly string[]):
   const failedAddresses = listen.filter((address) => symptoms.includes(`${address}: `));
   const where = (failedAddresses.length > 0 ? failedAddresses : listen).join(', ');
   const known = listenFaults.find(({ pattern }) => pattern.test(symptoms));
-  if (known !== undefined) return refuse(known.fault, `Cannot listen: ${known.message(where)}`);
+  if (known !== undefined) return refuse(known.fault, `Cannot listen: ${known.message(where, {})}`);
   return refuse('listen-failed', `Cannot listen on ${where}: ${reasonOf(error)}.`);
 }
 

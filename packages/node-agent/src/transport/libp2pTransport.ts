@@ -342,8 +342,8 @@ export class Libp2pTransport implements Transport {
   }
 
   async #dialPeer(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {
-    const { key, keys, listen } = this.#options;
-    const dialler = { self: key.member, listen };
+    const { key, keys, listen, library } = this.#options;
+    const dialler = { self: key.member, listen, library };
     const dialled = await dialWithEachKey(this.#node, addresses, dialler, keys().length);
     if (!dialled.ok) return dialled;
     const established = await this.#sessions.established(dialled.value);

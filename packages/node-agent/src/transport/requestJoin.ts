@@ -1,7 +1,9 @@
 // Begins a join. It asks the members in the token, and the members that they refer to, until one admits this node.
+
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
+import { adviceTexts, type Reader } from '../wording/advice.ts';
 import { explainDialFailure } from './failures.ts';
 import { sendJoinRequest, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';
@@ -12,7 +14,7 @@ import type { JoinQuestion } from './types.ts';
 const maxAddresses = 64;
 
 /** The arguments of `requestJoin`. */
-interface RequestJoinOptions {
+interface RequestJoinOptions extends Reader {
   /** Multiaddrs of members, in the order in which they are tried. */
   readonly dial: readonly string[];
   readonly psk: Uint8Array;
@@ -75,7 +77,7 @@ export async function requestJoin(
     await node.stop();
   }
   if (options.signal?.aborted) return { ok: false, error: { ...abortedRefusal, isUnheard: true } };
-  const why = summarizeRefusals(refusals, failures, wasReferred);
+  const why = summarizeRefusals(refusals, failures, wasReferred, options);
   return { ok: false, error: { ...why, isUnheard: refusals.length === 0 } };
 }
 
@@ -114,6 +116,7 @@ function summarizeRefusals(
   refusals: readonly MemberRefusal[],
   failures: readonly MemberRefusal[],
   wasReferred: boolean,
+  reader: Reader,
 ): Refusal {
   const errors = refusals.length > 0 ? refusals : failures;
   const messages = messagesOf(errors);
@@ -121,8 +124,7 @@ function summarizeRefusals(
     const code = errors.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
     if (refusals.length > 0 || errors.length === 0) return { code, message };
-    const advice =
-      'If the hosts in the token are permanently off, create a new token on a running operator.';
+    const advice = adviceTexts(reader).joinElsewhere;
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
   }
   return {
@@ -139,7 +141,7 @@ function summarizeRefusals(
 async function requestAtAddress(
   node: Libp2p,
   address: string,
-  { question, beforeRequest, signal }: RequestJoinOptions,
+  { question, beforeRequest, signal, library }: RequestJoinOptions,
   contacted: Set<string>,
 ): Promise<JoinOutcome | undefined> {
   const parsed = parseDialAddress(address);
@@ -165,6 +167,6 @@ async function requestAtAddress(
     const { code, message } = answer.value;
     return { refusal: { code, message, address }, isDefinite: true };
   } catch (error) {
-    return { refusal: explainDialFailure(error, address), isDefinite: false };
+    return { refusal: explainDialFailure(error, address, { library }), isDefinite: false };
   }
 }

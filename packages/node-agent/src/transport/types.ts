@@ -2,6 +2,7 @@ import type { Refusal, Result } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { AgentKey } from '../identity/keys/index.ts';
+import type { Reader } from '../wording/advice.ts';
 import type { DirectProtocolVersions } from './directVersions.ts';
 
 /** What to do with a gossiped update: forward it, drop it, or drop it and penalize the sender. */
@@ -154,7 +155,7 @@ export interface PollService {
 }
 
 /** The options of `createTransport`. */
-export interface TransportOptions {
+export interface TransportOptions extends Reader {
   readonly key: AgentKey;
   /**
    * The accepted 32-byte pre-shared keys, without which no peer reaches the handshake. During a rotation there are two,

@@ -1,7 +1,6 @@
 /** The conditions of a census: when an operator may order one, who must answer it, and how long it may take. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { type GiveUpOrder, isGiveUpOrdered } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
@@ -17,53 +16,53 @@ import {
   type NodeWithClock,
   seemsAlive,
 } from '../members/index.ts';
-import { maxBackoffMs } from '../recovery/index.ts';
+import { type ForgetRefusal, forgetRefusal, maxBackoffMs } from '../recovery/index.ts';
 import { hasLostQuorum } from '../register/index.ts';
 import { estateOf, hasUnadoptedCheckpoint, type NodeState, type Turn } from '../state/index.ts';
 
-/** Why these members cannot be force-forgotten now, as a message; undefined if they can. */
+/** Why these members cannot be force-forgotten now; undefined if they can. */
 export function forceForgetProblem(
   turn: Turn,
   owners: readonly MemberId[],
   orders: readonly GiveUpOrder[],
-): string | undefined {
+): ForgetRefusal | undefined {
   const { state } = turn;
   if (!hasValidOrders(turn, state.member, owners, orders)) {
-    return forgetRefusalText('not-signed', {});
+    return forgetRefusal('not-signed', {});
   }
   return censusProblem(turn, owners);
 }
 
 /** Returns why even an authority could not force-forget these members now, or undefined if it could. */
-export function censusProblem(turn: Turn, owners: readonly MemberId[]): string | undefined {
+export function censusProblem(turn: Turn, owners: readonly MemberId[]): ForgetRefusal | undefined {
   const { state, env } = turn;
-  if (owners.includes(state.member)) return forgetRefusalText('self', {});
-  if (state.quarantined) return forgetRefusalText('quarantined', {});
-  if (isOwnRegisterSealed(turn)) return forgetRefusalText('ended', {});
+  if (owners.includes(state.member)) return forgetRefusal('self', {});
+  if (state.quarantined) return forgetRefusal('quarantined', {});
+  if (isOwnRegisterSealed(turn)) return forgetRefusal('ended', {});
   // A node with an outdated checkpoint would poll only the members that it knows, and inherit space that others own by
   // now.
-  if (hasUnadoptedCheckpoint(state)) return forgetRefusalText('behind', {});
-  if (!hasSynchronized(turn)) return forgetRefusalText('never-synchronized', {});
-  if (state.censuses.taken !== undefined) return forgetRefusalText('census-running', {});
+  if (hasUnadoptedCheckpoint(state)) return forgetRefusal('behind', {});
+  if (!hasSynchronized(turn)) return forgetRefusal('never-synchronized', {});
+  if (state.censuses.taken !== undefined) return forgetRefusal('census-running', {});
   if (!state.booted && !hasLostQuorum(turn, owners) && !isLastMember(turn, owners)) {
-    return forgetRefusalText('starting', {});
+    return forgetRefusal('starting', {});
   }
   for (const owner of owners) {
     const isRetiredOwner = isRetired(env.replica, owner) && hasLeftoverSpace(turn, owner);
     if (!isRetiredOwner && !env.replica.admissions.wasAdmitted(owner))
-      return forgetRefusalText('unknown', { member: owner });
+      return forgetRefusal('unknown', { member: owner });
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
-      return forgetRefusalText('connected', { member: owner });
+      return forgetRefusal('connected', { member: owner });
     }
     if (mustTryPlainForgetFirst(turn, owner, owners)) {
-      return forgetRefusalText('quorum-reachable', { member: owner });
+      return forgetRefusal('quorum-reachable', { member: owner });
     }
   }
   const unreachableMembers = censusParticipants(turn, owners).filter(
     (each) => !mayBeReachable(turn, each),
   );
   if (unreachableMembers.length === 0) return undefined;
-  return forgetRefusalText('census-incomplete', { members: unreachableMembers });
+  return forgetRefusal('census-incomplete', { members: unreachableMembers });
 }
 
 /** True if this node would be the only remaining member, so that no other could confirm its register. */

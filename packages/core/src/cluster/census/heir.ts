@@ -11,7 +11,6 @@
 
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { forgetRefusalText } from '../../diagnostics/index.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import { isReleaseConfirmed } from '../../estate/durable.ts';
 import {
@@ -26,7 +25,12 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { CensusAnswer, CensusScope, Input } from '../contract/index.ts';
 import { countDurableAtRisk, isPublishingProof, publishProof } from '../guarding/index.ts';
 import { isOwnRegisterSealed, mayBeReachable } from '../members/index.ts';
-import { emitForgotten, recordForgetConfirmation } from '../recovery/index.ts';
+import {
+  emitForgotten,
+  type ForgetRefusal,
+  forgetRefusal,
+  recordForgetConfirmation,
+} from '../recovery/index.ts';
 import { waiveConfirmation } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
@@ -70,8 +74,9 @@ export function onForceForget(
     forceForgetProblem(turn, membersToForget, orders) ??
     durableLossProblem(turn, membersToForget, releaseDurable);
   if (problem !== undefined) {
+    const { message, ...cause } = problem;
     for (const each of membersToForget)
-      emitForgotten(turn, each, 'refused', `${problem}; nothing was changed`);
+      emitForgotten(turn, each, 'refused', `${message}; nothing was changed`, cause);
     return;
   }
   for (const member of membersToForget) recordForgetConfirmation(turn, member, now);
@@ -90,11 +95,11 @@ function durableLossProblem(
   { state, env }: Turn,
   members: readonly MemberId[],
   confirmedCount?: number,
-): string | undefined {
+): ForgetRefusal | undefined {
   const count = countDurableAtRisk(state, env, members);
   return isReleaseConfirmed(count, confirmedCount)
     ? undefined
-    : forgetRefusalText('durable', { members, count });
+    : forgetRefusal('durable', { members, count });
 }
 
 /** Starts a census. `named` are the members for which the outcome is reported. */

@@ -372,6 +372,8 @@ export type ClusterEvent =
       readonly heir?: MemberId;
       /** Present if the `forget` was refused because the member has started since the order. */
       readonly hasRestarted?: true;
+      /** The cause of the diagnostic `refused`, if one applies. */
+      readonly cause?: string;
       readonly message: string;
     }
   /** This node has begun or stopped to drain. */

@@ -22,7 +22,12 @@ export {
 } from './confirmations.ts';
 export { recoverDuringDrain } from './duringDrain.ts';
 export { handOverGuardedRegisters } from './duringLeave.ts';
-export { forgetProblem, guardiansInContact } from './forgetProblems.ts';
+export {
+  type ForgetRefusal,
+  forgetProblem,
+  forgetRefusal,
+  guardiansInContact,
+} from './forgetProblems.ts';
 export { onForwardedResult, sendForwardedRequests } from './forwardedRequests.ts';
 export { advanceRecoveries, onRecoveryAnswer } from './rounds.ts';
 export { emitForgotten, onForwardedRequest, resetFailedForgets } from './serving.ts';

@@ -180,6 +180,7 @@ export function reportForgetResult(
     heirName === undefined ? 'it was already forgotten' : `${heirName} now owns its addresses`;
   emitForgotten(turn, member, outcome, problem?.message ?? doneMessage, {
     ...(heir !== undefined && { heir }),
+    ...(problem?.cause !== undefined && { cause: problem.cause }),
     ...(problem?.cause === 'restarted' && { hasRestarted: true }),
   });
 }
@@ -190,7 +191,7 @@ export function emitForgotten(
   member: MemberId,
   outcome: 'done' | 'refused',
   message: string,
-  details: { readonly heir?: MemberId; readonly hasRestarted?: true } = {},
+  details: { readonly heir?: MemberId; readonly hasRestarted?: true; readonly cause?: string } = {},
 ): void {
   const event = { type: 'forgotten' as const, member, outcome, message, ...details };
   settleForgetConfirmation(turn, member, outcome === 'done');

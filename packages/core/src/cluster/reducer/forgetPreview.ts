@@ -42,7 +42,7 @@ export function previewForget(
   const guardians = knownGuardians(turn, member)?.members.map((each) => each.member) ?? [];
   return {
     obstacle: forgetProblem(turn, member)?.message ?? predictLateRefusal(turn, member, guardians),
-    forceObstacle: censusProblem(turn, [member]),
+    forceObstacle: censusProblem(turn, [member])?.message,
     forceWith: membersToForceForget(turn, member, live),
     hasGuardians: guardians.some((guardian) => guardian !== member),
     contactLeftMs: msUntilPresumedStopped(turn, member),

@@ -12,9 +12,10 @@ import {
   rangesLevel,
 } from '@hedgerow/core/internal/levels';
 import { formatList, shortId } from '../../support/text.ts';
+import { adviceTexts, type Reader } from '../../wording/advice.ts';
 
 /** What a running agent knows about the other members. */
-interface LevelContext {
+interface LevelContext extends Reader {
   readonly env: Pick<Env, 'replica'>;
   readonly shell: { readonly state: Pick<NodeState, 'member' | 'peers'> };
 }
@@ -80,8 +81,7 @@ export function checkFeatureLevel(
     old.length > 0 &&
       `Too old: ${formatNames(old)}. Upgrade the agent there, and wait until it is ready.`,
     unknown.length > 0 &&
-      `Unreachable, and not known to be upgraded: ${formatNames(unknown)}. Start or reconnect an upgraded agent there, ` +
-        'or run "hedgerow forget" for a host that is permanently off, or "hedgerow member revoke" for one that never started.',
+      `Unreachable, and not known to be upgraded: ${formatNames(unknown)}. Start or reconnect an upgraded agent there, or ${adviceTexts(context).removeOutdated}`,
     'Then try again. Nothing was changed.',
   ];
   return refuse(

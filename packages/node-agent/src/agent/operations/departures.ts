@@ -1,7 +1,7 @@
 /** The operations that remove members. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { alarmsOf, waitingOf } from '@hedgerow/core/cluster';
+import { alarmsOf, type Waiting, waitingOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   type GiveUpOrder,
@@ -11,7 +11,11 @@ import {
   type Order,
   signLeaveOrder,
 } from '@hedgerow/core/entries';
-import { refusal } from '@hedgerow/core/internal/diagnostics';
+import {
+  libraryRemovalRefusal,
+  libraryWording,
+  refusal,
+} from '@hedgerow/core/internal/diagnostics';
 import {
   canInheritDurableAddresses,
   isReleaseConfirmed,
@@ -32,7 +36,7 @@ import type {
 import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
 import { formatList, plural, shortId } from '../../support/text.ts';
-import { rewordAlarm } from '../runtime/audience.ts';
+import { alarmFor } from '../runtime/audience.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -194,7 +198,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     finalEvent?.outcome === 'done' && isVoterRemovalPending(parts, member)
       ? 'running'
       : finalEvent?.outcome;
-  const message = finalEvent?.message ?? waitingEntry?.message;
+  const message = forgetMessage(parts, finalEvent, waitingEntry);
   return {
     ...namedMember(env, member),
     isGone: registers.isGone(member),
@@ -216,6 +220,17 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     ...(message === undefined ? {} : { message: withMemberNames(parts, message) }),
     ...(finalEvent?.heir === undefined ? {} : { heir: namedMember(env, finalEvent.heir) }),
   };
+}
+
+/** How a `forget` ended, or else what it waits for. */
+function forgetMessage(
+  { library }: DepartureDeps,
+  end: ForgottenEvent | undefined,
+  waiting: Waiting | undefined,
+): string | undefined {
+  if (library === undefined) return end?.message ?? waiting?.message;
+  if (end === undefined) return waiting && libraryWording(library, 'waiting', waiting).message;
+  return libraryRemovalRefusal(library, end.cause ?? '', end.member) ?? end.message;
 }
 
 /** True while the name log is still removing a forgotten member from its voters. */
@@ -313,9 +328,9 @@ function refuseDurableRelease(nodeName: string, count: number, where = ''): Resu
 /** The refusal for a quarantined node. It may hand over nothing, because others may already own its space. */
 function quarantineMessage(parts: DepartureDeps): string {
   const activeAlarms = alarmsOf(parts.shell.state);
-  const alarms = activeAlarms.map((each) =>
-    withMemberNames(parts, rewordAlarm(parts, each).message),
-  );
+  const alarms = activeAlarms.map((each) => withMemberNames(parts, alarmFor(parts, each).message));
+  // The alarms tell a program how to replace its member.
+  if (parts.library) return alarms.join('; ');
   const isForgotten = activeAlarms.some(({ code }) => code === 'forgotten');
   return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;
 }

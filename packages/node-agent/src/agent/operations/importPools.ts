@@ -11,7 +11,7 @@ import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
 import { formatDefinition, parseDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import { refuseBadFile } from '../../support/durableFile/rows.ts';
 import { escapeInvisible } from '../../support/text.ts';
-import { adviceTexts } from '../runtime/audience.ts';
+import { adviceTexts } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import type { ImportContent } from './importRecovery.ts';

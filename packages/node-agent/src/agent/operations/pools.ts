@@ -59,8 +59,8 @@ import type {
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCountText, escapeInvisible } from '../../support/text.ts';
+import { adviceTexts } from '../../wording/advice.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
-import { adviceTexts } from '../runtime/audience.ts';
 import { effectiveCooldownMs } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';

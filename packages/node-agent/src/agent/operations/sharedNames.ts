@@ -1,4 +1,5 @@
 /** Allocates, releases and finds the names of `durable=only` pools, through the name log. */
+
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { bitsOf, formatAddress, formatPrefix, parseAddress } from '@hedgerow/core/address';
 import { type BookPool, bookPool, checkRequested, parseExcluded } from '@hedgerow/core/book';
@@ -19,11 +20,12 @@ import type {
 } from '../../contract/durable.ts';
 import { encodeValue } from '../../support/nameValues.ts';
 import { eachInTurns } from '../../support/turns.ts';
+import { adviceTexts, type Reader } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { defaultWaitMs, type WaitOptions } from '../runtime/sharedNames.ts';
 import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'env' | 'sharedNames'> & Reader;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
@@ -91,7 +93,12 @@ export async function allocateDurableOnly(
   const requestablePools = chains
     .flat()
     .map((pool) => parsePoolCached(adopt ? withoutRanges(pool) : pool));
-  const requestedLocations = checkRequested(requestablePools, requested, excluded.value);
+  const requestedLocations = checkRequested(
+    requestablePools,
+    requested,
+    excluded.value,
+    adviceTexts(parts).explainReserved,
+  );
   if (!requestedLocations.ok)
     return existingAllocationsOrRefusal(parts, request, requestedLocations);
   const requests = [];

@@ -1,4 +1,5 @@
 /** Validates an update of a name in the `durable=only` pools, and passes it to the name log as one command. */
+
 import { createHash } from 'node:crypto';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
@@ -7,6 +8,7 @@ import { maxRequestsPerBatch, withSortedKeys } from '@hedgerow/core/internal/nam
 import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
 import { checkHolderName } from '../../support/holderNames.ts';
 import { encodeValue } from '../../support/nameValues.ts';
+import { adviceTexts } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { checkStrictOptions } from './guard.ts';
@@ -24,7 +26,7 @@ const updateOptionKinds: OptionKinds<DurableUpdate> = {
 
 /** See `Agent.updateDurable`. */
 export async function updateDurableOnly(
-  parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
+  parts: Pick<Parts, 'env' | 'library' | 'shell' | 'sharedNames'>,
   update: DurableUpdate,
 ): Promise<Result<readonly DurableAllocation[]>> {
   const updateCheck = checkUpdate(update);
@@ -38,7 +40,12 @@ export async function updateDurableOnly(
       'unknown-pool',
       'Only names in durable=only pools can be updated. Add one with "hedgerow pool add NAME=PREFIX,durable=only".',
     );
-  const requestedLocations = checkRequested(pools.map(parsePoolCached), requested, []);
+  const requestedLocations = checkRequested(
+    pools.map(parsePoolCached),
+    requested,
+    [],
+    adviceTexts(parts).explainReserved,
+  );
   if (!requestedLocations.ok) return requestedLocations;
   const newAddresses = requestedLocations.value.map(({ pool, address }) => ({
     pool: pool.name,

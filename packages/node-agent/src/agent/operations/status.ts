@@ -1,6 +1,5 @@
 import type { StatusMethods } from '../../contract/status.ts';
 import { drainAddTimings } from '../../rundir/addTimings.ts';
-import { rewordStatus } from '../runtime/audience.ts';
 import { runLocation } from '../runtime/locations.ts';
 import { blockPools } from '../runtime/poolKinds.ts';
 import { mapReport } from '../status/mapReport.ts';
@@ -25,12 +24,11 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
       // Update agent.json for plugins before returning, because a caller that sees `ready` may start a container at
       // once.
       host?.runDirectory.setReadiness(readinessOf(parts, current));
-      const fullStatus = {
+      return {
         ...current,
         ...recoveryStatus(parts),
         checkpoint: checkpointReport(parts),
       };
-      return rewordStatus(parts, fullStatus);
     },
     nodes: () => nodeReports(parts),
     askNode: (member) => queryNode(parts, member),

@@ -9,7 +9,7 @@ import { createTransport, defaultListen, type Transport } from '../../transport/
 import type { DialFault, TransportOptions } from '../../transport/types.ts';
 import { createPublishLimitCheck, sendRevocation } from '../admission/access.ts';
 import { answerJoin, explainNonMember } from '../admission/answerJoin.ts';
-import { rewordAlarm } from './audience.ts';
+import { alarmFor } from './audience.ts';
 import { memberInMultiaddr } from './latestToken.ts';
 import { otherClusterAlarms } from './otherClusters.ts';
 import type { Parts, StoredNode } from './parts.ts';
@@ -46,6 +46,7 @@ export async function openTransport(
   const { network, bootstrap } = state.store.identity;
   const mayPublish = createPublishLimitCheck(env, log);
   const transport = await createTransport({
+    library: node.library,
     key: state.key,
     keys: () => preSharedKeys.keys,
     network,
@@ -117,7 +118,7 @@ function reportDialFault(parts: Parts, fault: DialFault): void {
   const failedDials = transport.dials().filter(({ refusal }) => refusal?.code === fault);
   for (const alarm of otherClusterAlarms(failedDials)) {
     tasks.statusPublisher.publishSoon();
-    events.emit('alarm', rewordAlarm(parts, alarm));
+    events.emit('alarm', alarmFor(parts, alarm));
   }
 }
 

@@ -3,17 +3,14 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { startAloneAdvice } from '@hedgerow/core/internal/diagnostics';
+import { startAloneAdvice, termsByKind } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
-import type { AgentOptions } from '../../contract/agent.ts';
-import type { LibraryKind } from '../../wording/libraryAdvice.ts';
-import { adviceTexts, rewordAlarm } from './audience.ts';
+import { adviceTexts } from '../../wording/advice.ts';
+import { type Audience, alarmFor } from './audience.ts';
 
-interface Dependencies {
+interface Dependencies extends Audience {
   readonly env: Env;
   readonly shell: { readonly state: NodeState };
-  readonly options?: AgentOptions;
-  readonly library?: LibraryKind | undefined;
 }
 
 const outcomeTexts = {
@@ -50,7 +47,7 @@ function quarantineText(node: Dependencies): string | undefined {
   );
   return clone === undefined
     ? `This host is quarantined. The alarms in ${adviceTexts(node).status} show why`
-    : `This host is quarantined: ${rewordAlarm(node, clone).message}`;
+    : `This host is quarantined: ${alarmFor(node, clone).message}`;
 }
 
 function unconfirmedCopyText(
@@ -60,7 +57,7 @@ function unconfirmedCopyText(
   const awaitedMembers =
     log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
   if (awaitedMembers.length === 0) return undefined;
-  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaitedMembers)} or repair the network. ${startAloneAdvice}`;
+  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaitedMembers)} or repair the network. ${startAloneAdvice(termsByKind[node.library ?? 'host'])}`;
 }
 
 /** Lists each name once, because a replica that lost its volume has the name of its predecessor. */

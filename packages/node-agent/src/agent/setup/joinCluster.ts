@@ -32,6 +32,7 @@ import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
 import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
+import type { Reader } from '../../wording/advice.ts';
 import { type Born, createMember } from './createMember.ts';
 import { resolveStagedCluster } from './initCluster.ts';
 
@@ -70,7 +71,7 @@ export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
 export async function joinWithKeyRequest(
   options: JoinOptions,
   request: KeyRequest | undefined,
-  peers: readonly string[] = [],
+  { peers = [], library }: Reader & { readonly peers?: readonly string[] | undefined } = {},
 ): Promise<Result<Born>> {
   const checked = checkJoin(options);
   if (!checked.ok) return checked;
@@ -95,6 +96,7 @@ export async function joinWithKeyRequest(
   const joinReply = await requestJoin({
     dial: [...new Set([...dial, ...peers])],
     psk,
+    library,
     key: key.value,
     question: {
       ...buildJoinQuestion(token.value, member),

@@ -2,19 +2,24 @@
 import type { Waiting } from '@hedgerow/core/cluster';
 import {
   type Condition,
+  libraryWarning,
   membershipCodes,
   warning,
   warningText,
 } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
+import { kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { largeRangeWarnings } from './largeRanges.ts';
 import { slowWarnings } from './slowness.ts';
 import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { noPoolForZoneWarnings } from './zones.ts';
 
-type Dependencies = Pick<Parts, 'env' | 'host' | 'options' | 'pools' | 'reports' | 'shell'>;
+type Dependencies = Pick<
+  Parts,
+  'env' | 'host' | 'library' | 'options' | 'pools' | 'reports' | 'shell'
+>;
 
 /**
  * Builds the warnings and advice of the status. Those about membership are included only if `isFullStatus` is true, because
@@ -25,6 +30,7 @@ export function noticeFields(
   isFullStatus: boolean,
   waiting: readonly Waiting[],
 ): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
+  const kind = kindOfSteps(parts);
   const notices = [
     ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
     ...(parts.reports.dnsWarnings ?? []),
@@ -38,7 +44,7 @@ export function noticeFields(
     ...(isFullStatus
       ? [...diskFullWarnings(parts), ...forgetPausedWarnings(parts), ...membershipWarnings(parts)]
       : []),
-  ];
+  ].map((each) => (kind ? libraryWarning(kind, each) : each));
   const warnings = notices.filter(({ severity }) => severity !== 'info');
   const membershipNotices = notices.filter(({ code }) => membershipCodes.has(code));
   return {

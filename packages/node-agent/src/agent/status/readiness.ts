@@ -79,7 +79,10 @@ function waitingReasonsOf(
 
 /** What agent.json tells plugins. */
 export function readinessOf(
-  parts: Pick<Parts, 'env' | 'options' | 'pools' | 'ranges' | 'shell' | 'reports' | 'transport'>,
+  parts: Pick<
+    Parts,
+    'env' | 'library' | 'options' | 'pools' | 'ranges' | 'shell' | 'reports' | 'transport'
+  >,
   status: Status,
 ): Readiness {
   const { env, pools: all, shell, reports } = parts;

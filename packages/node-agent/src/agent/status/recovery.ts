@@ -12,13 +12,13 @@ import type { RemovalReport, RemovalRequest } from '../../contract/departures.ts
 import type { Status } from '../../contract/status.ts';
 import { authorityKeyPath } from '../../store/index.ts';
 import { advisedSteps, removalSentence } from '../../wording/removals.ts';
-import { isSetUpByUp } from '../runtime/audience.ts';
+import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
 
-type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options' | 'ranges'>;
+type Sources = Pick<Parts, 'shell' | 'env' | 'transport' | 'reports' | 'options' | 'library'>;
 
 /** Core's removal plan, with the names of the members and the place for each command. */
 export function removalReport(parts: Sources, { lost }: RemovalRequest = {}): RemovalReport {
@@ -68,7 +68,7 @@ export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'r
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     isKeyStored: isKeyStored(parts),
-    isPeer: parts.ranges !== undefined,
+    kind: kindOfSteps(parts) ?? ('host' as const),
     hasUp: isSetUpByUp(parts.options),
     holdDownMs: state.tuning.forgetRestMs,
     // Keep only one message for each code.

@@ -11,8 +11,8 @@ import {
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   adviceFor,
-  adviceForPeer,
   adviceForUp,
+  libraryWording,
   shellSafeName,
   type WaitingArguments,
   waiting,
@@ -30,7 +30,7 @@ import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import type { RouteProblem } from '../../host/network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
-import { isSetUpByUp, rewordMessage } from '../runtime/audience.ts';
+import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
@@ -150,7 +150,7 @@ function withAllocationState({ pools, host }: StatusSources, entry: Waiting): Wa
 function withRemovalAdvice(parts: StatusSources, entry: Waiting): Waiting {
   const { code, cause } = entry;
   // A replica of the library is told about `alone` instead, and `remove` chooses its own order.
-  if (parts.pools.length === 0) return entry;
+  if (parts.library || parts.pools.length === 0) return entry;
   if (code === 'start' && cause === 'confirmation') {
     const { members } = entry.args as WaitingArguments['start']['confirmation'];
     if (members.length === 0) return entry;
@@ -173,13 +173,16 @@ function withAdvice<Entry extends Waiting>(
   kind: 'alarm' | 'waiting',
   entry: Entry,
 ): Entry & StatusAdvice {
-  const upAdvice = isSetUpByUp(parts.options) ? adviceForUp(entry) : {};
+  const { library, options } = parts;
+  const upAdvice = isSetUpByUp(options) ? adviceForUp(entry) : {};
+  const { message = entry.message, ...advice } = library
+    ? libraryWording(library, kind, entry)
+    : upAdvice;
   return {
     ...entry,
     ...adviceFor(kind, entry.code, entry.cause),
-    ...upAdvice,
-    ...(parts.ranges && adviceForPeer(entry.code)),
-    message: withMemberNames(parts, upAdvice.message ?? entry.message),
+    ...(kindOfSteps(parts) === library && advice),
+    message: withMemberNames(parts, message),
   };
 }
 
@@ -286,15 +289,17 @@ const memberIdPattern = /^12D3KooW\w{44}$/;
  * command stays whole. Also applies `reword`, which spells options as the agent's user knows them.
  */
 export function withMemberNames(
-  { env, options, library }: Pick<Parts, 'env' | 'library' | 'options'>,
+  { env, options }: Pick<Parts, 'env' | 'options'>,
   message: string,
 ): string {
-  const rewordedMessage = rewordMessage({ library }, options.reword?.(message) ?? message);
+  const rewordedMessage = options.reword?.(message) ?? message;
   // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
   return rewordedMessage.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
     // Keep the whole id in a command if the member's name is also its successor's, or no longer known.
-    const isInCommand = rewordedMessage.includes(`hedgerow forget ${word}`);
+    const isInCommand = [`hedgerow forget ${word}`, `remove('${word}')`].some((text) =>
+      rewordedMessage.includes(text),
+    );
     if (isInCommand || isDepartedWithPins(env, word))
       return commandLineName(env.replica.members, word);
     if (name) return shellSafeName(name, word);

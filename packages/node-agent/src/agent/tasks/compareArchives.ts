@@ -2,7 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { detach } from '../../support/bugs.ts';
-import { rewordAlarm } from '../runtime/audience.ts';
+import { alarmFor } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { type Archive, readArchives, writeArchives } from '../setup/archivedNames.ts';
@@ -29,7 +29,7 @@ export function compareArchives(parts: Parts): Task {
     writeArchives(options.stateDir, archivesOfMissingNames);
     report(archivesOfMissingNames);
     if (previousCount === undefined && count > 0)
-      events.emit('alarm', rewordAlarm(parts, alarm('names-forked', 'archived', { count })));
+      events.emit('alarm', alarmFor(parts, alarm('names-forked', 'archived', { count })));
   }
 
   function report(missing: readonly Archive[]): void {

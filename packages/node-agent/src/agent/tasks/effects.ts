@@ -9,7 +9,7 @@ import { bytesOf } from '@hedgerow/core/replica';
 import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
-import { rewordAlarm } from '../runtime/audience.ts';
+import { alarmFor } from '../runtime/audience.ts';
 import { onLeft, recordMembershipEnd } from '../runtime/memberEnd.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
@@ -202,7 +202,7 @@ function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEve
       return host?.tasks.host.check();
     case 'alarm':
       recordMembershipEnd(parts, event.alarm);
-      events.emit('alarm', rewordAlarm(parts, event.alarm));
+      events.emit('alarm', alarmFor(parts, event.alarm));
       return;
     case 'clones':
       return tasks.copies.store(event.record);

@@ -1,6 +1,6 @@
 /** Keeps the alarm `storage` raised while this node cannot store its votes as a guardian. */
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { rewordAlarm } from '../runtime/audience.ts';
+import { alarmFor } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { intervalTask } from './schedule.ts';
 
@@ -36,7 +36,7 @@ export function watchFailedVotes(
       reports.failedVotes = [storageAlarm];
       timer.stop();
       timer.start();
-      if (isNew) events.emit('alarm', rewordAlarm(parts, storageAlarm));
+      if (isNew) events.emit('alarm', alarmFor(parts, storageAlarm));
     },
     stop() {
       isStopped = true;

@@ -4,7 +4,6 @@ export { invite, maxTokenTtlMs, tokenText, tokenWarnings } from './issue.ts';
 export { readClusterEntry, readMemberEntry } from './memberEntry.ts';
 export { type DecodedToken, decodeToken, encodeToken, findToken } from './token.ts';
 export {
-  newTokenAdvice,
   refuseRevoked,
   timeText,
   validateInvitation,

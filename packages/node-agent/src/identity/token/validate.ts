@@ -28,8 +28,7 @@ interface ValidationContext {
 }
 
 /** The last sentence of the refusals that a new token resolves. */
-export const newTokenAdvice =
-  'Create a new one on a founder or a sponsor with: hedgerow token create';
+const newTokenAdvice = 'Create a new one on a founder or a sponsor with: hedgerow token create';
 
 /**
  * Returns the invitation if it allows this member to join. Codes: `token-malformed`, `token-network`, `token-member`,

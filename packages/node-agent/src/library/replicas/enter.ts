@@ -111,6 +111,7 @@ async function tryFoundOrJoin(
   const joined = await joinInvited(
     { stateDir: initOptions.stateDir, peers, signal },
     invitation.value,
+    self.role.kind,
   );
   if (joined.ok) return ok(undefined);
   return joined.error.code === 'storage' ? joined : joined.error.message;

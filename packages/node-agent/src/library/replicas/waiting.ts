@@ -1,7 +1,6 @@
 /** Repeats a step of the opening, and tells the operator what it waits for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
-import { rewordForLibrary } from '../../wording/libraryAdvice.ts';
 import { openFunctions } from '../terms.ts';
 import type { LocalReplica } from './self.ts';
 
@@ -23,9 +22,8 @@ export async function retryUntilDone<T>(
     const outcome = await attempt();
     if (typeof outcome !== 'string') return outcome;
     if (signal.aborted) break;
-    const reason = rewordForLibrary(outcome, role.kind);
-    if (reason !== lastReason) log.info({}, `waiting for the listed replicas: ${reason}`);
-    lastReason = reason;
+    if (outcome !== lastReason) log.info({}, `waiting for the listed replicas: ${outcome}`);
+    lastReason = outcome;
     if (
       !options.log &&
       lastReason !== warnedReason &&
