@@ -38,7 +38,7 @@ function readOn<T>(cluster: TestCluster, member: string, read: (turn: Turn) => T
 function problemOn(cluster: TestCluster, heir: string, member = founder): string | undefined {
   return readOn(cluster, heir, (turn) =>
     forceForgetProblem(turn, [member], [orderOf(heir, member)]),
-  );
+  )?.message;
 }
 
 function restart(cluster: TestCluster, member: string): void {

@@ -98,7 +98,13 @@ describe('a node that is not a guardian of a register', () => {
       cluster.advance(2 * minute);
     });
     const message = expect.stringContaining('run it on a or');
-    expect(told).toContainEqual({ type: 'forgotten', member: 'e', outcome: 'refused', message });
+    expect(told).toContainEqual({
+      type: 'forgotten',
+      member: 'e',
+      outcome: 'refused',
+      cause: 'not-operator',
+      message,
+    });
     expect(cluster.node('b').replica.registers.isGone('e')).toBe(false);
     const order = signOrder(network, authority, 'e');
     cluster.apply('b', { type: 'forget', member: 'e', now: true, order });

@@ -43,17 +43,16 @@ export async function openTransport(
 ): Promise<Transport> {
   const { options, state, env, shell, log, guests, preSharedKeys } = node;
   const currentHandlers = (): RequestHandlers | undefined => parts().tasks.requests.handlers();
-  const { network, bootstrap } = state.store.identity;
   const mayPublish = createPublishLimitCheck(env, log);
   const transport = await createTransport({
     library: node.library,
     key: state.key,
     keys: () => preSharedKeys.keys,
-    network,
+    network: state.store.identity.network,
     listen: listenAddresses(options),
     advertise: options.advertise ?? [],
     bootstrap: options.peers ?? [],
-    fallback: bootstrap,
+    fallback: state.store.identity.bootstrap,
     polls: portSharingOf(options).polls,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
     isGuest: (peer) => guests.has(peer),
