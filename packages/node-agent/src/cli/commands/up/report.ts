@@ -73,15 +73,12 @@ export async function printUpReport(
   return printClosingLines(context, facts, request, diagnosis.value);
 }
 
+type ReportFacts = Pick<UpFacts, 'runtimes' | 'hasService' | 'membership' | 'isRepeated'>;
+
 /** Prints the report for a diagnosis, and fails like `printUpReport`. */
 export async function printClosingLines(
   caller: CallerContext,
-  {
-    runtimes,
-    hasService,
-    membership,
-    isRepeated,
-  }: Pick<UpFacts, 'runtimes' | 'hasService' | 'membership' | 'isRepeated'>,
+  { runtimes, hasService, membership, isRepeated }: ReportFacts,
   request: Pick<UpRequest, 'token' | 'hidesToken'>,
   diagnosis: Diagnosis,
 ): Promise<Result<unknown>> {
@@ -91,18 +88,14 @@ export async function printClosingLines(
   const outageMembers = membersResult.value;
   const nextHostToken = await tokenToShow(caller, outageMembers, request);
   const lostAdvice = await lostHostAdvice(caller, outageMembers);
-  const { member, network, routes } = outageMembers.status;
-  const flags = [
-    ...(routes === defaultUpMode.name ? [] : [`--routes ${routes}`]),
-    ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
-  ];
+  const { status } = outageMembers;
+  const { member, network, routes } = status;
   const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));
   const isReady = diagnosis.problems === 0 && (examples.length > 0 || runtimes.length === 0);
   const setupStepsLeft = remainingSetupSteps(outageMembers, await storedKeyPath(caller));
   const joinOutcome = request.token ? 'joined' : 'founded';
   const outcome = membership.state === 'member' ? 'remained' : joinOutcome;
   const hasLostHosts = lostAdvice.lines.length > 0;
-  const { status } = outageMembers;
   const doctorReport = doctorParagraph(diagnosis, hasLostHosts, io);
   const stateLines = [
     clusterText(outcome, outageMembers),
@@ -110,7 +103,6 @@ export async function printClosingLines(
     ...liveMapLines(config, status, request.hidesToken),
     ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(status)] : []),
   ];
-  const isResilienceAdvised = !isRepeated || setupStepsLeft.some((step) => step !== keepKeyStep);
   const lines = [
     // A user who repeats `up` knows the basics, and must find the advice at the end.
     ...(isRepeated ? ['', ...stateLines, doctorReport] : [doctorReport, ...stateLines]),
@@ -119,16 +111,13 @@ export async function printClosingLines(
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
-    ...lostAdvice.lines,
-    ...(!hasLostHosts && isResilienceAdvised
-      ? [resilienceText(outageMembers, setupStepsLeft)]
-      : []),
+    ...(hasLostHosts
+      ? lostAdvice.lines
+      : resilienceLines(outageMembers, setupStepsLeft, isRepeated)),
     '',
-    ...nextHostLines(outageMembers, nextHostToken, flags),
+    ...nextHostLines(outageMembers, nextHostToken, nextHostFlags(config, status)),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
-    ...(isRepeated
-      ? []
-      : firstStepLines(examples, isReady && existsSync(dnsProbePath(config.run)))),
+    ...(isRepeated ? [] : firstStepLines(config.run, examples, isReady)),
   ];
   const hosts = outageMembers.members.map(nameOrId);
   const result = {
@@ -144,6 +133,17 @@ export async function printClosingLines(
   };
   const printed = printResult(caller, result, () => lines.join('\n').replaceAll(/\n{3,}/g, '\n\n'));
   return isReady ? printed : refuse(alreadyPrintedCode, 'the host is not ready');
+}
+
+/** The flags of `up` that the next host needs too. */
+function nextHostFlags(
+  { tunnelPort }: CallerContext['config'],
+  { routes }: Status,
+): readonly string[] {
+  return [
+    ...(routes === defaultUpMode.name ? [] : [`--routes ${routes}`]),
+    ...(tunnelPort === undefined ? [] : [`--tunnel-port ${tunnelPort}`]),
+  ];
 }
 
 /**
@@ -276,9 +276,15 @@ function remainingSetupSteps(
   return todo;
 }
 
-function resilienceText(roster: OutageMembers, steps: readonly string[]): string {
+/** Lists the steps that are left. A repeated `up` says nothing if it knows of none that is undone. */
+function resilienceLines(
+  roster: OutageMembers,
+  steps: readonly string[],
+  isRepeated: boolean,
+): readonly string[] {
+  if (isRepeated && steps.every((step) => step === keepKeyStep)) return [];
   const host = runningOperators(roster).some(isFounder) ? 'the first' : 'another';
-  return `To prepare for the loss of ${host} host: ${steps.join(', and ')}.`;
+  return [`To prepare for the loss of ${host} host: ${steps.join(', and ')}.`];
 }
 
 function tunnelText({ tunnel }: Status): string {
@@ -290,7 +296,12 @@ function tunnelText({ tunnel }: Status): string {
 }
 
 /** Shows a new user how to start a container, and how to reach it by name. */
-function firstStepLines(examples: readonly string[], hasDns: boolean): readonly string[] {
+function firstStepLines(
+  runDir: string,
+  examples: readonly string[],
+  isReady: boolean,
+): readonly string[] {
+  const hasDns = isReady && existsSync(dnsProbePath(runDir));
   return [
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
     ...(hasDns ? dnsNotes() : []),
