@@ -82,6 +82,16 @@ export const warningExamples: Examples<WarningArguments> = {
         ],
       },
     ],
+    dependency: [
+      {
+        client: 'notes-app-1',
+        project: 'notes',
+        service: 'app',
+        dependency: 'db',
+        name: 'db',
+        other: 'shop-db-1',
+      },
+    ],
     hidden: [{ name: 'db', client: 'wiki-app-1', container: 'wiki-db-1' }],
     ambiguous: [
       {

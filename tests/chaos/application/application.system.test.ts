@@ -244,6 +244,19 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
       'notes-db-1',
       'notes-app-1',
     ]);
+
+    // On birch, the wiki shares a db too.
+    await expect
+      .poll(() => warnings(birch))
+      .toContain('in notes-app-1, "db" leads to wiki-db-1, which belongs to another project');
+    const advice = /Write db\.notes\.hedgerow\.internal .* Compose command with "(.*)"/.exec(
+      await birch.sh('hedgerow status'),
+    );
+    await inNotes(birch, `sed -i.stock /depends_on/d compose.yaml; docker compose ${advice?.[1]}`);
+    await expectDbOn(alder);
+    await expect.poll(() => warnings(birch)).not.toContain('notes-app-1');
+    await inNotes(birch, 'mv compose.yaml.stock compose.yaml');
+
     await alder.sh(
       `docker exec notes-db-1 sh -c 'echo kept >/data/row; chown 999:998 /data /data/row'`,
     );

@@ -95,6 +95,10 @@ export interface WarningArguments {
   'dns-conflict': {
     shared: NameConflict;
     passed: NameConflict;
+    /** In `client`, a container of `service`, the plain `name` of the service `dependency` leads to `other`. */
+    dependency: Readonly<
+      Record<'client' | 'project' | 'service' | 'dependency' | 'name' | 'other', string>
+    >;
     hidden: { readonly name: string; readonly client: string; readonly container: string };
     ambiguous: {
       readonly name: string;
@@ -520,6 +524,10 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
       passed: (args) => ({
         message: `${shortNamesText(args.names)} passed from ${args.projects.map(describeProject).join(' to ')}`,
         remedy: `Stop any client of the former, and use full names, such as ${qualifiedServiceName(args)}. This warning ends within two days`,
+      }),
+      dependency: ({ client, project, service, dependency, name, other }) => ({
+        message: `in ${client}, "${name}" leads to ${other}, which belongs to another project, because the service ${dependency} of project ${project} is not on its networks on this host`,
+        remedy: `Write ${dependency}.${project}.hedgerow.internal in every setting of ${service} that has "${name}". To end this warning, then remove ${dependency} from its "depends_on" and "links" on this host, and run your Compose command with "up -d --force-recreate ${service}"`,
       }),
       hidden: ({ name, client, container }) => ({
         message: `in ${client}, "${name}" may lead to ${name}.hedgerow.internal, and not to ${container} on its own network`,

@@ -3,6 +3,7 @@
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { NameClaim, ResolvedClaims } from '../../host/dns/claims.ts';
 import type { ServiceCopies } from '../../host/dns/copies.ts';
+import type { MisdirectedDependency } from '../../host/dns/dependencies.ts';
 import { type NameRecord, noProject } from '../../host/dns/names.ts';
 import type { NameAmbiguity } from '../../host/dns/plainNames.ts';
 import type { RiskyNameFallback } from '../../host/dns/podmanClients.ts';
@@ -99,6 +100,11 @@ function isOwnService({ client, intended }: Pick<NameAmbiguity, 'client' | 'inte
 /** Warns of the plain names that lead a Podman container to another project while its own service is stopped. */
 export function fallbackWarnings(fallbacks: readonly RiskyNameFallback[]): readonly Condition[] {
   return fallbacks.slice(0, maxWarnings).map((each) => warning('dns-conflict', 'hidden', each));
+}
+
+/** Warns of the services under `depends_on` whose plain names lead only to another project. */
+export function dependencyWarnings(all: readonly MisdirectedDependency[]): readonly Condition[] {
+  return all.slice(0, maxWarnings).map((each) => warning('dns-conflict', 'dependency', each));
 }
 
 /** Returns one warning for each stateful service that has a running copy other than the one that this host serves. */

@@ -5,7 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { type ContainerTraits, projectAndNamesOf } from '../../host/dns/compose.ts';
+import { type ContainerTraits, projectAndNamesOf, serviceOf } from '../../host/dns/compose.ts';
 import {
   type DockerContainer,
   type DockerNamesFile,
@@ -61,7 +61,7 @@ interface NamedAddress extends Partial<ContainerTraits> {
   readonly project: string;
   readonly names: readonly string[];
   readonly isPending?: true;
-  readonly identity?: Pick<AttachedContainer, 'id' | 'name'> | undefined;
+  readonly identity?: Pick<AttachedContainer, 'id' | 'name' | 'compose'> | undefined;
 }
 
 /** The most projects, and the most names of stopped containers, that a list has beyond those of running containers. */
@@ -133,7 +133,10 @@ function namedAddresses(
       const podDnsNames = pod === undefined ? [] : [displayNameToDnsName(pod)];
       const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
       const traits = aliases.length > 0 ? readPodmanTraits(place.root, container) : undefined;
-      const identity = pod === undefined ? undefined : { id: container, name: pod };
+      const compose = serviceOf(labels);
+      const composeField = compose.dependsOn.length > 0 && { compose };
+      const identity =
+        pod === undefined ? undefined : { id: container, name: pod, ...composeField };
       return [
         {
           address,

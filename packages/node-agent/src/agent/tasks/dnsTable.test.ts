@@ -396,3 +396,63 @@ it('serves at most 16,000 records, and warns of the rest', () => {
   ]);
   expect(said).toMatch(/16002 .* only 16000/);
 });
+
+const notesDb = runs('notes', '10.0.1.1');
+const notesApp = container(
+  'notes-app',
+  { notes: '172.20.0.2', hedgerow: '10.0.0.5' },
+  { dependsOn: ['db'] },
+);
+
+function named(base: DockerContainer, ...names: string[]): DockerContainer {
+  return { ...base, networks: base.networks.map((network) => ({ ...network, names })) };
+}
+
+/** The warnings about containers' plain names. Both projects have networks of their own. */
+function splitWarnings(containers: readonly DockerContainer[], birch = notesDb) {
+  const own = { hasOwnNetwork: true } as const;
+  return createHost(containers)(having(shop, own), having(birch, own));
+}
+
+it.each([
+  ['service', shopDb],
+  ['alias', named(container('shop-postgres', { hedgerow: '10.0.0.1' }), 'postgres', 'DB')],
+  ['container outside Compose', { ...shopDb, project: '' }],
+])(
+  "a host warns once if the name of a split project's dependency is another project's %s",
+  (_, rival) => {
+    const replica = { ...notesApp, name: 'notes-app-2' };
+    expect(splitWarnings([rival, replica, notesApp])).toMatchObject({
+      said: expect.stringMatching(new RegExp(`^in notes-app, "db" leads to ${rival.name},.*$`)),
+      remedies: expect.stringContaining('Write db.notes.hedgerow.internal in every setting of app'),
+    });
+  },
+);
+
+it('a host warns if another project has an alias that the dependency has on its own host', () => {
+  const aliased: MemberNames = { ...notesDb, records: [...notesDb.records, ['sql', '10.0.1.1']] };
+  expect(splitWarnings([named(shopDb, 'sql'), notesApp], aliased).said).toMatch(
+    /^in notes-app, "sql" leads to shop-db/,
+  );
+});
+
+it("a host warns if the search list leads a dependency's name to another project", () => {
+  expect(splitWarnings([{ ...notesApp, searchesDomain: true }], none).said).toMatch(
+    /^in notes-app, "db" leads to db\.hedgerow\.internal/,
+  );
+});
+
+it.each([
+  ['the advice was followed', [shopDb, { ...notesApp, dependsOn: [] }]],
+  ['no other project has the name here', [notesApp]],
+  ["the other project's service is private", [wikiDb, notesApp]],
+  ["the other project's service is stopped", [container('shop-db', { hedgerow: '' }), notesApp]],
+  ['the client is linked', [shopDb, { ...notesApp, links: ['db'] }]],
+  [
+    'the client is stopped',
+    [shopDb, container('notes-app', { hedgerow: '' }, { dependsOn: ['db'] })],
+  ],
+  ['the search list finds no service', [{ ...notesApp, searchesDomain: true }]],
+])('a split project gets no warning if %s', (_, containers) => {
+  expect(splitWarnings(containers).said).toBe('');
+});

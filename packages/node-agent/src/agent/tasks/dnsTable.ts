@@ -10,6 +10,7 @@ import {
   type MemberRecords,
   type ServiceCopies,
 } from '../../host/dns/copies.ts';
+import { findMisdirectedDependencies } from '../../host/dns/dependencies.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import {
   dnsLimits,
@@ -23,6 +24,7 @@ import { findFallbackNames, type PodmanClient } from '../../host/dns/podmanClien
 import {
   ambiguityWarnings,
   conflictWarnings,
+  dependencyWarnings,
   duplicateServiceWarnings,
   fallbackWarnings,
 } from './dnsConflicts.ts';
@@ -69,6 +71,14 @@ function createNameLookup(
   };
 }
 
+/** Lists all names of the containers that have this name, whether or not this host serves them. */
+function aliasesOf(name: string, byMember: NameTableInputs['byMember']): readonly string[] {
+  return [...byMember.values()].flatMap(({ records }) => {
+    const addresses = records.filter(([each]) => each === name).map(([, address]) => address);
+    return records.filter(([, address]) => addresses.includes(address)).map(([each]) => each);
+  });
+}
+
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: NameTableInputs): NameTable {
   const { byMember, hostOf } = inputs;
@@ -93,17 +103,28 @@ export function nameTable(inputs: NameTableInputs): NameTable {
   );
   const served = servedRecords(chosenRecords, inputs.isReachable);
   const lookUpServedName = createNameLookup(served, byMember);
-  const ambiguities = findAmbiguities(inputs.containers, {
+  const context = {
     isInPool: inputs.isInPool,
     published: lookUpServedName,
-  });
+    aliasesOf: (name: string) => aliasesOf(name, byMember),
+  };
+  const podmanClients = inputs.podmanClients ?? [];
+  const misdirected = findMisdirectedDependencies(inputs.containers, podmanClients, context);
+  const ambiguities = findAmbiguities(inputs.containers, context).filter(
+    ({ client, name }) =>
+      !misdirected.some(
+        (each) =>
+          each.project === client.project && each.service === client.service && each.name === name,
+      ),
+  );
   const records = [...unconflictedRecords.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
+    ...dependencyWarnings(misdirected),
     ...conflictWarnings({ withheld, reassigned }, records, hostOf),
     ...ambiguityWarnings(ambiguities, withheld),
-    ...fallbackWarnings(findFallbackNames(inputs.podmanClients ?? [], lookUpServedName)),
+    ...fallbackWarnings(findFallbackNames(podmanClients, lookUpServedName)),
     ...duplicateServiceWarnings(
       copies.filter(({ name }) => !withheld.has(name)),
       hostOf,

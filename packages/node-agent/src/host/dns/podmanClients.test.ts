@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { findMisdirectedDependencies } from './dependencies.ts';
 import { findFallbackNames, type PodmanClient, readPodmanClients } from './podmanClients.ts';
 
 const app = { id: 'a1', name: 'wiki_app', project: 'wiki', address: '10.0.0.3' };
@@ -48,6 +49,22 @@ describe.each([
     expect(look({ ...shopDb, project: 'wiki' })).toEqual([]);
     const db = { id: 'd1', name: 'wiki_db', project: '', address: '10.0.0.2' };
     expect(look(db, [app, db])).toEqual([]);
+  });
+
+  it("is reported as missing if its client depends on it, and the name leads to another project's", () => {
+    const attached = [{ ...app, compose: { service: 'app', dependsOn: ['db'] } }];
+    const misdirected = (project: string) =>
+      findMisdirectedDependencies([], readPodmanClients(attached, [], root), {
+        isInPool: () => true,
+        aliasesOf: () => [],
+        published: () => [{ ...shopDb, project }],
+      });
+    expect(misdirected('shop')).toEqual([]);
+    write(path, '');
+    expect(misdirected('shop')).toMatchObject([{ name: 'db', other: 'db.hedgerow.internal' }]);
+    expect(misdirected('wiki')).toEqual([]);
+    write(resolvConf, 'search dns.podman\n');
+    expect(misdirected('shop')).toEqual([]);
   });
 
   it('is not reported for a client with its own search list, or on another network', () => {

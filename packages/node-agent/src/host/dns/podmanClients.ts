@@ -14,6 +14,8 @@ export interface AttachedContainer {
   readonly name: string;
   readonly project: string;
   readonly address: string;
+  /** Its Compose service, if that depends on others. */
+  readonly compose?: { readonly service: string; readonly dependsOn: readonly string[] };
 }
 
 /** A container on a network of Podman's own. */
@@ -23,7 +25,7 @@ interface NeighbourContainer {
   readonly addresses: readonly string[];
 }
 
-/** A container that is on our network and on one of Podman's, and searches our domain. */
+/** A container on our network that searches our domain, and is on a network of Podman's too or depends on other services. */
 export interface PodmanClient extends AttachedContainer {
   /** The other containers on its own networks, by each of their names. */
   readonly neighbours: ReadonlyMap<string, NeighbourContainer>;
@@ -50,10 +52,8 @@ export function readPodmanClients(
       .filter((all) => all.some(([name]) => name === client.name))
       .flat();
     const previousClient = previous.find(({ id }) => id === client.id);
-    if (
-      previousClient === undefined &&
-      (visibleNames.length === 0 || !hasOurSearchDomain(root, client.id))
-    )
+    const mayCallPlainNames = visibleNames.length > 0 || client.compose !== undefined;
+    if (previousClient === undefined && !(mayCallPlainNames && hasOurSearchDomain(root, client.id)))
       return [];
     const neighbours = new Map([...(previousClient?.neighbours ?? [])].slice(-maxRememberedNames));
     for (const names of visibleNames) {
