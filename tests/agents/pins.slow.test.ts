@@ -10,6 +10,7 @@ import { authorityKeyPath } from '../../packages/node-agent/src/agent/index.ts';
 import { joinAsNewMember } from '../../packages/node-agent/src/agent/setup/rejoin.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
+import { addPool } from '../support/authorityActions.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import {
   embedCluster,
@@ -19,7 +20,7 @@ import {
   quickOptions,
   start,
 } from '../support/embedded.ts';
-import { createHome } from '../support/testNode.ts';
+import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -164,3 +165,59 @@ it('the pins of a forgotten host end when it joins again', async () => {
   await start(cleanup, { ...options, bootId: randomUUID() });
   await until('the pins have ended', () => hub.status().pins === undefined);
 });
+
+it('status and doctor judge each pool by itself after a lone boot, and the advised pool survives one', async () => {
+  const home = createHome(cleanup);
+  // The lone boot has this machine's boot id, against which doctor checks the run directory.
+  let bootId: string | undefined = randomUUID();
+  const optionsOf = (name: string): AgentOptions => ({
+    ...quickOptions(home, name),
+    pinBlocks: 'on',
+    api: true,
+    ...(bootId && { bootId }),
+    tuning: { ...fastTuning, heartbeatMs: 300 },
+  });
+  const pools = ['default=10.83.0.0/20', 'back=10.84.0.0/24', 'back6=fd00:84::/120'];
+  const [hub, edge] = await embedCluster(cleanup, ['hub', 'edge'], pools, optionsOf);
+  const cli = await createNode(cleanup, home, 'edge');
+  async function poolFindings(): Promise<readonly string[]> {
+    const findings: readonly { level: string; code?: string; args?: { pool?: string } }[] =
+      JSON.parse((await cli.cli('doctor', '--json')).stdout).findings;
+    return findings
+      .filter(({ code }) => code === 'no-allocation' || code === 'no-offline-blocks')
+      .filter(({ args }) => args?.pool !== undefined)
+      .map(({ level, args }) => `${level} ${args?.pool}`);
+  }
+  const untilPinned = (pool: string) =>
+    until(`a block of ${pool} is pinned`, () =>
+      edge.status().offline?.pinned?.some((each) => each.pool === pool),
+    );
+  await untilPinned('default');
+  expect(await poolFindings()).toEqual([]);
+
+  must(await edge.allocate({ pool: 'back', attachment: 'web', waitMs: 60_000 }));
+  await expect.poll(poolFindings).toEqual(['ok back']);
+  expect((await cli.cli('doctor')).stdout).toMatch(/add a larger pool .* a \/23 survives/);
+  expect((await cli.cli('status')).stdout).toMatch(/back +none: the pool is too small/);
+  const authority = signerOf(must(loadAuthorityKey(authorityKeyPath(optionsOf('hub').stateDir))));
+  await addPool(hub, authority, 'wide=10.85.0.0/23');
+  await untilPinned('wide');
+  must(edge.release({ attachment: 'web' }));
+  must(await edge.allocate({ pool: 'wide', attachment: 'web', waitMs: 60_000 }));
+  await expect.poll(poolFindings).toEqual([]);
+
+  await hub.stop();
+  await edge.stop();
+  bootId = undefined;
+  const alone = await start(cleanup, optionsOf('edge'));
+  must(await alone.untilReady());
+  must(await alone.allocate({ pool: 'wide', attachment: 'web' }));
+  expect((await cli.cli('status')).stdout).toContain(
+    'Containers cannot start in pool back, back6: ',
+  );
+  expect(await poolFindings()).toEqual(['problem back', 'problem back6', 'ok back', 'ok back6']);
+
+  await start(cleanup, { ...optionsOf('hub'), peers: alone.listening });
+  await expect.poll(poolFindings).toEqual([]);
+  must(await alone.allocate({ pool: 'back', attachment: 'db', waitMs: 60_000 }));
+}, 120_000);

@@ -26,7 +26,12 @@ export const findingExamples: Examples<FindingArguments> = {
   'space-unreachable': { held: [{ count: 2, pools: { default: 128 }, hasPlan: true }] },
   version: { agent: [versions], plugin: [{ path: plugin, ...versions }] },
   'pool-disabled': { disabled: [{ pool }] },
-  'no-offline-blocks': { unset: [{}], unpinned: [{}], awaited: [{ awaited: ['birch'] }] },
+  'no-offline-blocks': {
+    unset: [{}],
+    unpinned: [{}],
+    awaited: [{ awaited: ['birch'] }],
+    'small-pool': [{ pool, family: 4 }],
+  },
   'up-unfinished': { interrupted: [{}] },
   directory: {
     unusable: [{ detail }],

@@ -45,6 +45,17 @@ export const warningExamples: Examples<WarningArguments> = {
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
   'large-ranges': { unserved: [{ pool: 'pods6', blockLength: 64 }] },
   'mixed-kinds': { hosts: [{ members: ['birch'] }], peers: [{ members: ['birch'] }] },
+  'forgotten-host': {
+    containers: [
+      {
+        member: 'cedar',
+        host: 'cedar (192.0.2.12)',
+        count: 1,
+        containers: [{ name: 'web', addresses: ['10.244.2.7'] }],
+        duplicated: [],
+      },
+    ],
+  },
   'disk-full': { state: [{ path: '/var/lib/hedgerow' }] },
   slow: {
     disk: [{ path: '/var/lib/hedgerow', longestMs: 2000 }],

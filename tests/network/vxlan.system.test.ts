@@ -110,6 +110,20 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     await shellIn(b.host, 'nft delete table inet blocked');
   });
 
+  test("doctor blames another network's bridge, and not the port, until that is removed as advised", async () => {
+    await shellIn(
+      a.host,
+      'ip link add cni0 type bridge; ip address add 10.244.255.1/15 dev cni0; ip link set cni0 up',
+    );
+    const problem = /PROBLEM +pools .* cni0 .* Containers on b, c are unreachable/;
+    await expect.poll(() => doctor(a)).toMatch(problem);
+    const report = await doctor(a);
+    expect(report).not.toContain('allow UDP port');
+    await shellIn(a.host, /remove it: ([^.]*)\./.exec(report)?.[1] ?? 'false');
+    await untilReached(pa, pb);
+    await expect.poll(() => doctor(a)).not.toContain('cni0');
+  });
+
   test('the agents restore a device that went down and up, a deleted one, and the filter', async () => {
     await shellIn(a.host, `ip link set ${device} down; ip link set ${device} up`);
     await shellIn(b.host, `ip link delete ${device}`);

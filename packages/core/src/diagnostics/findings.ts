@@ -1,7 +1,7 @@
 /** Faults that only `hedgerow doctor` finds, because it inspects the host and works without an agent. */
 
 import { type ContainerFindingArguments, containerFindings } from './containerFindings.ts';
-import { pluralize, replaceHostAdvice } from './phrases.ts';
+import { loneBootSizes, pluralize, replaceHostAdvice } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Catalogue, NoArguments, Wording } from './types.ts';
 
@@ -41,6 +41,7 @@ export interface FindingArguments extends ContainerFindingArguments {
     unset: NoArguments;
     unpinned: NoArguments;
     awaited: { readonly awaited: readonly string[] };
+    'small-pool': { readonly pool: string; readonly family: number };
   };
   'up-unfinished': { interrupted: NoArguments };
   directory: { unusable: Detail; full: DiskSpaceArgs; 'nearly-full': DiskSpaceArgs };
@@ -272,6 +273,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         remedy:
           'run "hedgerow up --pin-blocks on", or set that option in config.yaml. The value off hides this advice',
       }),
+      'small-pool': ({ pool, family }) => ({
+        message: `if this host boots while the others are off, its containers in pool ${pool} wait for them, because the pool is too small for pinned blocks`,
+        remedy: `if they must start then, add a larger pool with "hedgerow pool add", and move them to a network on it. ${loneBootSizes(family)}`,
+      }),
       awaited: ({ awaited }) => ({
         message: `this host can boot alone only for a limited time or with some of its addresses, until it gets a confirmation from ${awaited.join(', ')}`,
         remedy:
@@ -500,7 +505,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       'no-answer': ({ name, addresses, mode, hint }) => ({
         message: `no answer from ${addresses.join(', ')} on ${name} through ${mode}`,
-        remedy: `run hedgerow doctor on ${name}, and ${hint}`,
+        remedy: `run hedgerow doctor on ${name}. If that shows no other cause, ${hint}`,
       }),
     },
   },

@@ -82,6 +82,19 @@ export interface WarningArguments {
   'state-removed': { database: { readonly path: string } };
   'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': NoArguments };
   'peer-unconfirmed': { 'machine-changed': { readonly members: readonly string[] } };
+  'forgotten-host': {
+    /** `containers` lists the first of `count`. `duplicated` has the addresses that a member has allocated again. */
+    containers: {
+      readonly member: string;
+      readonly host: string;
+      readonly count: number;
+      readonly containers: readonly {
+        readonly name: string;
+        readonly addresses: readonly string[];
+      }[];
+      readonly duplicated: readonly { readonly pool: string; readonly address: string }[];
+    };
+  };
   'forget-paused': { 'cut-off': NoArguments; storage: { readonly detail: string } };
   'no-operator': { 'none-left': OperatorPromotionArgs };
   'one-operator': { only: OperatorPromotionArgs & { readonly operator: string } };
@@ -422,6 +435,25 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         message: `the machine id of ${joinNames(members)} changed, so containers cannot start there`,
         remedy: confirmDiskAdvice(say, members),
       }),
+    },
+  },
+  'forgotten-host': {
+    title: 'A forgotten host still runs containers',
+    severity: 'warning',
+    impact: 'Other hosts own their addresses, and may allocate them again.',
+    steps: applyRemedySteps,
+    runbook: 'docs/runbooks/returning-node.md',
+    messages: {
+      containers: ({ host, count, containers, duplicated }) => {
+        const names = containers.map(({ name, addresses }) => `${name} (${addresses.join(', ')})`);
+        const more = count > names.length ? `, and ${count - names.length} more` : '';
+        const twice = joinNames(duplicated.map(({ address }) => address));
+        return {
+          message: `the forgotten host ${host} still runs containers whose addresses other hosts may allocate again: ${names.join(', ')}${more}${twice && `. Already in use twice: ${twice}`}`,
+          remedy:
+            'Stop these containers on that host. "hedgerow doctor" there says how it can join again',
+        };
+      },
     },
   },
   'forget-paused': {

@@ -1,5 +1,5 @@
 /** Offline blocks, for the agent and for tests. */
-export { departedPins, isStaticBlock } from '../cluster/blocks/index.ts';
+export { blocksWithRoom, departedPins, isStaticBlock } from '../cluster/blocks/index.ts';
 export type { Piece } from '../cluster/contract/index.ts';
 export {
   findChoosableBlock,

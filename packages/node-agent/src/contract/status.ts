@@ -63,6 +63,8 @@ export interface Status {
   readonly foreign?: readonly ForeignStatus[];
   /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
   readonly hasOpenBlock?: boolean;
+  /** The pools in which this node has no usable address until it reaches other members. Absent if there are none, and in events. */
+  readonly blockedPools?: readonly string[];
   /** True if the open blocks have been unconfirmed for so long that plugins no longer use them. */
   readonly areBlocksExpired?: boolean;
   /** Present for a peer of `openRanges`. Its committed blocks are its ranges. */
@@ -145,6 +147,8 @@ export interface PoolStatus {
   readonly free: { readonly committed: number; readonly reserve: number };
   /** How many durable addresses this node has in the pool. Absent if it has none. */
   readonly durableAddresses?: number;
+  /** Present if this node chooses its offline blocks automatically, and the pool is too small for one. */
+  readonly isTooSmallForOffline?: true;
   /** Present if the pool allocates no new addresses. */
   readonly disabled?: true;
   /**

@@ -52,8 +52,11 @@ export interface Heartbeat {
   beat(): void;
   /** Writes the final state, which is not ready. `why` replaces the default reason, that the agent is stopped. */
   stop(why?: string): void;
-  /** True once plugins allocate no more, because the blocks have been unconfirmed for too long and none is pinned. */
-  hasExpired(): boolean;
+  /**
+   * True once plugins allocate no more, because the blocks have been unconfirmed for too long and none is pinned. With
+   * `block`, it judges only that one.
+   */
+  hasExpired(block?: string): boolean;
   /** The error that keeps the agent from writing agent.json, or plugins from writing to the run directory, if any. */
   readonly failure: FileError;
 }
@@ -177,9 +180,9 @@ export function createHeartbeat(
       readiness = { ...readiness, ready: false, reasons: [why ?? stoppedReason] };
       write();
     },
-    hasExpired: () =>
+    hasExpired: (block) =>
       !readiness.confirmed &&
-      readiness.pinned === undefined &&
+      !readiness.pinned?.some((each) => block === undefined || each === block) &&
       isLimitExpired({ forgetRestMs, ...limit }, uptimeSeconds()),
     get failure() {
       return failure;

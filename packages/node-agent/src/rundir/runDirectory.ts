@@ -105,8 +105,8 @@ export interface RunDirectory extends RunDirAddresses {
   countFree(pool: string, excluded: readonly Cidr[], only?: Cidr): readonly BlockStock[];
   /** Updates agent.json, from which plugins take the reasons for a failed allocation. */
   setReadiness(readiness: Readiness): void;
-  /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
-  hasExpired(): boolean;
+  /** True once plugins allocate no more, from `block` or from any, because the blocks have been unconfirmed for too long. */
+  hasExpired(block?: Cidr): boolean;
   /** Writes the pool files for plugins. False if that failed; it is retried at each poll. */
   setPools(pools: readonly Pool[]): boolean;
   /** Sets how many addresses of each block of a pool are remembered for named containers. Usage reports include that. */

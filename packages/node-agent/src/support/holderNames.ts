@@ -33,3 +33,8 @@ export function nameToLabel(name: string): string {
 export function labelToName(label: string): string {
   return /^"([^"\\\p{Cc}]|\\["\\bfnrt]|\\u[\da-f]{4})*"$/u.test(label) ? JSON.parse(label) : label;
 }
+
+/** Shortens a container's id as the runtimes do. */
+export function shortContainerId(id: string): string {
+  return /^[\da-f]{64}$/.test(id) ? id.slice(0, 12) : id;
+}

@@ -39,3 +39,17 @@ export function alarmSummary(
   const headline = `${title}: ${printable(first?.message ?? '')}`;
   return headline.slice(0, maxLength - suffix.length) + suffix;
 }
+
+/** The pools in which no container gets an address on this node: those that wait for space, and the `blocked` ones. */
+export function poolsWithoutAddress(
+  waiting: Status['waiting'],
+  blocked: readonly string[],
+): readonly string[] {
+  const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
+  return [...new Set([...full.map(({ pool = '' }) => pool), ...blocked])];
+}
+
+/** True if the node knows that it was forgotten or revoked. */
+export function isRemoved({ alarms }: Pick<Status, 'alarms'>): boolean {
+  return alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
+}

@@ -175,6 +175,17 @@ export function isServingAddresses({ blocks }: NodeState): boolean {
   return [...blocks.values()].some(({ phase }) => !closedPhases.has(phase));
 }
 
+/**
+ * The blocks of a pool in which containers may still find an address. That includes those that an earlier start left
+ * open, whose capacity is not known yet.
+ */
+export function blocksWithRoom({ blocks }: NodeState, name: string): readonly Cidr[] {
+  return [...blocks.values()]
+    .filter(({ pool, phase }) => pool === name && !closedPhases.has(phase))
+    .filter(({ phase, used, usable }) => used < usable || (phase === 'found' && usable === 0))
+    .map(({ prefix }) => prefix);
+}
+
 /** True for a block with an address that is live on this host without a claim. */
 export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
   return held.has(blockKey(pool, prefix));

@@ -5,6 +5,7 @@
  */
 
 export {
+  blocksWithRoom,
   closeAllBlocks,
   closeBlock,
   isClosable,

@@ -5,6 +5,7 @@
  * questions, so all held the address between those rounds.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
+import type { AddressReport } from '../../contract/addresses.ts';
 import type { Duplicate, DuplicateHolder, MissingMember } from '../../contract/clusterView.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import { probeNetwork, tunnelNetwork } from '../../support/holderNames.ts';
@@ -17,10 +18,12 @@ import { maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 const membersPerBatch = 8;
 
 /** Which members list each address. */
-interface AllocationListing {
+export interface AllocationListing {
   readonly addresses: Map<string, { readonly pool: string; readonly members: Set<MemberId> }>;
   /** The names of Docker's containers by member and address. Only a list has them. */
   readonly dockerNames: Map<string, string>;
+  /** The allocations of departed members, without the durable ones, which their heirs keep. */
+  readonly departed: (AddressReport & { readonly member: MemberId })[];
   readonly missing: MissingMember[];
 }
 
@@ -40,7 +43,12 @@ export async function listAllocations(
   parts: QueryParts,
   members: readonly MemberId[],
 ): Promise<AllocationListing> {
-  const listing: AllocationListing = { addresses: new Map(), dockerNames: new Map(), missing: [] };
+  const listing: AllocationListing = {
+    addresses: new Map(),
+    dockerNames: new Map(),
+    departed: [],
+    missing: [],
+  };
   for (let at = 0; at < members.length; at += membersPerBatch) {
     const queries = members.slice(at, at + membersPerBatch).map(async (member) => {
       const reason = await addMemberAllocations(parts, member, listing);
@@ -55,19 +63,21 @@ export async function listAllocations(
 async function addMemberAllocations(
   parts: QueryParts,
   member: MemberId,
-  { addresses, dockerNames }: AllocationListing,
+  { addresses, dockerNames, departed }: AllocationListing,
 ): Promise<MissingMember['reason'] | undefined> {
   const isDeparted = parts.env.replica.registers.isGone(member);
   let pageCursor: string | undefined;
   for (let pages = 0; pages < maxPages; pages++) {
     const reply = await queryMember(parts, member, { type: 'list', name: '', after: pageCursor });
     if (typeof reply === 'string') return reply;
-    for (const { address, pool, network, pod } of reply.rows) {
+    for (const row of reply.rows) {
+      const { address, pool, network, pod } = row;
       // Skip what no operator needs to stop: a probe of `doctor`, and the tunnel of a removed host.
       if (network === probeNetwork || (isDeparted && network === tunnelNetwork)) continue;
       const members = addresses.get(address)?.members ?? new Set();
       addresses.set(address, { pool, members: members.add(member) });
       if (network === 'docker' && pod) dockerNames.set(`${member} ${address}`, pod);
+      if (isDeparted && !row.durable) departed.push({ ...row, member });
     }
     if (reply.next === undefined) return undefined;
     pageCursor = reply.next;

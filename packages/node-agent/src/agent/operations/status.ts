@@ -2,6 +2,7 @@ import type { StatusMethods } from '../../contract/status.ts';
 import { drainAddTimings } from '../../rundir/addTimings.ts';
 import { runLocation } from '../runtime/locations.ts';
 import { blockPools } from '../runtime/poolKinds.ts';
+import { blockedPoolsField } from '../status/blockedPools.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { queryHealth } from '../status/nodeHealth.ts';
 import { queryRoutes } from '../status/nodeRoutes.ts';
@@ -27,6 +28,7 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
       return {
         ...current,
         ...recoveryStatus(parts),
+        ...blockedPoolsField(parts, current),
         checkpoint: checkpointReport(parts),
       };
     },

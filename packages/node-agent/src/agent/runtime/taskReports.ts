@@ -20,6 +20,8 @@ export interface TaskReports {
   duplicates: readonly Alarm[];
   /** The alarms for addresses that are allocated here and on another node. */
   allocatedTwice?: readonly Alarm[];
+  /** The warnings about removed hosts whose containers still have addresses. */
+  forgottenHosts?: readonly Condition[];
   registerWrites: number;
   /** Returns the live members that the latest token or the roster names, and that this node does not know. */
   unknownMembers?: () => readonly MemberId[];

@@ -32,6 +32,7 @@ export function noticeFields(
 ): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
   const kind = kindOfSteps(parts);
   const notices = [
+    ...(parts.reports.forgottenHosts ?? []),
     ...(parts.host ? parts.reports.hostWarnings : lostStateWarnings(parts)),
     ...(parts.reports.dnsWarnings ?? []),
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),

@@ -1,5 +1,5 @@
 /** The status of this node's offline blocks, and of the blocks that forgotten members pin. */
-import type { Waiting } from '@hedgerow/core/cluster';
+import type { NodeState, Waiting } from '@hedgerow/core/cluster';
 import { endPinsCommand, waiting } from '@hedgerow/core/internal/diagnostics';
 import { isDraining } from '@hedgerow/core/internal/drains';
 import {
@@ -12,6 +12,7 @@ import {
   pinnedBlocksOf,
   wantedOfflineBlockCount,
 } from '@hedgerow/core/internal/offline';
+import type { Pool } from '@hedgerow/core/pool';
 import type { OfflineStatus, Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from './peers.ts';
@@ -50,6 +51,12 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
       ...(state.offline?.pins && { pinned, ...pinBlockersField(sources) }),
     },
   };
+}
+
+/** True if this node chooses its offline blocks automatically, and keeps none in this pool, which allocates. */
+export function isTooSmallForOffline(state: NodeState, { name, disabled }: Pool): boolean {
+  if (!state.offline?.isFitted || disabled) return false;
+  return wantedOfflineBlockCount(state, name) === 0;
 }
 
 function pinBlockersField({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {

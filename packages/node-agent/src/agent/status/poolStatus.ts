@@ -13,7 +13,7 @@ import type { PoolStatus } from '../../contract/status.ts';
 import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { reportedSize } from './mapReport.ts';
-import { releasePinsCommand } from './offline.ts';
+import { isTooSmallForOffline, releasePinsCommand } from './offline.ts';
 import { withRangeUsage } from './rangeViews.ts';
 
 /** This node's part of a pool. */
@@ -63,6 +63,7 @@ export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: P
   const status: PoolStatus = {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
     ...(durable > 0 && { durableAddresses: durable }),
+    ...(isTooSmallForOffline(shell.state, pool) && { isTooSmallForOffline: true }),
     ...(pool.disabled === true ? { disabled: true } : {}),
     ...(holdDownMs === undefined ? {} : { holdDownLeftMs: holdDownMs }),
     ...(holdDownCommands.length > 0 && { holdDownCommands }),

@@ -1,5 +1,6 @@
 /**
- * Raises the alarm `duplicate` for addresses that are allocated here and on another node. It only reports.
+ * Raises the alarm `duplicate` for addresses that are allocated here and on another node, and warns of a removed host
+ * that still has addresses. It only reports.
  *
  * Unless `doctor` asks, it sends nothing but while a removed host with addresses is connected, or the alarm is raised.
  */
@@ -9,6 +10,7 @@ import { tunnelNetwork } from '../../support/holderNames.ts';
 import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { QueryParts } from '../operations/addressQueries.ts';
 import {
+  type AllocationListing,
   type ConfirmedDuplicate,
   confirmDuplicates,
   listAllocations,
@@ -16,6 +18,7 @@ import {
 } from '../operations/compareAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
+import { forgottenHostWarnings } from '../status/forgottenHosts.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
@@ -33,9 +36,13 @@ export function watchDuplicates(
   let ownDuplicates: readonly ConfirmedDuplicate[] = [];
   /** The connected removed hosts that have no address. They cannot get one. */
   let emptyMembers: readonly MemberId[] = [];
-  function report(found: readonly ConfirmedDuplicate[]): void {
+  /** The last known allocations of the connected removed hosts. */
+  let departed: AllocationListing['departed'] = [];
+  function report(listing: AllocationListing, found: readonly ConfirmedDuplicate[]): void {
     ownDuplicates = found.filter(({ members }) => members.includes(self));
     raiseAlarms(parts, ownDuplicates);
+    departed = departedAllocations(parts, listing, departed);
+    parts.reports.forgottenHosts = forgottenHostWarnings(parts, departed, found);
     statusPublisher.publishSoon();
   }
   async function check(): Promise<void> {
@@ -44,9 +51,10 @@ export function watchDuplicates(
     const others = [
       ...departedMembers.filter((member) => !emptyMembers.includes(member)),
       ...ownDuplicates.flatMap(({ members }) => members),
+      ...departed.flatMap(({ pool, address }) => ownerOf(parts, pool, address) ?? []),
       ...(await heirsOfOwnAddresses(parts)),
     ];
-    if (others.length === 0) return;
+    if (others.length === 0 && departed.length === 0) return;
     const before = ownDuplicates;
     const listing = await listAllocations(parts, [...new Set([self, ...others])]);
     const activeMembers = new Set(
@@ -56,7 +64,7 @@ export function watchDuplicates(
     emptyMembers = departedMembers.filter((member) => !activeMembers.has(member));
     const found = await confirmDuplicates(parts, listing);
     // A comparison of all members may have found more meanwhile.
-    if (ownDuplicates === before) report(found);
+    if (ownDuplicates === before) report(listing, found);
   }
   return {
     ...intervalTask(Math.min(maxCheckIntervalMs, tuning.heartbeatMs), skipIfRunning(check)),
@@ -64,7 +72,7 @@ export function watchDuplicates(
       const members = knownMembers(parts);
       const listing = await listAllocations(parts, members);
       const found = await confirmDuplicates(parts, listing);
-      report(found);
+      report(listing, found);
       const { missing } = listing;
       const duplicates = found.map(({ duplicate }) => duplicate);
       return { duplicates, compared: members.length - missing.length, missing };
@@ -81,6 +89,25 @@ function raiseAlarms(
   reports.allocatedTwice = ownDuplicates.map(({ duplicate }) => duplicateAlarm(duplicate));
   for (const alarm of reports.allocatedTwice)
     if (!raisedMessages.has(alarm.message)) events.emit('alarm', alarm);
+}
+
+/**
+ * The allocations of removed hosts to warn of. A connected host that did not answer keeps those from `before`. A node
+ * that was itself removed warns of none, and neither does a peer of `openRanges`, which has no containers.
+ */
+function departedAllocations(
+  parts: Dependencies,
+  { departed, missing }: AllocationListing,
+  before: AllocationListing['departed'],
+): AllocationListing['departed'] {
+  if (parts.ranges || parts.env.replica.registers.isGone(parts.shell.state.member)) return [];
+  const silentMembers = connectedDepartedMembers(parts).filter((member) =>
+    missing.some((each) => each.member === member),
+  );
+  return [
+    ...departed.filter(({ member }) => !silentMembers.includes(member)),
+    ...before.filter(({ member }) => silentMembers.includes(member)),
+  ];
 }
 
 function connectedDepartedMembers({ transport, env }: Dependencies): readonly MemberId[] {

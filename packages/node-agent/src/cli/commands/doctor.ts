@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
-import { callAgent } from '../../api/index.ts';
 import { detectEnvironment, isInContainer } from '../environment.ts';
 import { helmLines } from '../helmAdvice.ts';
 import { collectRepeatedFlag } from '../options.ts';
@@ -51,16 +50,13 @@ export const doctor: CommandSpec = {
       binDirs: flags.binDir ?? (inContainer ? mountedDirs(binDirs) : binDirs),
       confDirs: flags.confDir ?? (inContainer ? mountedDirs(confDirs) : confDirs),
     };
-    const { diagnose, doctorText, gatherFacts } = await import('../doctor/index.ts');
+    const { diagnose, doctorText, gatherFacts, withComparison } = await import(
+      '../doctor/index.ts'
+    );
     const { hostToDiagnose } = await import('./up/realHost.ts');
     const facts = await gatherFacts(context.config, cniDirs, hostToDiagnose(context));
     const { status } = facts.agent;
-    const duplicateComparison =
-      status && (await callAgent(context.config.run, 'POST /v1/cluster/duplicates'));
-    const diagnosis = diagnose({
-      ...facts,
-      ...(duplicateComparison && { comparison: duplicateComparison }),
-    });
+    const diagnosis = diagnose(await withComparison(facts));
     const recoverySteps = status && !context.config.json ? await stepsToShow(context, status) : [];
     const report = recoverySteps.length > 0 ? { ...diagnosis, recovery: recoverySteps } : diagnosis;
     const printed = printResult(context, report, (all) =>

@@ -4,10 +4,12 @@ import { type Condition, finding, riskOf } from '@hedgerow/core/internal/diagnos
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { plural, roundedDurationText } from '../../support/text.ts';
+import { formatList, plural, roundedDurationText } from '../../support/text.ts';
+import { isRemoved, poolsWithoutAddress } from '../../wording/conditions.ts';
 import { overlapOutage } from '../../wording/overlapOutage.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
+import { hostsBehind } from './shadowedAddresses.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const minFreeBytes = 100 * 1024 * 1024;
@@ -27,9 +29,16 @@ const codesCheckedElsewhere: ReadonlySet<string> = new Set([
   'run-directory',
 ]);
 
+/** Warnings that other checks than `checkOverlaps` report, apart from those about names. */
+const warningsCheckedElsewhere: ReadonlySet<string> = new Set([
+  'disk-full',
+  'slow',
+  'forgotten-host',
+]);
+
 /** Checks that the agent answers and allocates, and reports its alarms and waiting entries. */
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
-  const { status } = agent;
+  const status = agent.status && withoutQuarantineEffects(agent.status);
   if (status === undefined) {
     const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
     if (agent.startCommand !== undefined)
@@ -39,6 +48,7 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     const detail = agent.problem ?? 'The agent is not responding.';
     return [faultFinding('agent-down', 'no-answer', { detail, ...downDetails })];
   }
+  if (isRemoved(status)) return removalFindings(status);
   const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
   const slowNotices = noticesOf(status).host.filter(({ code }) => code === 'slow');
   const faults = [
@@ -59,6 +69,22 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     .filter((pool) => pool.disabled === true)
     .map(({ name }) => faultFinding('pool-disabled', 'disabled', { pool: name }));
   return [...(faults.length > 0 ? faults : [healthyFinding]), ...disabledPoolFindings];
+}
+
+/** A quarantined node lacks addresses because of its alarm, so advice on the pool's free space would mislead. */
+function withoutQuarantineEffects(status: Status): Status {
+  if (status.state !== 'quarantined' || status.alarms.length === 0) return status;
+  return { ...status, waiting: status.waiting.filter(({ code }) => code !== 'space') };
+}
+
+/** The alarms that follow from a removal, and end when the host joins again. */
+const alarmsCausedByRemoval: ReadonlySet<string> = new Set(['strays', 'isolated', 'abstains']);
+
+/** On a forgotten or revoked host, the alarm has the only remedy. What the agent waits for never arrives. */
+function removalFindings({ alarms }: Status): readonly Finding[] {
+  return alarms
+    .filter(({ code }) => !alarmsCausedByRemoval.has(code))
+    .map((alarm) => toFinding('problem', alarm));
 }
 
 /**
@@ -124,6 +150,13 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
   });
 }
 
+/** Reports the forgotten hosts that still run containers. */
+export function checkForgottenHosts({ overlaps }: Facts): readonly Finding[] {
+  return overlaps
+    .filter(({ code }) => code === 'forgotten-host')
+    .map((each) => toFinding('warning', each));
+}
+
 /** Reports members that are not connected. A connection in either direction is enough. */
 export function checkPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
@@ -183,14 +216,14 @@ const noNewBlockWaitCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'st
 
 /** Why new containers get no address. Empty if they do. */
 function allocationFaults(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
-  const { hasOpenBlock, waiting } = status;
+  const { hasOpenBlock, waiting, blockedPools = [] } = status;
   const hasPlan = status.recovery !== undefined;
   if (unconfirmed === true) return [faultFinding('no-allocation', 'unconfirmed', { hasPlan })];
   if (hasOpenBlock === false && waiting.some(({ code }) => noNewBlockWaitCodes.has(code)))
     return [faultFinding('no-allocation', 'no-block', { hasPlan })];
-  return waiting
-    .filter(({ code, args }) => code === 'space' && args?.free === 0)
-    .map(({ pool = '' }) => faultFinding('no-allocation', 'no-address', { pool, hasPlan }));
+  return poolsWithoutAddress(waiting, blockedPools).map((pool) =>
+    faultFinding('no-allocation', 'no-address', { pool, hasPlan }),
+  );
 }
 
 /** Reports the space that is still owned by members that the recovery plan says to forget. */
@@ -227,18 +260,26 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 }
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
-export function checkOverlaps({ agent, isInPod, overlaps, pools }: Facts): readonly Finding[] {
-  // `checkNames` reports the warnings about names, `checkDirectories` a full disk, and `checkAgent` a slow node.
+export function checkOverlaps({
+  agent,
+  isInPod,
+  overlaps,
+  pools,
+  probes,
+}: Facts): readonly Finding[] {
   const warnings = overlaps.filter(
-    ({ code }) => !code?.startsWith('dns-') && code !== 'disk-full' && code !== 'slow',
+    ({ code = '' }) => !code.startsWith('dns-') && !warningsCheckedElsewhere.has(code),
   );
   const isPodNetwork = isInPod && !['none', 'export'].includes(agent.status?.routes ?? 'none');
   if (warnings.length > 0)
     return warnings.map((each) => {
       // Say what the Node's condition says.
       const outage = isPodNetwork && each.args && overlapOutage([each as Condition], pools);
-      if (!outage) return toFinding('warning', each);
-      return toFinding('problem', { ...each, message: outage, remedy: '' });
+      if (outage) return toFinding('problem', { ...each, message: outage, remedy: '' });
+      const hosts = hostsBehind(each, probes);
+      if (hosts.length === 0) return toFinding('warning', each);
+      const message = `${each.message}. Containers on ${formatList(hosts)} are unreachable because of it`;
+      return toFinding('problem', { ...each, message });
     });
   if (pools.length === 0) return [skippedFinding('the pools are unknown until an agent runs')];
   return [okFinding('no pool overlaps another network of this host')];
@@ -256,4 +297,19 @@ export function checkOfflineBlocks({ agent, isPinningUnset }: Facts): readonly F
   if (pools.every(({ prefix, blockLength }) => blockLength === (familyOf(prefix) === 4 ? 32 : 128)))
     return [];
   return [toFinding('ok', finding('no-offline-blocks', 'unset', {}))];
+}
+
+/** Advises a larger pool if containers run here in one whose addresses are not available after a lone boot. */
+export function checkSmallPools({ agent: { status } }: Facts): readonly Finding[] {
+  if (status === undefined || status.peers.length === 0) return [];
+  const offlinePrefixes = new Set(status.offline?.blocks.map(({ prefix }) => prefix));
+  return status.pools.flatMap(({ name: pool, prefix, holdings, ...details }) => {
+    const waitingCount = holdings
+      .filter((each) => !offlinePrefixes.has(each.prefix))
+      .reduce((sum, { used }) => sum + used, -(details.durableAddresses ?? 0));
+    const isAffected = waitingCount > 0 || status.blockedPools?.includes(pool);
+    if (!details.isTooSmallForOffline || !isAffected) return [];
+    const args = { pool, family: familyOf(prefix) };
+    return toFinding('ok', finding('no-offline-blocks', 'small-pool', args));
+  });
 }

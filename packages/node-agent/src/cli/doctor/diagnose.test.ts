@@ -1,4 +1,4 @@
-import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
+import { alarm, recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status, TunnelStatus } from '../../contract/status.ts';
@@ -354,6 +354,16 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^warning this host has no routes .*--routes host-gw/,
   ],
   [
+    'routes',
+    {
+      agent: { status: { ...status, routes: 'none' }, nodes },
+      pools: [{ ...pool, routes: 'none' }],
+      routes: { count: 0 },
+      probes: [],
+    },
+    /^ok no pool needs routes/,
+  ],
+  [
     'bridges',
     { ...withCni({ networks: [bridged] }), sysctls: proxied('0', '80') },
     /^problem containers on cni0 .*do: sysctl -w net\.ipv4\.conf\.cni0\.proxy_arp=1 net\.ipv4\.neigh\.cni0\.proxy_delay=0$/,
@@ -653,3 +663,27 @@ test.each([true, false])(
     expect(found?.message.includes('hedgerow up')).toBe(!wasConfigured);
   },
 );
+
+test.each([
+  alarm('forgotten', 'forgotten', {}),
+  alarm('forgotten', 'force-forgotten', {}),
+  alarm('revoked', 'revoked', {}),
+])('a removed host has one finding, whatever else fails: $cause', (cause) => {
+  const { findings } = diagnose({
+    ...well,
+    agent: {
+      nodes: [node('alder', 'here', 0), node('birch', 'silent', 0)],
+      unconfirmed: true,
+      status: {
+        ...status,
+        state: 'quarantined',
+        hasOpenBlock: false,
+        alarms: [cause, alarm('strays', 'blocks-not-owned', {})],
+        waiting: [waitingFor('route', 'prefix', { prefix: '10.0.1.0/24', detail: 'no route' })],
+      },
+    },
+    probes: [{ name: 'birch', mode: 'host-gw', addresses: ['10.0.1.2'], answered: [] }],
+    lookup: { failure: 'ENOTFOUND' },
+  });
+  expect(findings.flatMap(({ code }) => code ?? [])).toEqual([cause.code]);
+});

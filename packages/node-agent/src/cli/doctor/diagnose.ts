@@ -1,22 +1,25 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
-import type { RecoveryStatus } from '../../contract/status.ts';
+import type { RecoveryStatus, Status } from '../../contract/status.ts';
+import { isRemoved } from '../../wording/conditions.ts';
 import { withFlagNames } from '../flagNames.ts';
 import {
   checkAgent,
   checkClocks,
   checkDirectories,
+  checkForgottenHosts,
   checkOfflineBlocks,
   checkOperators,
   checkOverlaps,
   checkPeers,
   checkPorts,
+  checkSmallPools,
 } from './agentChecks.ts';
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import { checkNames } from './dns.ts';
 import { checkDuplicates } from './duplicates.ts';
 import type { Facts } from './facts.ts';
-import type { Finding, FindingWithCheckName } from './findings.ts';
+import { type Finding, type FindingWithCheckName, skippedFinding } from './findings.ts';
 import { checkSavedRulesets } from './firewall/savedRuleset.ts';
 import { checkTransit } from './firewall/transit.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
@@ -31,10 +34,10 @@ type Check = (facts: Facts) => readonly Finding[];
 
 /** The checks that also apply to an agent that serves no containers. */
 const agentChecks: Readonly<Record<string, Check>> = {
-  agent: (facts) => [...checkAgent(facts), ...checkOfflineBlocks(facts)],
+  agent: (facts) => [...checkAgent(facts), ...checkOfflineBlocks(facts), ...checkSmallPools(facts)],
   directories: checkDirectories,
   port: checkPorts,
-  nodes: checkPeers,
+  nodes: (facts) => [...checkPeers(facts), ...checkForgottenHosts(facts)],
   operators: checkOperators,
   clocks: checkClocks,
 };
@@ -59,6 +62,23 @@ export const allChecks: Readonly<Record<string, Check>> = {
   names: checkNames,
 };
 
+/** The checks of a forgotten or revoked host. The others would blame its network for what the cluster refuses. */
+const removedHostChecks: Readonly<Record<string, Check>> = {
+  agent: checkAgent,
+  directories: checkDirectories,
+  port: checkPorts,
+  nodes: () => [skippedFinding('the other checks run once this host is a member again')],
+  addresses: checkDuplicates,
+  firewall: checkSavedRulesets,
+};
+
+function checksFor(status: Status | undefined): Readonly<Record<string, Check>> {
+  if (status === undefined) return allChecks;
+  if (isRemoved(status)) return removedHostChecks;
+  const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
+  return hasOnlyNames || status.isPeer ? agentChecks : allChecks;
+}
+
 /** The result of `hedgerow doctor`. */
 export interface Diagnosis {
   readonly problems: number;
@@ -73,16 +93,14 @@ const levelOrder: readonly Finding['level'][] = ['problem', 'warning', 'skipped'
 /** Runs all checks, and sorts the most severe findings first. */
 export function diagnose(facts: Facts): Diagnosis {
   const { status } = facts.agent;
-  const hasOnlyNames = status?.sharedNames !== undefined && status.pools.length === 0;
-  const found = Object.entries(hasOnlyNames || status?.isPeer ? agentChecks : allChecks).flatMap(
-    ([check, runCheck]) =>
-      runCheck(facts).map(
-        (finding): FindingWithCheckName => ({
-          check,
-          ...finding,
-          message: withFlagNames(finding.message),
-        }),
-      ),
+  const found = Object.entries(checksFor(status)).flatMap(([check, runCheck]) =>
+    runCheck(facts).map(
+      (finding): FindingWithCheckName => ({
+        check,
+        ...finding,
+        message: withFlagNames(finding.message),
+      }),
+    ),
   );
   const count = (level: Finding['level']): number =>
     found.filter((finding) => finding.level === level).length;

@@ -1,9 +1,32 @@
 /** Reports the addresses that are live on two nodes. */
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
+import { callAgent } from '../../api/index.ts';
 import { formatList, nameOrId, plural } from '../../support/text.ts';
 import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, okFinding, skippedFinding, toFinding } from './findings.ts';
+
+/**
+ * Has the agent compare the addresses of all hosts. That raises or ends its alarms and its warnings about forgotten
+ * hosts, so this reads those again.
+ */
+export async function withComparison(facts: Facts): Promise<Facts> {
+  const { agent, config, overlaps } = facts;
+  if (agent.status === undefined) return facts;
+  const comparison = await callAgent(config.run, 'POST /v1/cluster/duplicates');
+  const current = await callAgent(config.run, 'GET /v1/status');
+  if (!current.ok) return { ...facts, comparison };
+  const { alarms, notices = [] } = current.value;
+  return {
+    ...facts,
+    comparison,
+    agent: { ...agent, status: { ...agent.status, alarms } },
+    overlaps: [
+      ...overlaps.filter(({ code }) => code !== 'forgotten-host'),
+      ...notices.filter(({ code }) => code === 'forgotten-host'),
+    ],
+  };
+}
 
 /** Reports the result of the comparison, if there was one. */
 export function checkDuplicates({ agent: { status }, comparison }: Facts): readonly Finding[] {

@@ -16,6 +16,7 @@ import { type ForwardChain, firewalldCommand, predictVerdict } from './firewall/
 import { findBlockingDropRule } from './firewall/restrictions.ts';
 import { ufwBlocks } from './firewall/ufw.ts';
 import type { ProbedPaths } from './packets/types.ts';
+import { areShadowed } from './shadowedAddresses.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */
 export function bridgeSysctls(bridge: string): { readonly arp: string; readonly delay: string } {
@@ -41,10 +42,12 @@ export function checkForwarding({ pools, sysctls }: Facts): readonly Finding[] {
 export function checkRoutes({
   agent,
   config,
+  pools,
   routes,
   probes,
   packets = [],
-  firewall = [],
+  firewall,
+  overlaps,
 }: Facts): readonly Finding[] {
   if (routes.problem !== undefined)
     return [faultFinding('routing', 'unreadable', { detail: routes.problem })];
@@ -55,7 +58,9 @@ export function checkRoutes({
   const found = [
     ...missing.map((entry) => toFinding('problem', entry)),
     ...checkTunnelFilter(agent),
-    ...(status ? probes.flatMap((probe) => checkProbe(status, probe, paths, firewall)) : []),
+    ...(status
+      ? probes.flatMap((probe) => checkProbe(status, probe, paths, { firewall, overlaps }))
+      : []),
   ];
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
@@ -65,6 +70,8 @@ export function checkRoutes({
   if (others === undefined)
     return [skippedFinding('the space of other hosts is known only while the agent runs')];
   if (others.length === 0) return [okFinding('no other host has containers')];
+  if (pools.length > 0 && pools.every((pool) => pool.routes === 'none'))
+    return [okFinding('no pool needs routes between hosts')];
   if (!routeModeOf(config).writesRoutes) return [faultFinding('routing', 'off', {})];
   return [faultFinding('routing', 'not-restarted', { mode: config.routes })];
 }
@@ -90,7 +97,7 @@ function checkProbe(
   { routes, tunnel, waiting }: Status,
   probe: Facts['probes'][number],
   paths: readonly ProbedPaths[],
-  firewall: readonly ForwardChain[],
+  { firewall = [], overlaps }: Pick<Facts, 'firewall' | 'overlaps'>,
 ): Finding[] {
   const { name, addresses } = probe;
   // Also count answers to the packet probe: a container without a default route answers containers, but not this host.
@@ -121,6 +128,8 @@ function checkProbe(
     const reachedAddress = probedAddresses.find((address) => answeredAddresses.includes(address));
     if (reachedAddress !== undefined)
       return okFinding(`${reachedAddress} on ${name} answers through ${ownMode}`);
+    if (areShadowed(overlaps, probedAddresses))
+      return skippedFinding(`the path to ${name} is untested until the overlap is removed`);
     if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
       return faultFinding('routing', 'ufw-blocks', { name, port: tunnel.port });
     return faultFinding('routing', 'no-answer', {

@@ -4,5 +4,6 @@
  */
 export { diagnose } from './diagnose.ts';
 export { doctorText } from './doctorText.ts';
+export { withComparison } from './duplicates.ts';
 export { gatherFacts } from './gather.ts';
 export { diagnoseSetUp } from './setUp.ts';

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import type { Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding } from './findings.ts';
+import { areShadowed } from './shadowedAddresses.ts';
 
 /** The most endpoints that `doctor` prints. */
 const maxListedEndpoints = 8;
@@ -10,7 +11,8 @@ const maxListedEndpoints = 8;
 export function checkTunnel({
   agent,
   probes,
-}: Pick<Facts, 'agent' | 'probes'>): readonly Finding[] {
+  overlaps,
+}: Pick<Facts, 'agent' | 'probes' | 'overlaps'>): readonly Finding[] {
   const {
     endpoints = [],
     vpn = [],
@@ -31,7 +33,11 @@ export function checkTunnel({
   );
   for (const { name, address, connectedAt, hasHandshake } of peers) {
     const isSilent = probes.some(
-      (probe) => probe.name === name && probe.addresses.length > 0 && probe.answered.length === 0,
+      (probe) =>
+        probe.name === name &&
+        probe.addresses.length > 0 &&
+        probe.answered.length === 0 &&
+        !areShadowed(overlaps, probe.addresses),
     );
     if (isSilent && hasHandshake === false)
       findings.push(faultFinding('routing', 'no-handshake', { name, address, port }));

@@ -24,6 +24,7 @@ import {
   roundedDurationText,
   shortId,
 } from '../../support/text.ts';
+import { isRemoved, poolsWithoutAddress } from '../../wording/conditions.ts';
 import { pinsText } from '../../wording/pins.ts';
 import { drainsText } from './drainsText.ts';
 import { awaitsConfirmDisk, healthText } from './healthText.ts';
@@ -55,12 +56,10 @@ export function statusText(
   isVerbose: boolean = false,
 ): string {
   const { colour } = screen;
-  const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
-  const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : toneByState[status.state];
   const { draining = [], deleted = [] } = status.drains ?? {};
   const isDraining = [...draining, ...deleted].some(({ member }) => member === status.member);
   return [
-    `${status.name}  ${colourByTone(status.state, tone, colour)}${isDraining ? ', draining' : ''}`,
+    `${status.name}  ${colourByTone(status.state, stateTone(status), colour)}${isDraining ? ', draining' : ''}`,
     ...containersText(status),
     ...healthText(status, colour, isVerbose),
     ownNodeText(status),
@@ -76,28 +75,37 @@ export function statusText(
   ].join('\n\n');
 }
 
+function stateTone({ state, alarms, waiting }: Status): Tone {
+  if (state !== 'ready') return toneByState[state];
+  if (alarms.length > 0) return 'bad';
+  return waiting.some(({ code }) => code === 'quorum') ? 'doubtful' : toneByState.ready;
+}
+
 /** Says whether containers can start, for the states whose names leave that open. */
 function containersText(status: Status): readonly string[] {
-  const { state, hasOpenBlock, areBlocksExpired, waiting } = status;
+  const { state, hasOpenBlock, areBlocksExpired, waiting, blockedPools = [] } = status;
   if (status.sharedNames && status.pools.length === 0) return [];
   if (state === 'ready')
-    return fullPoolsText(waiting.filter(({ cause }) => cause !== 'requesting'));
+    return fullPoolsText(
+      waiting.filter(({ cause }) => cause !== 'requesting'),
+      blockedPools,
+    );
   if (hasOpenBlock === undefined || (state !== 'isolated' && state !== 'joining')) return [];
   if (!hasOpenBlock || areBlocksExpired)
     return [
       'Containers cannot start: this host has no usable address. Running containers keep their addresses.',
     ];
-  const full = fullPoolsText(waiting);
+  const full = fullPoolsText(waiting, blockedPools);
   return full.length > 0
     ? full
     : ['Containers can start while this host has usable addresses left.'];
 }
 
-function fullPoolsText(waiting: Status['waiting']): readonly string[] {
-  const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
+function fullPoolsText(waiting: Status['waiting'], blocked: readonly string[]): readonly string[] {
+  const full = poolsWithoutAddress(waiting, blocked);
   if (full.length === 0) return [];
   return [
-    `Containers cannot start in pool ${formatList(full.map(({ pool = '' }) => pool))}: this host has no free address there.`,
+    `Containers cannot start in pool ${formatList(full)}: this host has no free address there.`,
   ];
 }
 
@@ -282,8 +290,8 @@ const maxListedOfflineBlocks = 4;
 /** The paragraph on offline blocks. Empty without `--offline-blocks`. */
 function offlineBlocksText(status: StatusWithNodes, isVerbose: boolean): readonly string[] {
   const { offline, pools } = status;
-  if (offline === undefined) return [];
-  const rows = pools.map(({ name }) => {
+  if (offline === undefined || isRemoved(status)) return [];
+  const rows = pools.map(({ name, isTooSmallForOffline }) => {
     const prefixes = offline.blocks.filter(({ pool }) => pool === name).map(({ prefix }) => prefix);
     const more =
       prefixes.length > maxListedOfflineBlocks
@@ -291,9 +299,10 @@ function offlineBlocksText(status: StatusWithNodes, isVerbose: boolean): readonl
         : [];
     const list = [...prefixes.slice(0, maxListedOfflineBlocks), ...more].join(', ');
     const wantedCountText = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
+    const reason = isTooSmallForOffline ? 'the pool is too small' : '';
     return isVerbose
-      ? [name, `${prefixes.length} ${wantedCountText}`, list]
-      : [name, list || 'none'];
+      ? [name, `${prefixes.length} ${wantedCountText}`, list || reason]
+      : [name, list || `none${reason && `: ${reason}`}`];
   });
   const title = isVerbose ? 'offline blocks' : 'offline addresses';
   if (awaitsConfirmDisk(status))

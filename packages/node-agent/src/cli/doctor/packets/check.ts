@@ -8,6 +8,7 @@ import { familyOf } from '../../../support/addresses.ts';
 import type { Facts } from '../facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding } from '../findings.ts';
 import { dropsAddress } from '../firewall/chains.ts';
+import { areShadowed } from '../shadowedAddresses.ts';
 import { forwardingRemedy } from './remedy.ts';
 import type { EgressResult, MemberPath, ProbedPaths } from './types.ts';
 
@@ -71,7 +72,11 @@ function checkMemberPath(
   );
   // Skip a member that answers nothing at all, because `checkRoutes` reports it.
   if (answered.length === 0 && !answersHost) return [];
-  if (containers.length > 0 && !containers.some((each) => answered.includes(each)))
+  const areContainersSilent =
+    containers.length > 0 && !containers.some((each) => answered.includes(each));
+  // `checkOverlaps` reports the network that takes their packets.
+  if (areContainersSilent && areShadowed(facts.overlaps, containers)) return [];
+  if (areContainersSilent)
     return [
       faultFinding('packet-path', 'containers-silent', { network, name, addresses: containers }),
     ];
