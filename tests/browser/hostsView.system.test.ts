@@ -91,6 +91,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
       );
     await expect.poll(() => page.locator('.link.connected').count()).toBe(6);
     await expect.poll(() => page.locator('.notices').textContent()).toBe('');
+    expect(await page.locator('.state.ready').textContent()).toBe('ready');
     if (process.env['UPDATE_IMAGES'] === '1') await takePictures();
   });
 
@@ -145,6 +146,14 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     ]);
     expect(await card('host-90').locator('.fault').textContent()).toBe('Cannot reach host-120');
     expect(await page.locator('.squares button').count()).toBe(150);
+  });
+
+  it('shows a duplicate in the top bar and on its host', async () => {
+    expect(await page.locator('.state.alarmed').textContent()).toBe('duplicate address');
+    expect(await page.locator('.duplicate').allTextContents()).toEqual([
+      'In use twice: 10.244.3.66',
+    ]);
+    expect(await card('host-3').locator('.duplicate').count()).toBe(1);
   });
 
   it('scrolls to a host, and shows all its containers on request', async () => {

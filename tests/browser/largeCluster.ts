@@ -1,4 +1,5 @@
 // Scripted replies for the live map: 150 hosts with 20 containers each. Host 7 is off, and hosts 90 and 120 miss each other.
+// An address of host 3 is in use twice.
 
 import type { AddressPage } from '@hedgerow/node-agent';
 import type { Page } from 'playwright-core';
@@ -38,6 +39,7 @@ const start: Snapshot = {
       { owner: member, version: 1, disputed: false },
     ]),
   ),
+  duplicates: { '10.244.3.66': { pool: 'default' } },
   pins: {
     K0: { member: 'K0', name: 'host-0', blocks: [{ pool: 'default', prefix: '10.244.0.0/26' }] },
     Koak: {

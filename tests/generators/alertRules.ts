@@ -33,7 +33,10 @@ const rules: readonly Rule[] = [
   ...Object.entries(alarms).map(([code, advice]) => ({
     alert: 'HedgerowAlarm',
     expr: `sum by (instance, code) (hedgerow_alarms{code="${code}"}) > 0`,
-    advice,
+    advice: {
+      ...advice,
+      impact: `${advice.impact} \`hedgerow status\` on that host shows the alarm.`,
+    },
     code,
   })),
   {

@@ -115,8 +115,8 @@ export const alarmsIn = (say: Terms): Catalogue<AlarmArguments> => ({
     impact:
       'Packets may reach either holder of the address. The host allocates other addresses normally.',
     steps: [
-      'Stop or recreate the container, as `hedgerow status` says.',
-      'If the other holder is a machine that keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.',
+      'If two containers have the address, stop the one that the alarm names last.',
+      'If a container and a machine have it, remove and recreate the container. If the machine keeps the address, also run `hedgerow pool set POOL exclude+=ADDRESS`.',
     ],
     runbook: 'docs/runbooks/duplicate-address.md',
     messages: {
@@ -263,7 +263,7 @@ export const alarmsIn = (say: Terms): Catalogue<AlarmArguments> => ({
     impact:
       'The host cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.',
     steps: [
-      `Read the cause in ${say.name('status')}, and check the free space${say.either(': `df -h /var/lib/hedgerow`', ' of `stateDir`')}.`,
+      `Read the cause in the alarm, and check the free space${say.either(': `df -h /var/lib/hedgerow`', ' of `stateDir`')}.`,
       'Fix that cause. Do not delete or restore files in the state directory.',
       `The agent retries automatically; confirm with ${say.name('status')}.`,
     ],

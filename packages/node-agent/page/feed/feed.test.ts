@@ -8,6 +8,7 @@ const before: Snapshot = {
   members: {},
   pieces: { 'p 10.0.0.0/17': piece('alder'), 'p 10.0.128.0/17': piece('birch') },
   blocks: {},
+  duplicates: {},
   notices: {},
   durablePools: {},
   pins: {},

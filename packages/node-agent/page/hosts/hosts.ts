@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
-import { probeNetwork, tunnelNetwork } from '../../src/support/holderNames.ts';
+import { probeNetwork, shortContainerId, tunnelNetwork } from '../../src/support/holderNames.ts';
 import { nameOf } from '../text/names.ts';
 import type { Listing } from './listing.ts';
 
@@ -65,11 +65,6 @@ function unreachableFrom(
     return Object.keys(members).filter((id) => members[id]?.health === 'silent');
   if (health === 'silent') return undefined;
   return reported?.filter((id) => Object.hasOwn(members, id));
-}
-
-/** Shortens a container's id as the runtimes do. */
-function shortContainerId(id: string): string {
-  return /^[\da-f]{64}$/.test(id) ? id.slice(0, 12) : id;
 }
 
 /** Groups addresses by their holders, in the order of the names. */

@@ -79,6 +79,9 @@ function Card({
     if (isChosen) element.current?.scrollIntoView({ block: 'nearest' });
   }, [isChosen, choice]);
   const unreachableNames = unreachable.map((each) => nameOf(snapshot, each));
+  const duplicates = holders
+    .flatMap(({ addresses }) => addresses.map((row) => row.address))
+    .filter((each) => Object.hasOwn(snapshot.duplicates, each));
   return (
     <article
       ref={element}
@@ -97,6 +100,7 @@ function Card({
       {unreachableNames.length > 0 && (
         <p class="fault">Cannot reach {formatList(unreachableNames, 3)}</p>
       )}
+      {duplicates.length > 0 && <p class="duplicate">In use twice: {formatList(duplicates, 3)}</p>}
       <HolderList holders={holders} initialCount={initialCount} onAddress={onAddress} />
     </article>
   );

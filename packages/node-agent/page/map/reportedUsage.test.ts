@@ -10,6 +10,7 @@ const snapshot = {
   members: { a: { name: 'alder', health: 'here' }, b: { name: 'birch', health: 'heard' } },
   pieces: { 'default 10.0.0.0/17': piece('a'), 'default 10.0.128.0/17': piece('b') },
   blocks: { 'default 10.0.0.0/26': { use: 'committed', used: 3, size: 64 } },
+  duplicates: {},
   notices: {},
   durablePools: {},
   pins: {},

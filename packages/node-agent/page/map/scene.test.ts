@@ -22,6 +22,7 @@ const snapshot: Snapshot = {
     'other 10.1.0.0/16': piece('cedar'),
   },
   blocks: { 'default 10.0.128.0/26': { use: 'committed', used: 3, size: 64 } },
+  duplicates: {},
   notices: {},
   durablePools: {},
   pins: {},

@@ -19,9 +19,17 @@ const views = [
   ['addresses', 'Addresses'],
 ] as const;
 
+/** What the top bar says in place of `ready` while something needs an operator. */
+function alarmText({ duplicates, notices }: Snapshot): string | undefined {
+  if (Object.keys(duplicates).length > 0) return 'duplicate address';
+  return Object.values(notices).some(({ kind }) => kind === 'alarm') ? 'alarm' : undefined;
+}
+
 export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onNavigate }: Props) {
   const localMember = Object.values(snapshot.members).find(({ health }) => health === 'here');
   const state = isConnected ? (localMember?.state ?? '') : 'agent unreachable';
+  const alarm = state === 'ready' ? alarmText(snapshot) : undefined;
+  const stateClass = alarm === undefined ? state : 'alarmed';
   const pools = Object.entries({ ...snapshot.pools, ...snapshot.durablePools });
   return (
     <header>
@@ -32,7 +40,8 @@ export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onNa
         Hedgerow
       </h1>
       <p>
-        {localMember?.name} <span class={`state ${isConnected ? state : 'away'}`}>{state}</span>
+        {localMember?.name}{' '}
+        <span class={`state ${isConnected ? stateClass : 'away'}`}>{alarm ?? state}</span>
       </p>
       <nav aria-label="View">
         {views.map(([each, label]) => (

@@ -18,6 +18,7 @@ const snapshot: Snapshot = {
     'default 10.0.128.0/17': piece('12D3KooWBirch', true),
   },
   blocks: { 'default 10.0.0.0/26': { use: 'committed', used: 3, size: 64 } },
+  duplicates: {},
   notices: {},
   durablePools: {},
   pins: {},

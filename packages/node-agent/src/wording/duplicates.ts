@@ -1,8 +1,9 @@
 /** Decides whether the holders of one address are a duplicate, and which of them to stop. Agents and the manager share this rule. */
 import type { Alarm } from '@hedgerow/core/cluster';
-import { alarm } from '@hedgerow/core/internal/diagnostics';
+import { alarm, type WarningArguments } from '@hedgerow/core/internal/diagnostics';
 import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import type { Duplicate, DuplicateHolder } from '../contract/clusterView.ts';
+import type { Status } from '../contract/status.ts';
 import { printable } from '../support/text.ts';
 
 /** A comparison ends after this many duplicated addresses. It finds the others once these are repaired. */
@@ -44,4 +45,33 @@ function isSameVmOrDurableName(one: Holder, other: Holder): boolean {
 export function duplicateAlarm({ address, pool, keep, stop }: Duplicate): Alarm {
   const names = { container: stop.name, node: stop.node, other: keep.name, otherNode: keep.node };
   return alarm('duplicate', 'two-nodes', printable({ address, pool, ...names }));
+}
+
+/** An address that is in use twice, with the text that names its holders. */
+export interface KnownDuplicate {
+  readonly pool: string;
+  readonly address: string;
+  readonly message: string;
+}
+
+/** The duplicates that a node knows of: those in its alarms, and those between a forgotten host and another member. */
+export function knownDuplicates({
+  alarms,
+  notices = [],
+}: Pick<Status, 'alarms' | 'notices'>): readonly KnownDuplicate[] {
+  const own = alarms.flatMap(({ code, args, message }) =>
+    code === 'duplicate' && args
+      ? { pool: String(args['pool']), address: String(args['address']), message }
+      : [],
+  );
+  const others = notices.flatMap(({ code, args }) => {
+    if (code !== 'forgotten-host') return [];
+    const { host, duplicated } = args as WarningArguments['forgotten-host']['containers'];
+    return duplicated.map(({ pool, address }) => ({
+      pool,
+      address,
+      message: `${address} is in use twice, also on the forgotten host ${host}. "hedgerow doctor" names both containers`,
+    }));
+  });
+  return [...own, ...others.filter(({ address }) => !own.some((each) => each.address === address))];
 }

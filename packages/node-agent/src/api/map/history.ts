@@ -12,6 +12,7 @@ export const emptySnapshot: Snapshot = {
   members: {},
   pieces: {},
   blocks: {},
+  duplicates: {},
   notices: {},
 };
 

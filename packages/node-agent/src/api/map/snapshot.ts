@@ -30,6 +30,8 @@ export interface Snapshot {
   readonly pieces: Rows<Omit<MapPiece, 'prefix'>>;
   /** The serving node's holdings, by `keyOf` pool and prefix. Other members' usage is polled, and has no history. */
   readonly blocks: Rows<Omit<HoldingStatus, 'prefix' | 'version'>>;
+  /** The addresses that are known to be in use twice, with their pools. */
+  readonly duplicates: Rows<{ readonly pool: string }>;
   /** Conditions that an operator should look at. A notice keeps its key when its message changes. */
   readonly notices: Rows<NoticeRow>;
 }

@@ -7,6 +7,7 @@ import { noticesOf } from '../../contract/notices.ts';
 import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
 import { hostAddress } from '../../support/outage.ts';
 import { explainWaiting, waitingText } from '../../wording/conditions.ts';
+import { knownDuplicates } from '../../wording/duplicates.ts';
 import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
 
 const minuteMs = 60_000;
@@ -40,6 +41,9 @@ export function statusTables(
       status.pools.flatMap(({ name, holdings }) =>
         holdings.map(({ prefix, version: _, ...block }) => [keyOf(name, prefix), block]),
       ),
+    ),
+    duplicates: Object.fromEntries(
+      knownDuplicates(status).map(({ address, pool }) => [address, { pool }]),
     ),
     notices: noticeRows(status, members),
   };

@@ -5,6 +5,7 @@ import { callAgent, followEvents } from '../../api/index.ts';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { printable, printableJson } from '../../support/text.ts';
+import { knownDuplicates } from '../../wording/duplicates.ts';
 import { badTimeout, callWithNodes } from '../agentCalls.ts';
 import { parseDuration } from '../config/index.ts';
 import { helmLines } from '../helmAdvice.ts';
@@ -111,9 +112,11 @@ export const mapCommand: CommandSpec = {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
     const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
-    return report.ok
-      ? printResult(context, report.value, (mapReport) => mapText(mapReport, io))
-      : report;
+    if (!report.ok) return report;
+    const status = await callAgent(config.run, 'GET /v1/status');
+    if (!status.ok) return status;
+    const duplicates = knownDuplicates(status.value);
+    return printResult(context, report.value, (map) => mapText({ ...map, duplicates }, io));
   },
 };
 

@@ -13,13 +13,16 @@ import type {
   NodeReport,
   PoolMap,
 } from '../../contract/status.ts';
+import { withPrefixLength } from '../../support/addresses.ts';
 import { formatCount, plural, shortId } from '../../support/text.ts';
+import type { KnownDuplicate } from '../../wording/duplicates.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
 export interface MapData extends MapReport {
   /** The members' reports. Absent with an older agent, in which case no usage is shown. */
   readonly nodes?: readonly NodeReport[];
+  readonly duplicates?: readonly KnownDuplicate[];
 }
 
 const maxRows = 4;
@@ -27,7 +30,7 @@ const singleLineMapColumns = 64;
 /** A row has a multiple of this many cells, so that it starts at a round address. */
 const cellsPerRowMultiple = 16;
 
-/** The legend. `!` replaces a cell's letter, and the other signs appear below it. */
+/** The legend. `!` and `*` replace a cell's letter, and the other signs appear below it. */
 const legendEntries: Readonly<Record<string, string>> = {
   '1-9': 'tenths of its open blocks are in use',
   '#': 'full',
@@ -35,6 +38,7 @@ const legendEntries: Readonly<Record<string, string>> = {
   '~': 'in hold-down: a forgotten host owned it',
   x: 'its host is unreachable',
   '!': 'disputed: granted to two hosts',
+  '*': 'an address is in use twice',
 };
 
 /** Draws the output of `hedgerow map`, without a final newline. */
@@ -76,7 +80,8 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
     Math.floor(availableWidth / cellsPerRowMultiple) * cellsPerRowMultiple,
   );
   const maxCells = 2 ** Math.floor(Math.log2(columns * maxRows));
-  const cells = cellsOf(pool, Math.min(blockCount(pool), maxCells), report.nodes);
+  const duplicates = report.duplicates?.filter((each) => each.pool === pool.name) ?? [];
+  const cells = cellsOf(pool, Math.min(blockCount(pool), maxCells), report.nodes, duplicates);
   const states = new Map(report.nodes?.map(({ member, state }) => [member, state]));
   const usageSigns = cells.map((cell) => usageSign(cell, states));
   const rows: string[][] = [];
@@ -95,6 +100,7 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
   const shareRows = sortedShares.map((share) => shareRow(share, pool, report, badges, colour));
   return [
     title,
+    ...duplicates.map(({ message }) => `  ${colourByTone('ALARM', 'bad', colour)}  ${message}`),
     table(rows),
     ...legendLines(usageSigns, cells),
     table(shareRows),
@@ -115,7 +121,12 @@ function legendSortKey({ member }: MapShare, badges: Badges): number {
   return letter.charCodeAt(0) + (/\d/.test(letter) ? 256 : 0);
 }
 
-function letterOf({ owner, disputed }: Cell, badges: Badges, colour: boolean): string {
+function letterOf(
+  { owner, disputed, hasDuplicate }: Cell,
+  badges: Badges,
+  colour: boolean,
+): string {
+  if (hasDuplicate) return colourByTone('*', 'bad', colour);
   if (disputed) return colourByTone('!', 'bad', colour);
   const badge = owner === undefined ? undefined : badges.get(owner);
   return colourByIndex(badge?.letter ?? '.', badge?.colour, colour);
@@ -138,6 +149,7 @@ function usageSign(
 function legendLines(usageSigns: readonly string[], cells: readonly Cell[]): readonly string[] {
   const presentSigns = new Set(usageSigns.map((use) => (/\d/.test(use) ? '1-9' : use)));
   if (cells.some(({ disputed }) => disputed)) presentSigns.add('!');
+  if (cells.some(({ hasDuplicate }) => hasDuplicate)) presentSigns.add('*');
   const entries = Object.entries(legendEntries).filter(([sign]) => presentSigns.has(sign));
   return entries.length === 0 ? [] : [table(entries)];
 }
@@ -176,6 +188,7 @@ interface Cell {
   /** The member that owns most of the cell. Undefined if it is excluded, or its owner is unknown. */
   readonly owner: MemberId | undefined;
   readonly disputed: boolean;
+  readonly hasDuplicate: boolean;
   /** The allocated addresses in the cell's open blocks. `usable` is the capacity of those blocks. */
   readonly used: number;
   readonly usable: number;
@@ -196,7 +209,12 @@ interface WithAddressRange<T> {
 }
 
 /** Divides the pool into `count` cells, which must be a power of two. `nodes` supplies the usage. */
-function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []): readonly Cell[] {
+function cellsOf(
+  pool: PoolMap,
+  count: number,
+  nodes: readonly NodeReport[] = [],
+  duplicates: readonly KnownDuplicate[] = [],
+): readonly Cell[] {
   const prefix = prefixOf(pool.prefix);
   const size = sizeOf(prefix) / BigInt(count);
   const poolUsages = nodes
@@ -206,12 +224,14 @@ function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []
   const pieces = sortedByRange(pool.pieces);
   const piecesInRange = createRangeScanner(pieces);
   const blocksInRange = createRangeScanner(blocks);
+  const duplicated = duplicates.map(({ address }) => prefixOf(withPrefixLength(address)).value);
   return Array.from({ length: count }, (_, index) => {
     const start = prefix.value + size * BigInt(index);
     const end = start + size;
     return {
       ...ownerOf(piecesInRange(start, end), start, end),
       ...cellUsage(blocksInRange(start, end)),
+      hasDuplicate: duplicated.some((value) => start <= value && value < end),
     };
   });
 }
@@ -256,7 +276,7 @@ function ownerOf(
 
 function cellUsage(
   blocks: readonly WithAddressRange<BlockUse>[],
-): Omit<Cell, 'owner' | 'disputed'> {
+): Omit<Cell, 'owner' | 'disputed' | 'hasDuplicate'> {
   const committed = blocks.filter(({ item }) => item.use === 'committed');
   const allocatableBlocks = committed.filter(({ item }) => item.used <= item.usable);
   return {
