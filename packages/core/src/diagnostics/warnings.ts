@@ -547,6 +547,8 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     severity: 'warning',
     impact: 'Clients that use the short name get no answer, or reach the wrong container.',
     steps: applyRemedySteps,
+    risk: risks.recreate,
+    riskyCauses: ['dependency'],
     runbook: 'docs/how-to/names.md#short-names',
     messages: {
       shared: (args) => ({

@@ -18,8 +18,8 @@ import {
 } from '../operations/compareAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { forgottenHostWarnings } from '../status/forgottenHosts.ts';
 import { knownMembers } from '../status/nodes.ts';
+import { forgottenHostWarnings } from './forgottenHosts.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
 /** The longest time between two comparisons while there is a reason for them. */
@@ -93,14 +93,14 @@ function raiseAlarms(
 
 /**
  * The allocations of removed hosts to warn of. A connected host that did not answer keeps those from `before`. A node
- * that was itself removed warns of none, and neither does a peer of `openRanges`, which has no containers.
+ * that was itself removed warns of none, and neither does a library member, whose cluster has no containers.
  */
 function departedAllocations(
   parts: Dependencies,
   { departed, missing }: AllocationListing,
   before: AllocationListing['departed'],
 ): AllocationListing['departed'] {
-  if (parts.ranges || parts.env.replica.registers.isGone(parts.shell.state.member)) return [];
+  if (!parts.host || parts.env.replica.registers.isGone(parts.shell.state.member)) return [];
   const silentMembers = connectedDepartedMembers(parts).filter((member) =>
     missing.some((each) => each.member === member),
   );

@@ -6,7 +6,7 @@ import { hostText } from '../../support/outage.ts';
 import { nameOrId, printable } from '../../support/text.ts';
 import type { AllocationListing, ConfirmedDuplicate } from '../operations/compareAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedMember } from './peers.ts';
+import { namedMember } from '../status/peers.ts';
 
 /** The most containers that one warning names. */
 const maxNamedContainers = 32;
