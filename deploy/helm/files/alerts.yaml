@@ -23,9 +23,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: An address is in use twice."
           description: |-
-            Packets may reach either holder of the address. The host allocates other addresses normally.
-            1. Stop or recreate the container, as `hedgerow status` says.
-            2. If the other holder is a machine that keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.
+            Packets may reach either holder of the address. The host allocates other addresses normally. `hedgerow status` on that host shows the alarm.
+            1. If two containers have the address, stop the one that the alarm names last.
+            2. If a container and a machine have it, remove and recreate the container. If the machine keeps the address, also run `hedgerow pool set POOL exclude+=ADDRESS`.
           runbook: docs/runbooks/duplicate-address.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="other-cluster"}) > 0
@@ -35,7 +35,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Another cluster answers at a host's address."
           description: |-
-            If the two clusters have the same pools, they allocate the same addresses. This host keeps allocating.
+            If the two clusters have the same pools, they allocate the same addresses. This host keeps allocating. `hedgerow status` on that host shows the alarm.
             1. Compare the field `network` of `hedgerow status --json` on this host and at the address in the message.
             2. If it differs, stop the cluster that was founded by mistake, and join its hosts with empty state directories.
             3. If it is the same, one host missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.
@@ -48,7 +48,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Address ownership is disputed."
           description: |-
-            No host allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there.
+            No host allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there. `hedgerow status` on that host shows the alarm.
             1. Run `hedgerow dispute ls` to see which host granted the addresses twice, and to whom.
             2. If that host is compromised, run `hedgerow member revoke NAME --authority-key FILE`.
             3. Run `hedgerow dispute end --authority-key FILE` on any host.
@@ -62,7 +62,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: A host's state was rolled back."
           description: |-
-            The restored host may use addresses that it has since granted to others. It stops allocating once it detects this, and the two hosts transfer no space.
+            The restored host may use addresses that it has since granted to others. It stops allocating once it detects this, and the two hosts transfer no space. `hedgerow status` on that host shows the alarm.
             1. Find the host whose state directory was restored from a snapshot or backup: this one, or the host that the message names.
             2. Stop the restored host's containers and agent, move its state directory away and run `hedgerow join TOKEN`.
             3. On another host, forget its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
@@ -76,7 +76,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Hosts disagree on the names of durable=only pools."
           description: |-
-            Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import.
+            Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import. `hedgerow status` on that host shows the alarm.
             1. Start all hosts, so that the history of the majority can replace the other.
             2. Run `hedgerow addr export --discarded` on each host that has this alarm, and compare those names with your devices.
             3. Run `hedgerow addr import FILE --complete` with all names that are in use.
@@ -89,7 +89,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: A host proposed an invalid change of durable names."
           description: |-
-            This host did not store the change. Calls to the durable=only pools may time out while that host leads.
+            This host did not store the change. Calls to the durable=only pools may time out while that host leads. `hedgerow status` on that host shows the alarm.
             1. Stop the agent of the host that the message names, so that another host leads.
             2. Report the message as a bug. Restart this agent to end the alarm.
           runbook: docs/runbooks/name-log.md#alarm-names-invalid
@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The run directory lost allocation records."
           description: |-
-            The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up.
+            The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up. `hedgerow status` on that host shows the alarm.
             1. Stop all containers on this host, or drain it.
             2. Run `hedgerow run-dir accept-loss`, or reboot the machine.
             3. Exclude the run directory from cleanup jobs such as systemd-tmpfiles.
@@ -115,8 +115,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The state database cannot be written."
           description: |-
-            The host cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.
-            1. Read the cause in `hedgerow status`, and check the free space: `df -h /var/lib/hedgerow`.
+            The host cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used. `hedgerow status` on that host shows the alarm.
+            1. Read the cause in the alarm, and check the free space: `df -h /var/lib/hedgerow`.
             2. Fix that cause. Do not delete or restore files in the state directory.
             3. The agent retries automatically; confirm with `hedgerow status`.
           runbook: docs/runbooks/storage-failure.md
@@ -128,7 +128,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Two agents may be using this host's key."
           description: |-
-            Two agents with one key could allocate the same addresses, so the later or suspect one allocates none.
+            Two agents with one key could allocate the same addresses, so the later or suspect one allocates none. `hedgerow status` on that host shows the alarm.
             1. Find the other machine with this state directory, such as a cloned VM or a copied disk.
             2. Stop the copy, move its state directory away and run `hedgerow join TOKEN`.
             3. Restart the agent of the original to clear the alarm.
@@ -143,7 +143,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The record of what this host owns is frozen."
           description: |-
-            The record accepts no more writes, and the host allocates no new addresses.
+            The record accepts no more writes, and the host allocates no new addresses. `hedgerow status` on that host shows the alarm.
             1. Find both agents that use the proposer's key. Stop them, and the containers and agent of this host.
             2. On another host, remove this host: `hedgerow forget NAME`, and when that is refused, `hedgerow forget NAME --unsafe --authority-key FILE`.
             3. On this machine, move its state directory away and run `hedgerow join TOKEN`.
@@ -157,7 +157,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: This host was forgotten."
           description: |-
-            Other hosts own its address space and may allocate addresses that its containers still use. It allocates no new addresses.
+            Other hosts own its address space and may allocate addresses that its containers still use. It allocates no new addresses. `hedgerow status` on that host shows the alarm.
             1. Stop the containers of this host, then its agent. `hedgerow addr ls` lists them.
             2. On an operator host, run `hedgerow token create`.
             3. On this machine, run `hedgerow rejoin TOKEN` and start the agent.
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: This host has had no quorum for so long that it may have been forgotten."
           description: |-
-            It allocates no new addresses. If it was forgotten, other hosts may allocate the addresses of its containers after the hold-down.
+            It allocates no new addresses. If it was forgotten, other hosts may allocate the addresses of its containers after the hold-down. `hedgerow status` on that host shows the alarm.
             1. Repair the network, or start the guardians that `hedgerow status --verbose` lists. The host resumes when they confirm it.
             2. If that takes long, run `hedgerow member ls` on another host. If it lists this host as forgotten, stop the containers here.
             3. If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.
@@ -184,7 +184,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: This host has stopped voting as a guardian."
           description: |-
-            The host allocates normally. The hosts that it guarded have one vote fewer until they have chosen their guardians again.
+            The host allocates normally. The hosts that it guarded have one vote fewer until they have chosen their guardians again. `hedgerow status` on that host shows the alarm.
             1. Make sure that no copy of this host is running.
             2. Restart the agent to clear the alarm.
             3. Wait 10 minutes before you restore another host.
@@ -197,7 +197,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Containers use addresses that this host does not own."
           description: |-
-            The owner of these blocks may allocate the same addresses. This host allocates no new addresses from them.
+            The owner of these blocks may allocate the same addresses. This host allocates no new addresses from them. `hedgerow status` on that host shows the alarm.
             1. Run `hedgerow addr ls` to find the containers.
             2. Stop them. When restarted, they get addresses that this host owns.
             3. Until then, do not run `hedgerow forget NAME --now` for the previous owner.
@@ -211,7 +211,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Checkpoints are overdue, or this host cannot follow them."
           description: |-
-            Without checkpoints, the replicated set keeps growing. A host that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.
+            Without checkpoints, the replicated set keeps growing. A host that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down. `hedgerow status` on that host shows the alarm.
             1. Run `hedgerow status` on this host and on two others, and compare their checkpoints.
             2. If checkpoints are overdue, upgrade, start or forget the hosts that are missing.
             3. If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this host.
@@ -225,7 +225,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: This host's membership was revoked."
           description: |-
-            Other hosts reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.
+            Other hosts reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones. `hedgerow status` on that host shows the alarm.
             1. Stop the containers of this host, then its agent.
             2. On an operator host, run `hedgerow forget NAME` to reclaim its address space.
             3. If the machine can be trusted again, move its state directory away and run `hedgerow join TOKEN` with a new token.
