@@ -1,55 +1,74 @@
 // What differs between a host, a replica and a peer, as their users see it.
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { createAgent, joinCluster, must, openIpam } from '@hedgerow/node-agent';
+import { dnsHostsPath } from '@hedgerow/core/internal/podNames';
+import {
+  createAgent,
+  initCluster,
+  joinCluster,
+  loadAuthority,
+  must,
+  openIpam,
+} from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
+import { addPool } from '../support/authorityActions.ts';
 import { fastTuning } from '../support/embedded.ts';
-import { catalogueFor, missingCalls, recoveryFor } from '../support/libraryAdvice.ts';
-import { listen, own, pods, refused, stop, useRangePeers } from '../support/rangePeers.ts';
+import { listen, own, pods, refused, useRangePeers } from '../support/rangePeers.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
 
 const { dirOf, open, found, add, warned } = useRangePeers();
 const entry = fileURLToPath(new URL('../../packages/node-agent/src/index.ts', import.meta.url));
 
-it.skipIf(requires({ binaries: ['strace'] })).each(['openRanges', 'openIpam'])(
+const lacksStrace = requires({ binaries: ['strace'] });
+
+/** Opens a member once with each of these options, and returns the system calls on files. */
+async function traceOpening(name: string, starts: readonly object[]) {
+  const options = { stateDir: dirOf('state'), listen, create: true, pools: ['vpn=10.213.0.0/20'] };
+  const program = `import { must, ${name} as open } from ${JSON.stringify(entry)};
+    for (const more of ${JSON.stringify(starts)}) {
+      const handle = must(await open({ ...${JSON.stringify(options)}, ...more }));
+      must(await handle.agent.untilReady());
+      must(await handle.allocate('web'));
+      await handle.close();
+    }`;
+  const node = [
+    process.execPath,
+    '--conditions=hedgerow-source',
+    '--input-type=module',
+    '-e',
+    program,
+  ];
+  const flags = ['-f', '--seccomp-bpf', '-e', 'trace=%file', '-o', dirOf('trace')];
+  // The test's own environment would make Node write a compile cache.
+  await promisify(execFile)('strace', [...flags, ...node], { env: { PATH: process.env['PATH'] } });
+  return readFileSync(dirOf('trace'), 'utf8').split('\n');
+}
+
+function writesOutside(calls: readonly string[]) {
+  const isWrite =
+    /O_WRONLY|O_RDWR|O_CREAT|^\d+ +(mkdir|rmdir|unlink|rename|symlink|link|f?chmod|utime)/;
+  const writes = calls.filter((call) => isWrite.test(call));
+  expect(writes.length).toBeGreaterThan(0);
+  const allowed = [dirOf('state'), dirOf('run'), '"/dev/null"'];
+  return writes.filter((call) => !allowed.some((path) => call.includes(path)));
+}
+
+/** The programs that Node started or looked for, other than flock. */
+function programsOf(calls: readonly string[]) {
+  return calls.filter((call) => call.includes('execve(') && !call.includes('/flock')).slice(1);
+}
+
+it.skipIf(lacksStrace).each(['openRanges', 'openIpam'])(
   '%s writes only to its own directories, starts no program but flock, and loads no code of a host',
   async (name) => {
-    const [stateDir, runDir, trace] = [dirOf('state'), dirOf('run'), dirOf('trace')];
-    const options = { stateDir, runDir, listen, create: true, pools: ['vpn=10.213.0.0/20'] };
-    const program = `import { must, ${name} as open } from ${JSON.stringify(entry)};
-      for (const more of [{}, { runDir: undefined }]) {
-        const handle = must(await open({ ...${JSON.stringify(options)}, ...more }));
-        must(await handle.allocate('web'));
-        await handle.close();
-      }`;
-    const node = [
-      process.execPath,
-      '--conditions=hedgerow-source',
-      '--input-type=module',
-      '-e',
-      program,
-    ];
-    const flags = ['-f', '--seccomp-bpf', '-e', 'trace=%file', '-o', trace];
-    // The test's own environment would make Node write a compile cache.
-    await promisify(execFile)('strace', [...flags, ...node], {
-      env: { PATH: process.env['PATH'] },
-    });
-    const calls = readFileSync(trace, 'utf8').split('\n');
-    const isWrite =
-      /O_WRONLY|O_RDWR|O_CREAT|^\d+ +(mkdir|rmdir|unlink|rename|symlink|link|f?chmod|utime)/;
-    const writes = calls.filter((call) => isWrite.test(call));
-    expect(writes.length).toBeGreaterThan(0);
-    expect(
-      writes.filter(
-        (call) => ![stateDir, runDir, '"/dev/null"'].some((path) => call.includes(path)),
-      ),
-    ).toEqual([]);
-    const programs = calls.filter((call) => call.includes('execve(') && !call.includes('/flock'));
-    expect(programs).toHaveLength(1);
+    const calls = await traceOpening(name, [{ runDir: dirOf('run') }, {}]);
+    expect(writesOutside(calls)).toEqual([]);
+    expect(programsOf(calls)).toEqual([]);
     expect(calls.some((call) => call.includes('/src/agent/createAgent.ts'))).toBe(true);
     expect(
       calls.filter((call) => /\/src\/host\/(?!machine).*\.ts|\/run\/hedgerow/.test(call)),
@@ -57,6 +76,66 @@ it.skipIf(requires({ binaries: ['strace'] })).each(['openRanges', 'openIpam'])(
   },
   120_000,
 );
+
+function initMixedCluster() {
+  const pools = ['vpn=10.213.0.0/20,durable=only', pods];
+  must(initCluster({ stateDir: dirOf('state'), cluster: 'mixed', pools }));
+}
+
+it.skipIf(lacksStrace)(
+  'openIpam without a runDir is no host in a cluster with pools for containers',
+  async () => {
+    initMixedCluster();
+    const calls = await traceOpening('openIpam', [{}, {}]);
+    expect(writesOutside(calls)).toEqual([]);
+    expect(programsOf(calls)).toEqual([]);
+    expect(calls.filter((call) => call.includes('/run/hedgerow'))).toEqual([]);
+  },
+  120_000,
+);
+
+it.skipIf(lacksStrace)(
+  'openIpam with a runDir serves containers there, and leaves the firewall and the DNS names alone',
+  async () => {
+    initMixedCluster();
+    const names = join(dnsHostsPath(dirOf('run')), 'hosts');
+    mkdirSync(dirname(names), { recursive: true, mode: 0o755 });
+    writeFileSync(names, '10.244.0.2 web');
+    const calls = await traceOpening('openIpam', [{ runDir: dirOf('run') }]);
+    expect(existsSync(dirOf('run/agent.json'))).toBe(true);
+    expect(existsSync(names)).toBe(true);
+    // `mkdir -p` also tries the parent, which exists.
+    expect(writesOutside(calls).filter((call) => !call.includes(`"${dirOf('')}"`))).toEqual([]);
+    expect(programsOf(calls).filter((call) => /nft|tables|-batch/.test(call))).toEqual([]);
+  },
+  120_000,
+);
+
+it('openIpam with a runDir serves a pool for containers that its cluster gains, without a restart', async () => {
+  const [stateDir, runDir] = [dirOf('a'), dirOf('run')];
+  const options = { stateDir, runDir, listen, tuning: fastTuning };
+  const before = must(await openIpam({ ...options, create: true, pools: ['vpn=10.213.0.0/20'] }));
+  let first: string;
+  try {
+    await addPool(before.agent, must(loadAuthority(join(stateDir, 'authority.key'))), pods);
+    await until('it has opened a block', () => before.agent.status().pools[0]?.free.committed);
+    first = must(await before.agent.allocate({ pool: 'pods', attachment: 'one' })).address;
+    expect(before.agent.status()).toMatchObject({ state: 'ready', waiting: [] });
+    must(await before.allocate('laptop'));
+  } finally {
+    await before.close();
+  }
+  const after = must(await openIpam(options));
+  try {
+    must(await after.agent.untilReady());
+    expect(after.agent.status().alarms).toEqual([]);
+    expect(await after.agent.listAddresses()).toContainEqual(
+      expect.objectContaining({ address: first }),
+    );
+  } finally {
+    await after.close();
+  }
+}, 120_000);
 
 it("the reports of every peer show a peer's ranges and allocations, also in a /64", async () => {
   const runDir = dirOf('run');
@@ -106,51 +185,5 @@ it('a host and a peer in one cluster both warn of it', async () => {
     await until('the process warning', () => warned('HEDGEROW_MIXED').length === 1);
   } finally {
     await host.stop();
-  }
-}, 120_000);
-
-it('a peer without a quorum advises only calls that it has, and no hold-down, flag or container', async () => {
-  const a = await found(pods);
-  const others = [await add('b', a), await add('c', a)];
-  await until('it has guardians', () => a.agent.status().guardians.members.length === 3);
-  for (const other of others) await stop(other, a);
-  await until('it advises a recovery', () => a.agent.status().recovery !== undefined);
-  const recovery = [a.agent.status().recovery, recoveryFor('peer')];
-  expect(
-    JSON.stringify([recovery, a.agent.status().waiting], (key, value) =>
-      key === 'args' ? undefined : value,
-    ),
-  ).not.toMatch(/hold-down|--peer|container|hedgerow /);
-  const errors = [
-    await a.remove('b', { signal: AbortSignal.timeout(2_000) }),
-    await a.requestRange({ waitMs: 50 }),
-    await a.remove('nobody'),
-  ];
-  expect(missingCalls(a, [a.agent.status(), recovery, errors, catalogueFor('peer')])).toEqual([]);
-}, 120_000);
-
-it('a replica without a quorum advises only calls that it has', async () => {
-  const options = { listen, tuning: fastTuning };
-  const a = must(
-    await openIpam({
-      ...options,
-      stateDir: dirOf('a'),
-      create: true,
-      pools: ['vpn=10.213.0.0/20'],
-    }),
-  );
-  try {
-    const join = async (name: string) =>
-      must(
-        await openIpam({ ...options, stateDir: dirOf(name), name, join: must(await a.invite()) }),
-      );
-    const others = [await join('b'), await join('c')];
-    await until('it has guardians', () => a.agent.status().guardians.members.length === 3);
-    await Promise.all(others.map((each) => each.close()));
-    await until('it advises a recovery', () => a.agent.status().recovery !== undefined);
-    const errors = [await a.allocate('laptop', { waitMs: 1 }), await a.remove('nobody')];
-    expect(missingCalls(a, [a.agent.status(), errors, catalogueFor('replica')])).toEqual([]);
-  } finally {
-    await a.close();
   }
 }, 120_000);

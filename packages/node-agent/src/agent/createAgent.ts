@@ -19,6 +19,7 @@ import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
 import { checkStateKind, OwnRanges } from './runtime/ownRanges.ts';
 import type { LibraryRole, Parts } from './runtime/parts.ts';
 import { portSharingOf } from './runtime/portSharing.ts';
+import { serveLaterPools } from './serveLaterPools.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces } from './setup/start.ts';
 import { checkPoolsFitHost } from './status/largeRanges.ts';
@@ -76,11 +77,14 @@ export async function startAgent(
     return existingBlocks;
   }
   const eventBuffer = createEventBuffer(parts.events);
+  const laterPools = serveLaterPools(parts);
+  laterPools.start?.();
   const stopTasks = startTasks(parts, () =>
     startReducer(parts, startInput.value, existingBlocks.value),
   );
   eventBuffer.open();
   const agent = agentHandle(parts, eventBuffer, async () => {
+    laterPools.stop?.();
     stopTasks();
     await stopParts(parts, stopReason(parts));
   });
@@ -100,11 +104,10 @@ export async function openParts(
   if (!kindCheck.ok) return kindCheck;
   const node = openNode(options, state, role?.kind);
   if (!node.ok) return node;
-  const chosen = chooseBootId(node.value);
+  const chosen = chooseBootId(node.value, hasRun);
   if (!chosen.ok) return chosen;
   const bootId = chosen.value;
-  const place = bootId === undefined ? undefined : runLocation({ options, bootId });
-  const base = await assembleBase(node.value, place, () => must(parts));
+  const base = await assembleBase(node.value, () => must(parts));
   if (!base.ok) return base;
   const parts: Result<Parts> =
     bootId === undefined

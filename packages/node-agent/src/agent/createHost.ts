@@ -18,10 +18,14 @@ import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
 import { watchHeldAddresses, watchOrphans } from './tasks/watchMigrations.ts';
 
-/** Makes a host of the parts that all kinds share. */
-export function createHost(base: BaseParts, bootId: string): Promise<Result<HostParts>> {
+/** Makes a host of the parts that all kinds share. A replica that already runs passes its tasks. */
+export function createHost(
+  base: BaseParts,
+  bootId: string,
+  running?: Tasks,
+): Promise<Result<HostParts>> {
   return assembleHost(base, bootId, (parts) => {
-    const tasks = memberTasks(parts);
+    const tasks = running ?? memberTasks(parts);
     return { ...tasks, ...hostTasks(parts, tasks) };
   });
 }
@@ -54,7 +58,8 @@ function hostOrder(parts: HostParts): TaskOrder {
     beforeReducer: [logAllocations(parts), keepPreviousAddresses(parts), hints, lan, names],
     afterReducer: [
       { start: names.check },
-      dns,
+      // A library member serves no DNS names, so any in its `runDir` are those of the machine's own agent.
+      parts.library ? {} : dns,
       host,
       watchHeldAddresses(parts),
       orphans,

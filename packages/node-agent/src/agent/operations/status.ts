@@ -15,7 +15,7 @@ import type { MethodContext } from './guard.ts';
 
 /** Creates the agent's methods for status reports. */
 export function statusMethods({ parts, stopSignal }: MethodContext): StatusMethods {
-  const { state, env, journal, host } = parts;
+  const { state, env, journal } = parts;
   const { network } = state.store.identity;
   const { member } = state.key;
   return {
@@ -24,7 +24,7 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
       if (stopSignal.aborted) return { ...current, state: 'stopped' };
       // Update agent.json for plugins before returning, because a caller that sees `ready` may start a container at
       // once.
-      host?.runDirectory.setReadiness(readinessOf(parts, current));
+      parts.host?.runDirectory.setReadiness(readinessOf(parts, current));
       return {
         ...current,
         ...recoveryStatus(parts),
@@ -37,13 +37,13 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
     askRoutes: (member) => queryRoutes(parts, member),
     askHealth: (member) => queryHealth(parts, member),
     askAlarms: (member) => queryAlarms(parts, member),
-    dnsNames: () => host?.tasks.dns.list() ?? [],
+    dnsNames: () => parts.host?.tasks.dns.list() ?? [],
     map: (pool) => {
       const { view, members } = env.replica;
       return mapReport({ network, member, pools: blockPools(parts), members, view }, pool);
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),
-    takeAdds: () => (host ? drainAddTimings(runLocation(host)) : []),
+    takeAdds: () => (parts.host ? drainAddTimings(runLocation(parts.host)) : []),
   };
 }

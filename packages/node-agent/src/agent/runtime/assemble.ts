@@ -2,7 +2,6 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
-import type { RunPlace } from '@hedgerow/core/claims';
 import { createNode, type Env } from '@hedgerow/core/cluster';
 import { canInheritDurableAddresses, hasSelfDeparted } from '@hedgerow/core/internal/durable';
 import type { Replica } from '@hedgerow/core/replica';
@@ -22,6 +21,7 @@ import { GuestTracker } from '../admission/access.ts';
 import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { VerifiedVoteCache } from './checkedVotes.ts';
+import { runLocation } from './locations.ts';
 import { openTransport } from './network.ts';
 import type { MemberParts, Parts, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
@@ -33,10 +33,9 @@ import { emptyReports } from './taskReports.ts';
 /** The parts of any kind of agent that do not depend on its kind. */
 export type BaseParts = Omit<MemberParts, 'pools' | 'tasks'>;
 
-/** Builds the parts that all kinds share. Nothing runs yet, and `parts` is called only later. Only a host has a `place`. */
+/** Builds the parts that all kinds share. Nothing runs yet, and `parts` is called only later. */
 export async function assembleBase(
   node: StoredNode,
-  place: RunPlace | undefined,
   parts: () => Parts,
 ): Promise<Result<BaseParts>> {
   const { log, env, shell } = node;
@@ -53,7 +52,7 @@ export async function assembleBase(
     ...node,
     ...accessControl,
     transport,
-    durable: createDurableAddresses(node, place, () => parts().journal),
+    durable: createDurableAddresses(node, parts),
     sharedNames: sharedNames.value,
     pollMembers: createMemberPoll(transport, env.replica),
     ...openJournal(log),
@@ -136,21 +135,20 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   return { events, journal };
 }
 
-function createDurableAddresses(
-  node: StoredNode,
-  place: RunPlace | undefined,
-  journal: () => Parts['journal'],
-): DurableAddresses {
+function createDurableAddresses(node: StoredNode, parts: () => Parts): DurableAddresses {
   const { state, shell, env } = node;
   return new DurableAddresses({
-    runDir: place && { files: nodeFiles, place },
+    get runDir() {
+      const { host } = parts();
+      return host && { files: nodeFiles, place: runLocation(host) };
+    },
     notes: state.store,
     state: shell.state,
     dispatch: (input) => shell.dispatch(input),
     onLost: (message) =>
-      journal().write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
+      parts().journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
     onDuplicate: (message) =>
-      journal().write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
+      parts().journal.write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
     isInheritable: () => canInheritDurableAddresses(env),
     nowMs: () => performance.now(),
     log: (fields, message) => node.log.info(fields, message),

@@ -15,7 +15,7 @@ import { rangePools } from './poolKinds.ts';
 const noRunDirNoteName = 'no run directory';
 
 /** Returns the boot id of a host's run directory, or undefined for another kind. Codes: `run-directory`, `state-...`, `storage-...`. */
-export function chooseBootId(node: StoredNode): Result<string | undefined> {
+export function chooseBootId(node: StoredNode, hasRun: boolean): Result<string | undefined> {
   const {
     options,
     library,
@@ -27,7 +27,9 @@ export function chooseBootId(node: StoredNode): Result<string | undefined> {
   const wasAbsent = noteResult.value !== undefined;
   const permissionCheck = checkPrivate(options.stateDir);
   const hasContainerPools = rangePools(node).length > 0;
-  if (hasContainerPools && !wasAbsent)
+  // A new member of `openIpam` never takes the default run directory, which belongs to the machine's own agent.
+  const mayUseDefault = library === undefined || hasRun || options.runDir !== undefined;
+  if (hasContainerPools && !wasAbsent && mayUseDefault)
     return permissionCheck.ok ? requiredBootId(options) : permissionCheck;
   // `openIpam` takes `runDir` for its socket, so that option alone does not make it a host.
   const mayBeHost = permissionCheck.ok && (hasContainerPools || library === undefined);

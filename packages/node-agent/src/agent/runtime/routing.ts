@@ -55,7 +55,7 @@ import { Underlay } from './underlay.ts';
 import { cloneEvidenceOf, WireguardSessions } from './wireguardSessions.ts';
 
 interface Dependencies
-  extends Pick<HostParts, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
+  extends Pick<HostParts, 'options' | 'library' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
@@ -81,7 +81,7 @@ export function openRoutes(deps: Dependencies): {
     options.forwarding !== undefined ||
     options.dns !== undefined ||
     scriptState(options.stateDir) !== 'absent';
-  if (!managesKernel) return { routes: undefined, routeProblems: () => [] };
+  if (!managesKernel || deps.library) return { routes: undefined, routeProblems: () => [] };
   // Remove the desired state that the previous agent left in the run directory. Otherwise `up` would confirm the old
   // settings before this agent has applied the new ones.
   publishState(options.runDir ?? defaultRunDir, undefined);

@@ -111,7 +111,10 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     listen: listenAddresses(parts.options),
     routes: parts.options.routes ?? 'none',
     ...(host?.tunnel && { tunnel: host.tunnel.status() }),
-    ...stateWithNameLog(parts, phaseOf(node, others + 1)),
+    ...stateWithNameLog(
+      parts,
+      phaseOf(node, others + 1, parts.library !== 'replica' || host !== undefined),
+    ),
     pools: blockPools(parts).map((pool) => ({
       ...poolStatus(parts, pool),
       ...outsideZoneField(parts, pool),
@@ -196,9 +199,9 @@ function waitingForMachine(parts: HostParts): readonly Waiting[] {
   ];
 }
 
-/** Reports the pools for containers that a replica's cluster has gained. */
+/** Reports the pools for containers that a replica does not serve. `openIpam` without `runDir` is not meant to. */
 function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
-  if (parts.ranges) return [];
+  if (parts.ranges || (parts.library && parts.options.runDir === undefined)) return [];
   return containerPools(parts).map(({ name }) =>
     waiting('run-directory', 'absent', { pool: name }),
   );

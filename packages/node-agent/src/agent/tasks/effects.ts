@@ -46,8 +46,24 @@ function publishFence({ poolFiles }: HostParts): boolean {
 /** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
 export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks['effects'] {
   const failedVotes = watchFailedVotes(parts);
+  /** The latest effect on each block that no run directory has answered. */
+  const unanswered = new Map<string, BlockEffect>();
+  function block(effect: BlockEffect): void {
+    const { host, ranges, shell } = parts;
+    if (host && !host.poolFiles.isComplete()) host.poolFiles.write();
+    // Tell plugins when the offline blocks expire, before any such block is published.
+    if (shell.state.offline?.untilMs !== undefined) tasks.statusPublisher.publishNow();
+    if (host) return runBlockEffect(host, effect);
+    const { pool, prefix } = effect;
+    unanswered.delete(prefix);
+    // A replica opens no block.
+    const type = ranges ? ranges.outcomeOf(effect) : effect.type === 'withdrawBlock' && 'withdrawn';
+    if (type) queueMicrotask(() => shell.dispatch({ type, pool, prefix }));
+    else if (!ranges) unanswered.set(prefix, effect);
+  }
   return {
-    start: () => parts.shell.connect(createShellPorts(parts, tasks, failedVotes)),
+    start: () => parts.shell.connect({ ...createShellPorts(parts, tasks, failedVotes), block }),
+    openBlocks: () => unanswered.forEach(block),
     stop: failedVotes.stop,
   };
 }
@@ -105,8 +121,8 @@ function createShellPorts(
   parts: Dependencies,
   tasks: TaskDependencies,
   failedVotes: FailedVotes,
-): ShellPorts {
-  const { transport, host, log, events } = parts;
+): Omit<ShellPorts, 'block'> {
+  const { transport, log, events } = parts;
   const { statusPublisher } = tasks;
   let isPruningDue = false;
   function pruneWhenIdle(): void {
@@ -122,17 +138,10 @@ function createShellPorts(
       parts.evictUpdate(bytesOf(update));
     },
     peers: () => updateTransportPeers(parts),
-    block: (effect) => {
-      if (host && !host.poolFiles.isComplete()) host.poolFiles.write();
-      // Tell plugins when the offline blocks expire, before any such block is published.
-      if (parts.shell.state.offline?.untilMs !== undefined) statusPublisher.publishNow();
-      if (host) runBlockEffect(host, effect);
-      else answerBlockEffect(parts, effect);
-    },
     event: (event) => {
       // The alarm may have closed the blocks, so plugins need the reason immediately.
       if (event.type === 'alarm') statusPublisher.publishNow();
-      if (event.type === 'names') host?.tasks.names.changed();
+      if (event.type === 'names') parts.host?.tasks.names.changed();
       if (event.type === 'checkpoint') {
         // Prune in a later turn of the event loop, because adopting has already made this one long.
         setTimeout(pruneWhenIdle).unref();
@@ -148,12 +157,12 @@ function createShellPorts(
       isPruningDue = false;
       if (isRoutine) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
-      host?.tasks.hints.check();
+      parts.host?.tasks.hints.check();
       tasks.durable.check();
       tasks.copies.check();
       tasks.announcer.announceLevels();
       parts.ranges?.onIdle();
-      host?.routes?.onIdle();
+      parts.host?.routes?.onIdle();
     },
     fail: (error) => {
       log.error(
@@ -233,13 +242,6 @@ function runBlockEffect({ runDirectory, tasks }: HostParts, effect: BlockEffect)
   if (effect.type === 'closeBlock') return runDirectory.close(effect);
   const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
   tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
-}
-
-/** Answers an effect on a block without a run directory. A replica opens no block. */
-function answerBlockEffect({ ranges, shell }: Dependencies, effect: BlockEffect): void {
-  const { pool, prefix } = effect;
-  const type = ranges ? ranges.outcomeOf(effect) : effect.type === 'withdrawBlock' && 'withdrawn';
-  if (type) queueMicrotask(() => shell.dispatch({ type, pool, prefix }));
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */

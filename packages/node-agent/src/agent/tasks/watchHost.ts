@@ -47,6 +47,7 @@ type Dependencies = Pick<
   | 'pools'
   | 'reports'
   | 'routes'
+  | 'library'
   | 'runDirectory'
   | 'shell'
   | 'state'
@@ -102,7 +103,8 @@ export function watchHost(parts: Dependencies, hooks: Hooks): HostTasks['host'] 
   return {
     check: () => isRunning && scanNow(),
     start() {
-      if (parts.routes === undefined && parts.pools.length > 0)
+      // A library member writes no routes, so those of its cluster belong to the machine's own agent.
+      if (parts.routes === undefined && parts.pools.length > 0 && parts.library === undefined)
         detach(removeLeftoverRoutes(parts, hooks));
       detach(scanNow());
       isRunning = true;
