@@ -13,7 +13,8 @@ import {
   must,
   openIpam,
 } from '@hedgerow/node-agent';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import * as routing from '../../packages/node-agent/src/agent/runtime/routing.ts';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
 import { addPool } from '../support/authorityActions.ts';
 import { fastTuning } from '../support/embedded.ts';
@@ -114,6 +115,8 @@ it.skipIf(lacksStrace)(
 it('openIpam with a runDir serves a pool for containers that its cluster gains, without a restart', async () => {
   const [stateDir, runDir] = [dirOf('a'), dirOf('run')];
   const options = { stateDir, runDir, listen, tuning: fastTuning };
+  // That would remove the routes, the tunnel and the rules of an agent of the same cluster on this machine.
+  const endRouting = vi.spyOn(routing, 'endRouting');
   const before = must(await openIpam({ ...options, create: true, pools: ['vpn=10.213.0.0/20'] }));
   let first: string;
   try {
@@ -129,10 +132,12 @@ it('openIpam with a runDir serves a pool for containers that its cluster gains, 
   try {
     must(await after.agent.untilReady());
     expect(after.agent.status().alarms).toEqual([]);
+    expect(endRouting).not.toHaveBeenCalled();
     expect(await after.agent.listAddresses()).toContainEqual(
       expect.objectContaining({ address: first }),
     );
   } finally {
+    endRouting.mockRestore();
     await after.close();
   }
 }, 120_000);
