@@ -1,11 +1,13 @@
-// The guide's network of host-local, in which only `ipam.type` has changed, on two hosts with the real bridge plugin.
+// Networks of host-local, in which only `ipam.type` has changed, on hosts that write routes.
 
 import { expect, it, onTestFinished } from 'vitest';
 import { commonBinaries } from '../callers/callerSetup.ts';
 import { openPage } from '../callers/docPage.ts';
+import { advisedArguments } from '../support/advice.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { createLan } from '../support/namespaces.ts';
+import { canPing, createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
+import { createSubnets, shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
@@ -36,7 +38,8 @@ it.skipIf(requires(needs))(
     await startAgent(alder);
     await birch.type(`hedgerow join ${lastLine(stdout)}`);
     await startAgent(birch);
-    await alder.type(page.after('a /24 for each host:'));
+    const added = await alder.type(page.after('a /24 for each host:'));
+    expect(added.stderr).not.toContain('warning');
 
     const [first, second] = await Promise.all([startContainer(alder), startContainer(birch)]);
     expect(first).toBe('10.22.0.2/24');
@@ -44,11 +47,19 @@ it.skipIf(requires(needs))(
     await until('the ping is answered', () => birch.type(page.after('reaches the first:')));
     await alder.type(`ip netns exec web ping -c 1 ${second.replace('/24', '')}`);
     // The bridge has its gateway now, so the plugin excludes the other blocks.
-    const refused = await alder.type(`! CNI_ARGS=IP=10.22.1.2 ${call('ADD', 'hedgerow-ipam')}`);
+    const refused = await alder.type(
+      `export CNI_ARGS=IP=10.22.1.2; ! ${call('ADD', 'hedgerow-ipam')}`,
+    );
     expect(JSON.parse(refused.stdout)).toMatchObject({
       code: 103,
       details: expect.stringContaining('exclu'),
     });
+    const onlyOtherBlocks = `sed 's|"routes"|"exclude": ["10.22.0.0/24"], &|' ${file}`;
+    const full = await alder.type(`! ${call('ADD', 'hedgerow-ipam', onlyOtherBlocks)}`);
+    expect(full.stdout).toContain('use another host or the ptp plugin');
+    await alder.type(
+      call('ADD', 'hedgerow-ipam', `${onlyOtherBlocks} | sed 's/"bridge",/"ptp",/'`),
+    );
     const doctor = await until('doctor accepts the network', () => birch.type('hedgerow doctor'));
     expect(doctor.stdout).toContain('no pool overlaps another network');
 
@@ -59,9 +70,49 @@ it.skipIf(requires(needs))(
   },
 );
 
-/** The command that calls an IPAM plugin directly with the network. */
-function call(verb: string, plugin: string): string {
-  return `CNI_COMMAND=${verb} CNI_CONTAINERID=c CNI_IFNAME=eth0 CNI_NETNS=/c CNI_PATH=/ ${plugin} < ${file}`;
+it.skipIf(requires(needs))(
+  'a host keeps reaching a LAN behind its router: pool add and pool grow warn, and the advice for macvlan is harmless',
+  async () => {
+    const cleanup = createCleanup();
+    onTestFinished(() => cleanup.run());
+    const subnets = await createSubnets(cleanup);
+    const [lanHost, printer] = [await subnets.addHost('alder'), await subnets.addHost('printer')];
+    const home = createHome(cleanup);
+    const alder = await createShellHost(cleanup, home, lanHost, { name: 'alder', config });
+    await alder.type('hedgerow init --pool default=198.18.3.0/24');
+    await startAgent(alder);
+    await until('the pool has its blackhole', () => alder.type('ip route | grep blackhole'));
+
+    for (const command of ['add lan=198.18.2.0/24', 'grow default 198.18.2.0/23']) {
+      const { stderr } = await alder.type(`! hedgerow pool ${command}`);
+      expect(stderr).toMatch(/this host reaches 198\.18\.2\.1.*routes=none.*--yes/s);
+    }
+    // A firewall that rejects a whole prefix is no machine in it.
+    await shellIn(
+      subnets.router,
+      `ip route add 10.9.0.0/16 via ${printer.address}
+      nft insert rule inet cloud forward ip daddr 10.9.0.0/16 reject`,
+    );
+    expect((await alder.type('hedgerow pool add free=10.9.0.0/16')).stderr).not.toContain(
+      'warning',
+    );
+
+    const ipam = { subnet: '198.18.2.0/24', rangeStart: '198.18.2.200', rangeEnd: '198.18.2.216' };
+    const network = { cniVersion: '1.0.0', name: 'lan', type: 'macvlan', ipam };
+    const add = call('ADD', 'hedgerow-ipam', `echo '${JSON.stringify(network)}'`);
+    const refused = await alder.type(`! ${add}`);
+    await alder.type(`hedgerow ${advisedArguments(refused.stdout, 'pool add').join(' ')}`);
+    expect((await until('ADD succeeds', () => alder.type(add))).stdout).toContain('198.18.2.2');
+    // The agent has written the routes for all pools once a later one has its blackhole.
+    await alder.type('hedgerow pool add later=10.10.0.0/16');
+    await until('the routes are written', () => alder.type('ip route | grep 10.10.0.0/16'));
+    expect(await canPing(lanHost, printer.address)).toBe(true);
+  },
+);
+
+/** The command that calls an IPAM plugin directly, with the network that the command `source` prints. */
+function call(verb: string, plugin: string, source = `cat ${file}`): string {
+  return `${source} | CNI_COMMAND=${verb} CNI_CONTAINERID=c CNI_IFNAME=eth0 CNI_NETNS=/c CNI_PATH=/ ${plugin}`;
 }
 
 async function startAgent({ start, type }: ShellHost): Promise<void> {

@@ -136,5 +136,6 @@ function checkVersion(requested: string | undefined): CniResult<CniVersion> {
   }
   if (isSupported(requested)) return ok(requested);
   const msg = `version ${JSON.stringify(requested)} of CNI is not supported`;
-  return cniError('version', msg, `this plugin supports ${supportedVersions.join(', ')}`);
+  const details = `set cniVersion to 0.3.1, or to another that your runtime knows; this plugin supports ${supportedVersions.join(', ')}`;
+  return cniError('version', msg, details);
 }

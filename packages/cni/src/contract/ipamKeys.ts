@@ -79,7 +79,7 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   const hostLocalKeys = [
     'subnet',
     'ranges',
-    ...(hasRanges(ipam.value) ? ['rangeStart', 'rangeEnd'] : []),
+    ...(hasRanges(ipam.value) ? ['rangeStart', 'rangeEnd', 'ipRange'] : []),
   ];
   for (const key of Object.keys(ipam.value)) {
     if (knownKeys.includes(key) || hostLocalKeys.includes(key)) continue;

@@ -3,13 +3,15 @@ import { ok } from '@hedgerow/core';
 import {
   type Address,
   contains,
+  covers,
+  enclosingPrefix,
   formatPrefix,
   lastAddress,
   type Prefix,
   parseAddress,
   parsePrefix,
 } from '@hedgerow/core/address';
-import { prefixesOf } from '@hedgerow/core/internal/spans';
+import { prefixesOf, type Span, spanOf } from '@hedgerow/core/internal/spans';
 import { type CniResult, cniError } from './errors.ts';
 import { badField, isObject, type JsonObject, readText } from './fields.ts';
 
@@ -18,7 +20,9 @@ export interface Range {
   /** Where the range is written, such as `ipam.ranges[0][1]`. */
   readonly field: string;
   readonly subnet: Prefix;
-  /** The addresses from `rangeStart` to `rangeEnd`. */
+  /** The addresses from `rangeStart` to `rangeEnd`, or those of `ipRange`. Undefined for the whole subnet. */
+  readonly bounds: Span | undefined;
+  /** The same addresses as prefixes, or the whole subnet. */
   readonly allowed: readonly Prefix[];
   readonly gateway: Address | undefined;
 }
@@ -26,7 +30,7 @@ export interface Range {
 /** A container gets one address from each set, out of any of its ranges. */
 export type RangeSets = readonly (readonly Range[])[];
 
-const rangeKeys: readonly string[] = ['subnet', 'rangeStart', 'rangeEnd', 'gateway'];
+const rangeKeys: readonly string[] = ['subnet', 'rangeStart', 'rangeEnd', 'ipRange', 'gateway'];
 
 /** True if `ipam` names its pools as host-local does. */
 export function hasRanges({ subnet, ranges }: JsonObject): boolean {
@@ -117,19 +121,46 @@ function readRange(fields: JsonObject, field: string): CniResult<Range> {
   if (!parsed.ok) return cniError('config', `${field}.subnet is not valid`, parsed.error.message);
   const subnet = parsed.value;
   const { family } = subnet;
-  const start = readRangeBound(fields.rangeStart, `${field}.rangeStart`, subnet);
-  if (!start.ok) return start;
-  const end = readRangeBound(fields.rangeEnd, `${field}.rangeEnd`, subnet);
-  if (!end.ok) return end;
-  const first = (start.value ?? subnet).value;
-  const last = (end.value ?? lastAddress(subnet)).value;
-  if (first > last) return badField(`${field}.rangeEnd`, 'at or after rangeStart');
+  const bounds = readBounds(fields, field, subnet);
+  if (!bounds.ok) return bounds;
   const gateway = readAddress(fields.gateway, `${field}.gateway`);
   if (!gateway.ok) return gateway;
   if (gateway.value && gateway.value.family !== family)
     return badField(`${field}.gateway`, `an IPv${family} address`);
-  const allowed = start.value || end.value ? prefixesOf({ family, first, last }) : [subnet];
-  return ok({ field, subnet, allowed, gateway: gateway.value });
+  const allowed = bounds.value ? prefixesOf(bounds.value) : [subnet];
+  return ok({ field, subnet, bounds: bounds.value, allowed, gateway: gateway.value });
+}
+
+/** `rangeStart` and `rangeEnd` take precedence over `ipRange`, because host-local reads only them. */
+function readBounds(
+  fields: JsonObject,
+  field: string,
+  subnet: Prefix,
+): CniResult<Span | undefined> {
+  const ipRange = readIpRange(fields.ipRange, `${field}.ipRange`, subnet);
+  if (!ipRange.ok) return ipRange;
+  const start = readRangeBound(fields.rangeStart, `${field}.rangeStart`, subnet);
+  if (!start.ok) return start;
+  const end = readRangeBound(fields.rangeEnd, `${field}.rangeEnd`, subnet);
+  if (!end.ok) return end;
+  if (start.value === undefined && end.value === undefined)
+    return ok(ipRange.value && spanOf(ipRange.value));
+  const first = (start.value ?? subnet).value;
+  const last = (end.value ?? lastAddress(subnet)).value;
+  if (first > last) return badField(`${field}.rangeEnd`, 'at or after rangeStart');
+  return ok({ family: subnet.family, first, last });
+}
+
+/** nerdctl stores its `--ip-range` here as it was typed, so the prefix may have host bits. */
+function readIpRange(value: unknown, field: string, subnet: Prefix): CniResult<Prefix | undefined> {
+  const text = readText(value, field);
+  if (!text.ok) return text;
+  if (text.value === undefined) return ok(undefined);
+  const [, first = '', length] = /^(.+)\/(\d{1,3})$/.exec(text.value.trim()) ?? [];
+  const address = parseAddress(first);
+  const prefix = address.ok ? enclosingPrefix(address.value, Number(length)) : undefined;
+  if (prefix?.length === Number(length) && covers(subnet, prefix)) return ok(prefix);
+  return badField(field, `a prefix inside ${formatPrefix(subnet)}`);
 }
 
 function readRangeBound(

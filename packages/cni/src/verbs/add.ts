@@ -35,6 +35,7 @@ import { exclusionsForSubnets, type SubnetLink } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { toCniResult } from '../runDirectory.ts';
 import { prefixesOutsideBridgeBlock } from './bridgeBlock.ts';
+import { withNetworkAdvice } from './fullNetworkAdvice.ts';
 import { locateVm } from './locateVm.ts';
 import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
@@ -137,7 +138,7 @@ export const add: Verb = (request) => {
   const attached = attach({ ...context, guest: vmLocation }, chains.map(requestWithFallbacks));
   waitState.budget?.requester.end();
   recordAddDuration(request, place, attached.ok);
-  if (!attached.ok) return buildAddError(waitState, attached.error, chains);
+  if (!attached.ok) return buildAddError(request, ipam.value, waitState, attached.error, chains);
   request.onUndelivered(() => takeBack(port.files, place, attachment.value, attached.value));
   const allocated = pairAddressesWithPools(attached.value, latestPools, requests.value, ipam.value);
   announceStickyName(port, context, agent, allocated);
@@ -175,6 +176,8 @@ function nameForPreviousAddress(
 
 /** The answer to an ADD that got no address. */
 function buildAddError(
+  request: Request,
+  ipam: IpamConfig,
   { port, place, budget }: WaitState,
   error: AttachRefusal,
   chains: RequestChains,
@@ -183,7 +186,9 @@ function buildAddError(
     .flat()
     .find(({ pool, requested }) => pool.name === error.pool && !requested);
   const shortage = poolRequest && budget?.shortageOf(place, poolRequest);
-  return toAddError(port, place, error, chains, shortage);
+  const refused = toAddError(port, place, error, chains, shortage);
+  if (poolRequest === undefined) return refused;
+  return { ok: false, error: withNetworkAdvice(refused.error, request, ipam, poolRequest.pool) };
 }
 
 /** Validates the configuration against the pools, and builds a request for each chosen pool and its fallbacks. */

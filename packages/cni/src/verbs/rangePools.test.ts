@@ -46,6 +46,42 @@ describe("host-local's subnet and ranges", () => {
     expect(add(node, 'd', { ranges: [set] }).answer?.code).toBe(11);
   });
 
+  test.each([
+    [{ ipRange: '10.244.0.6/31' }, '10.244.0.6/16'],
+    [{ ipRange: '10.244.0.7/31' }, '10.244.0.6/16'],
+    [
+      { ipRange: '10.244.0.4/30', rangeStart: '10.244.0.5', rangeEnd: '10.244.0.7' },
+      '10.244.0.5/16',
+    ],
+    [{ ipRange: '' }, '10.244.0.4/16'],
+  ])("nerdctl's %j limits the range, unless rangeStart does", (keys, first) => {
+    const range = { subnet, gateway: '10.244.0.1', ...keys };
+    for (const ipam of [range, { ranges: [[range]] }])
+      expect(ips(add(createTestNode(ipv4Block), 'c', ipam))).toEqual([first]);
+  });
+
+  const lan = { subnet: '10.1.0.0/24', rangeStart: '10.1.0.200', rangeEnd: '10.1.0.216' };
+  const lanPool = '10.1.0.0/24,range=10.1.0.200-10.1.0.216,routes=none';
+  const bridge = { type: 'bridge', isGateway: true };
+  const large = { subnet: '10.1.0.0/16' };
+  test.each([
+    ...['macvlan', 'ipvlan', 'vlan', 'host-device', 'sriov', 'bridge'].map(
+      (type) => [{ type }, lan, lanPool] as const,
+    ),
+    [{ type: 'macvlan' }, { ...lan, gateway: '10.1.0.254' }, `${lanPool},gateway=10.1.0.254`],
+    [{ type: 'macvlan' }, large, '10.1.0.0/16,routes=none'],
+    [{ type: 'macvlan' }, { ranges: [[lan, { subnet: lan.subnet }]] }, '10.1.0.0/24,routes=none'],
+    [{ type: 'ptp' }, lan, '10.1.0.0/24'],
+    [bridge, large, '10.1.0.0/16,block=24,subnet=block'],
+    [bridge, { subnet: 'fd01::/64' }, 'fd01::/64,block=120,subnet=block'],
+    [bridge, { ...large, gateway: '10.1.0.1' }, '10.1.0.0/16,gateway=10.1.0.1'],
+    [bridge, { ...large, routes: [{ dst: '0.0.0.0/0', gw: '10.1.0.1' }] }, '10.1.0.0/16'],
+    [bridge, { subnet: lan.subnet }, '10.1.0.0/24'],
+  ])('for %j with %j, the error advises the pool %s', (main, ipam, pool) => {
+    const { answer } = add(createTestNode(ipv4Block), 'c', ipam, main);
+    expect(answer?.details).toContain(`\`hedgerow pool add pods=${pool}\``);
+  });
+
   test('a requested address must lie in the range', () => {
     const node = createTestNode(ipv4Block);
     const request = (address: string) =>
@@ -84,7 +120,6 @@ describe("host-local's subnet and ranges", () => {
 
   test('ADD refuses a range set with two IPv4 subnets if the bridge is the gateway', () => {
     const ranges = [[{ subnet }, { subnet: perHost }]];
-    const bridge = { type: 'bridge', isGateway: true };
     const { answer } = add(createTestNode(ipv4Block), 'c', { ranges }, bridge);
     expect(answer?.msg).toMatch(/^ipam.ranges: .* only one IPv4 subnet/);
   });
@@ -123,6 +158,10 @@ describe("host-local's subnet and ranges", () => {
     [{ subnet, resolvConf: '/etc/resolv.conf' }, '`ipam.dns`'],
     [{ subnet, rangeStart: '10.1.0.1' }, 'ipam.rangeStart must be inside 10.244.0.0/16'],
     [{ subnet, rangeStart: '10.244.0.9', rangeEnd: '10.244.0.8' }, 'at or after rangeStart'],
+    [{ subnet, ipRange: '10.1.0.0/24' }, 'ipam.ipRange must be a prefix inside 10.244.0.0/16'],
+    [{ subnet, ipRange: '10.244.0.0/33' }, 'ipam.ipRange must be a prefix'],
+    [{ subnet, ipRange: '10.244.0.0' }, 'ipam.ipRange must be a prefix'],
+    [{ subnet, ip_range: '10.244.0.0/24' }, 'write `ipRange`'],
     [{ subnet, range_end: '10.244.0.8' }, 'write `rangeEnd`'],
     [{ subnet, gateway: 'fd00::1' }, 'ipam.gateway must be an IPv4 address'],
     [{ subnet: perHost, gateway: '10.9.0.1' }, 'each have their own gateway'],

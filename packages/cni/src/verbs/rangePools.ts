@@ -4,7 +4,7 @@
  * Guarantee: a network allocates only inside its ranges, also after their pools have grown.
  */
 import { ok } from '@hedgerow/core';
-import { formatAddress, formatPrefix, overlaps, subtract } from '@hedgerow/core/address';
+import { formatAddress, formatPrefix, subtract } from '@hedgerow/core/address';
 import { gatewayOf } from '@hedgerow/core/book';
 import { type OpenPool, openPoolNames } from '@hedgerow/core/claims';
 import { readPool, startAgentAdvice } from '@hedgerow/core/internal/allocation';
@@ -12,6 +12,7 @@ import { type CniResult, cniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';
 import type { SubnetLink } from '../contract/subnets.ts';
+import { newPoolAdvice, overlappingPoolAdvice } from './missingPoolAdvice.ts';
 import type { OpenedRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import type { Request } from './request.ts';
@@ -41,7 +42,7 @@ export function withRangePools(
   for (const [set, ranges] of ipam.rangeSets.entries()) {
     for (const range of ranges) {
       const pool = pools.find((each) => rangeSelectsPool(range, each));
-      if (pool === undefined) return missingPoolError(request, runDir, range, startupCode);
+      if (pool === undefined) return missingPoolError(request, runDir, ipam, range, startupCode);
       const checkedRange = checkRange({ ...range, pool, set }, selected);
       if (!checkedRange.ok) return checkedRange;
       selected.push(checkedRange.value);
@@ -58,39 +59,26 @@ function rangeSelectsPool({ subnet }: Range, { prefix, grownFrom = [] }: OpenPoo
 function missingPoolError(
   { port, config }: Pick<Request, 'port' | 'config'>,
   { place, agent }: Pick<OpenedRunDir, 'place' | 'agent'>,
-  { field, subnet, gateway }: Range,
+  ipam: IpamConfig,
+  range: Range,
   startupCode: 'tryAgain' | 'notAvailable',
 ): CniResult<never> {
   if (agent?.wasReady !== true) {
     const why = agent?.reasons.join('; ') || startAgentAdvice;
     return cniError(startupCode, 'the agent has not been ready since it started', why);
   }
+  const { field, subnet } = range;
   const agentPoolNames = Object.keys(agent.pools).filter(
     (name) => !agent.pools[name]?.isDurableOnly,
   );
   const names = [...new Set([...openPoolNames(port.files, place), ...agentPoolNames])];
   const pools = readPools(port, place, { pools: names, setting: field }, agent, startupCode);
   if (!pools.ok) return pools;
-  const overlapping = pools.value.find(({ prefix }) => overlaps(prefix, subnet));
-  const text = formatPrefix(subnet);
-  const name = newPoolName(String(config.name ?? ''), [...names, ...Object.keys(agent.pools)]);
-  const settings = gateway === undefined ? '' : `,gateway=${formatAddress(gateway)}`;
-  const advice = overlapping
-    ? `write ${formatPrefix(overlapping.prefix)} on every host, which is the whole pool ${overlapping.name}`
-    : `write a prefix from \`hedgerow pool ls\`, or run \`hedgerow pool add ${name}=${text}${settings}\``;
-  return cniError('config', `${field}.subnet ${text} is not the prefix of a pool`, advice);
-}
-
-/** Leaves room for a suffix within the 63 characters of a pool's name. */
-const maxStemLength = 56;
-
-/** Makes a valid, unused pool name from a network's name. */
-function newPoolName(network: string, used: readonly string[]): string {
-  const words = network.toLowerCase().match(/[a-z0-9]+/g) ?? ['pool'];
-  const stem = words.join('-').slice(0, maxStemLength);
-  let name = stem;
-  for (let suffix = 2; used.includes(name); suffix++) name = `${stem}-${suffix}`;
-  return name;
+  const advice =
+    overlappingPoolAdvice(config, range, pools.value) ??
+    newPoolAdvice(config, ipam, range, [...names, ...Object.keys(agent.pools)]);
+  const msg = `${field}.subnet ${formatPrefix(subnet)} is not the prefix of a pool`;
+  return cniError('config', msg, advice);
 }
 
 /** Refuses a gateway other than the pool's. The agent would treat a bridge with it as a LAN, and write no routes. */
@@ -103,7 +91,8 @@ function checkGateway({ field, pool, gateway }: PoolRange): CniResult<undefined>
   if (pool.gateway !== 'none' && gatewayOf(pool)?.value === gateway.value) return ok(undefined);
   const text = formatAddress(gateway);
   const msg = `${field}.gateway ${text} is not the gateway of pool ${pool.name}`;
-  return cniError('config', msg, `run \`hedgerow pool set ${pool.name} gateway=${text}\``);
+  const advice = `if it is the router of every network in that pool, run \`hedgerow pool set ${pool.name} gateway=${text}\`; otherwise remove it`;
+  return cniError('config', msg, advice);
 }
 
 /** Refuses a range that its pool cannot serve, alone or together with the earlier ranges. */

@@ -7,7 +7,12 @@ export {
   countFreeForRequest,
 } from '../claims/allocation/freeAddresses.ts';
 export { type SearchPause, WaitBudget } from '../claims/allocation/waitBudget.ts';
-export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocation/whyNoSpace.ts';
+export {
+  agentSocketPath,
+  excludeFewerAdvice,
+  noSpaceMessage,
+  noSpaceNotes,
+} from '../claims/allocation/whyNoSpace.ts';
 export { shorten } from '../claims/messages/agentFile.ts';
 export { exclusionsHash, type ListedBlockRequest } from '../claims/messages/blockRequests.ts';
 export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';
@@ -18,4 +23,4 @@ export {
   type WakeupTicket,
   wakeupTicketsPath,
 } from '../claims/messages/tickets.ts';
-export { addAddressesAdvice } from '../diagnostics/fullPool.ts';
+export { addAddressesAdvice, extendPoolAdvice } from '../diagnostics/fullPool.ts';

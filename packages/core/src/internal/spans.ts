@@ -4,6 +4,7 @@ export {
   formatSpan,
   parseSpan,
   prefixesOf,
+  type Span,
   spanOf,
   spansOverlap,
   splitList,

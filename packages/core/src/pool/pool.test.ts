@@ -107,7 +107,9 @@ test('any ordinary prefix makes a valid pool with the default block size', () =>
 test('poolWarnings warns about valid but surprising settings', () => {
   const warnings = (spec: string) => poolWarnings([must(parsePoolSpec(spec))]).join('\n');
   expect(warnings('a=10.0.0.0/16')).toBe('');
-  expect(warnings('a=10.0.0.0/16,subnet=block')).toMatch(/^pool a: .*ipMasq.* as the source/);
+  expect(warnings('a=10.0.0.0/16,subnet=block')).toMatch(/^pool a: .*of 64 addresses.*block=24/);
+  expect(warnings('a=10.0.0.0/16,subnet=block,block=24')).toBe('');
+  expect(warnings('a=fd00::/64,subnet=block')).toBe('');
   expect(warnings('a=10.0.0.0/28,block=28')).toMatch(/single block/);
   expect(warnings('a=10.0.0.9/32')).toMatch(/no gateway/);
   expect(warnings('a=10.0.0.0/24,block=32,subnet=block')).toMatch(/no gateway/);

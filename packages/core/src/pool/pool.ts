@@ -152,11 +152,10 @@ function warningsOf({ prefix, blockLength, subnet, durable }: Pool): readonly st
   if (blockLength === length) {
     warnings.push('it is a single block, so only one host at a time can allocate from it');
   }
-  if (subnet === 'block') {
+  if (subnet === 'block' && family === 4 && bits - blockLength < maxBlockBits) {
     warnings.push(
-      'subnet=block gives each block a gateway of its own: the standard bridge plugin refuses the second ' +
-        "IPv4 block on a host, and with ipMasq, containers on other hosts see this host's address as the source; " +
-        'subnet=pool avoids both',
+      `with subnet=block, the standard bridge plugin holds only one block on each host, here of ${2 ** (bits - blockLength)} addresses; ` +
+        'for a bridge, use block=24',
     );
   }
   if ((subnet === 'block' ? blockLength : length) === bits) {

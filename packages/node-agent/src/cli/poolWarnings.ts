@@ -106,10 +106,14 @@ export function loneBootNotes(pool: Pool): readonly string[] {
   ];
 }
 
-/** Warns where pools for containers overlap networks of this host. A check that cannot run is a warning too. */
+/**
+ * Warns where pools for containers overlap networks that this host has or reaches. A check that cannot run is a warning
+ * too. `isForUp`: see `cutOffWarnings`.
+ */
 export async function hostWarnings(
   all: readonly Pool[],
   areMigrating = false,
+  isForUp = false,
 ): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
@@ -118,9 +122,14 @@ export async function hostWarnings(
   );
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
-    return overlapWarnings(pools, await readLocalNetwork(), await hostRoutes(), migrating).map(
-      warningText,
-    );
+    const [localNetwork, routes] = [await readLocalNetwork(), await hostRoutes()];
+    const { cutOffWarnings } = await import('./cutOffWarnings.ts');
+    const warnings = pools.map(async (pool) => {
+      const overlaps = overlapWarnings([pool], localNetwork, routes, migrating).map(warningText);
+      // In a migration, the old allocator's containers would answer.
+      return overlaps.length > 0 || areMigrating ? overlaps : cutOffWarnings(pool, isForUp);
+    });
+    return (await Promise.all(warnings)).flat();
   } catch (error) {
     return [
       `cannot check whether the pools overlap networks of this host: ${(error as Error).message}`,

@@ -24,6 +24,9 @@ import { outsideZoneText, zoneAdvice } from './zones.ts';
 export const rebootAdvice: string =
   'stop all containers of this host, then run `hedgerow run-dir accept-loss` or reboot';
 
+/** The remedy for a network that excludes every address of a pool. */
+export const excludeFewerAdvice: string = 'exclude fewer, or use another pool';
+
 /** The reasons why `pool` had no free address, as clauses for a message. `excluded`: the network's exclusions. */
 export function whyNoSpace(
   host: Host,
@@ -157,14 +160,17 @@ function whyExcluded(
   if (pool.outsideZone !== undefined) return zoneAdvice;
   if (pool.isDisabled === true)
     return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
-  if (allocatesNothing(withoutFence(pool)))
-    return `every address of its ranges is static, excluded or reserved: request a static address, or run \`hedgerow pool set ${name} range+=FIRST-LAST\``;
+  if (allocatesNothing(withoutFence(pool))) {
+    // A pool without ranges has no addresses that a range could add.
+    const edit = pool.ranges === undefined ? 'static-' : 'range+';
+    return `every address of its ranges is static, excluded or reserved: request a static address, or run \`hedgerow pool set ${name} ${edit}=FIRST-LAST\``;
+  }
   if (!isAllExcluded(withoutFence(pool), excluded)) {
     return `all remaining addresses of pool ${name} are fenced, because it is being migrated and the old allocator may use them: \`hedgerow migration status\` shows what is left to do`;
   }
   return isAllExcluded(withoutFence(pool), [])
     ? `pool ${name} excludes all of its addresses: change its exclude`
-    : `this network excludes all addresses of pool ${name}: exclude fewer, or use another pool`;
+    : `this network excludes all addresses of pool ${name}: ${excludeFewerAdvice}`;
 }
 
 /** True for a pool that is disabled, or whose ranges and static area leave nothing to allocate automatically. */

@@ -159,6 +159,7 @@ function planPoolChange(
     warnings: [
       ...oldGatewayWarnings(before, changedPool),
       ...newRangeWarnings(pool, changedPool),
+      ...newRoutesWarnings(pool, changedPool),
       ...zoneChangeWarnings(parts, pool, changedPool),
       ...droppedRangeWarnings(pool, changedPool, changes),
       ...dualStackWarnings(allPools(parts), pool, changedPool),
@@ -296,6 +297,16 @@ function newRangeWarnings(before: Pool, after: Pool): readonly string[] {
   return rangeWarnings(after)
     .filter((warning) => !earlierWarnings.includes(warning))
     .map((warning) => `warning: ${warning}`);
+}
+
+function newRoutesWarnings(
+  before: Pool,
+  { name, prefix, routes, durable }: Pool,
+): readonly string[] {
+  if (durable || before.routes !== 'none' || routes === 'none') return [];
+  return [
+    `warning: hosts that write routes now drop their traffic to all of ${prefix} except containers. If it is a LAN, run: hedgerow pool set ${name} routes=none`,
+  ];
 }
 
 /** Reminds the user who isolates a pool that each pool of a dual-stack network has its own setting. */
@@ -483,13 +494,14 @@ function planPoolGrowth(
 function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly string[] {
   const subnetWarnings = [
     `Running containers keep their address, their gateway and the subnet ${prefix}. Until they restart, they reach the new addresses only through a default route.`,
-    `New containers of CNI and Podman networks get the subnet ${grown.prefix}. On a LAN, the router needs it too. The CNI plugin "bridge" starts no container until its bridge has it: see "Grow a pool" in docs/how-to/pools.md.`,
+    `New containers of CNI and Podman networks that name the pool get the subnet ${grown.prefix}. On a LAN, the router needs it too. The CNI plugin "bridge" starts no container until its bridge has it: see "Grow a pool" in docs/how-to/pools.md.`,
     `A Docker network keeps its subnet, and allocates none of the new addresses. To use them, create the network again with the subnet ${grown.prefix}.`,
   ];
   const rangeWarning = `The pool keeps its ranges, so it allocates none of the new addresses until you run "hedgerow pool set ${name} range+=FIRST-LAST".`;
   if (grown.durable) return grown.range === undefined ? [] : [rangeWarning];
   return [
     ...(subnet === 'pool' ? subnetWarnings : []),
+    `A CNI network with "subnet": "${prefix}" allocates none of the new addresses until you write ${grown.prefix} there.`,
     ...(grown.range === undefined ? [] : [rangeWarning]),
     ...smallBlockWarnings(grown),
   ];

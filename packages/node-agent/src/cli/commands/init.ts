@@ -60,6 +60,8 @@ interface FoundingOptions {
   readonly migrating?: boolean;
   /** True if the caller never shows the first token, which `token ls` then does not list. */
   readonly discardsToken?: boolean;
+  /** True if `up` is the caller, and goes on to start an agent that writes this host's routes. */
+  readonly isForUp?: boolean;
   /** Reads the authority key. It may prompt, so it is called only after the other checks have passed. */
   readonly readKey?: () => Promise<Result<AuthorityKeyChoice>>;
 }
@@ -67,7 +69,12 @@ interface FoundingOptions {
 /** Creates the cluster of `config.newCluster` and its first token. Prints only warnings and notes. */
 export async function foundCluster(
   context: CallerContext,
-  { migrating = false, discardsToken = false, readKey = async () => ok({}) }: FoundingOptions = {},
+  {
+    migrating = false,
+    discardsToken = false,
+    isForUp = false,
+    readKey = async () => ok({}),
+  }: FoundingOptions = {},
 ): Promise<Result<Founded & { readonly token: string }>> {
   const { config, command, io } = context;
   const { cluster, members, authorities, ...input } = config.newCluster;
@@ -106,7 +113,7 @@ export async function foundCluster(
     ...poolWarnings(pools.value),
     ...pools.value.flatMap(rangeWarnings),
     ...capacityWarnings(pools.value, members),
-    ...(await hostWarnings(pools.value, migrating)),
+    ...(await hostWarnings(pools.value, migrating, isForUp)),
     ...(migrating || ignoresLiveAddresses(command) ? [] : await liveAddressWarnings(pools.value)),
     ...tokenWarnings(token.value).map(withFlagNames),
   ];

@@ -35,6 +35,7 @@ export {
   areSameNetworks,
   defaultHops,
   type HostNetwork,
+  hasOwnRoutes,
   hostBridges,
   hostNetworks,
   hostRoutes,

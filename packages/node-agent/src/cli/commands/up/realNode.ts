@@ -87,7 +87,7 @@ export function realNode(
     foundCluster: (pools) =>
       foundCluster(
         { io, config: { ...config, newCluster: { ...config.newCluster, pools } } },
-        { discardsToken: true },
+        { discardsToken: true, isForUp: true },
       ),
     join: (token, waitMs) => joinIfNeeded({ config, io }, token, waitMs),
     reconnect: (token) => reconnectWithToken({ config, io }, token),

@@ -77,6 +77,12 @@ export async function hostRoutes(run: RunIp = readIp): Promise<readonly HostRout
   return (await allRoutes(run)).flatMap(parseHostRoutes);
 }
 
+/** True if Hedgerow has written a route of this host, in any table. */
+export async function hasOwnRoutes(run: RunIp = readIp): Promise<boolean> {
+  const args = ['-json', 'route', 'show', 'table', 'all', 'protocol', String(routeProtocol)];
+  return parseJsonRows(await queryIp(run, args)).length > 0;
+}
+
 /** The JSON output of `ip route show` for each address family. */
 async function allRoutes(run: RunIp): Promise<readonly string[]> {
   const ipv4Output = await queryIp(run, ['-4', '-json', 'route', 'show']);
