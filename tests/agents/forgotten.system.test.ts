@@ -3,6 +3,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { advisedArguments, followAdvice } from '../support/advice.ts';
 import type { AgentProcess, AgentStatus } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
@@ -144,6 +145,46 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     agent = victim.start(...shortTimerFlags);
     expect((await agent.untilReady()).member).not.toBe(member);
     addressOf(await victim.cni('ADD', 'c2'));
+  });
+
+  it('is told when a rejoin costs it the role of operator, and gets that role by either advice', async () => {
+    const key = join(first.place.stateDir, 'authority.key');
+    const roleOf = async (id: string): Promise<string | undefined> =>
+      (await first.ask<readonly { member: string; role: string }[]>('/v1/members')).find(
+        (each) => each.member === id,
+      )?.role;
+    const rejoinWith = async (newToken: string): Promise<string> => {
+      await agent.stop();
+      const { stderr } = await victim.cli('rejoin', newToken.trim(), '--wait=50s');
+      agent = victim.start(...shortTimerFlags);
+      ({ member } = await agent.untilReady());
+      return stderr;
+    };
+    await first.json('token', 'create', '--role=operator', '--for', member, '--authority-key', key);
+    await until('it knows its role', async () => (await victim.cli('token', 'create')).code === 0);
+    const { recovery } = await forgetAndRestart();
+    expect(JSON.stringify(recovery)).toContain('--role operator');
+
+    const plain = await first.cli('token', 'create');
+    expect(plain.stderr).toContain('former operator cedar');
+    const note = await rejoinWith(plain.stdout);
+    expect(await roleOf(member)).toBe('member');
+    await until('the list says so', async () =>
+      (await first.cli('member', 'ls')).stderr.includes('cedar was an operator'),
+    );
+    await followAdvice(first, note, 'token create', { FILE: key });
+    expect(await roleOf(member)).toBe('operator');
+    expect((await first.cli('member', 'ls')).stderr).not.toContain('was an operator');
+
+    await until('the others guard the new member', async () => {
+      const lists = await Promise.all(others.map(([node]) => node.ask<Keepers>('/v1/members')));
+      const entries = lists.map((list) => list.find((each) => each.member === member));
+      return entries.every((each) => each?.guardians?.members.length === 3);
+    });
+    await forgetAndRestart();
+    const { stdout } = await first.cli(...advisedArguments(plain.stderr, 'token create'));
+    expect(await rejoinWith(stdout)).not.toContain('note');
+    expect(await roleOf(member)).toBe('operator');
   });
 
   it('keeps its durable addresses blocked after a rejoin, until `forget --release-durable` releases them', async () => {

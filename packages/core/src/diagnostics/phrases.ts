@@ -74,3 +74,13 @@ export function loneBootSizes(family: number): string {
   const [small, large] = family === 4 ? [23, 20] : [119, 116];
   return `With default settings, a /${small} survives such a boot with up to 7 hosts, and a /${large} with up to 63`;
 }
+
+/** Only the founder admits operators. Without it, a host is promoted after it has joined. */
+export const operatorTokenStep: string =
+  'add `--role operator --uses 1` on the first host, or promote this host after it has joined';
+
+/** Where a host that joins again gets its token. The token, and not the host's past, decides its role. */
+export function getTokenAdvice(isOperator: boolean): string {
+  const advice = 'get a token from `hedgerow token create` on another host';
+  return isOperator ? `${advice} (to stay an operator, ${operatorTokenStep})` : advice;
+}

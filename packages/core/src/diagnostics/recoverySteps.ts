@@ -2,7 +2,7 @@
 
 import { durationText } from '../pool/index.ts';
 import { freedAtOnceRisk } from './peerAdvice.ts';
-import { joinNames } from './phrases.ts';
+import { getTokenAdvice, joinNames } from './phrases.ts';
 import type { LibraryKind, MemberKind } from './terms.ts';
 import { recoveryForUp, upWithTokenAdvice } from './upAdvice.ts';
 
@@ -136,15 +136,13 @@ export const recoveryActions: Readonly<Record<RecoveryAction, RenderRecoveryStep
     commands: [],
     risk: 'While both run, they can allocate the same addresses.',
   }),
-  rejoin: () => ({
-    summary:
-      'Stop the containers and the agent of this host, and get a token from `hedgerow token create` on another host. Rejoin, then start the agent.',
+  rejoin: (_, { isOperator }) => ({
+    summary: `Stop the containers and the agent of this host, and ${getTokenAdvice(isOperator)}. Rejoin, then start the agent.`,
     commands: ['hedgerow rejoin TOKEN'],
     risk: 'Other hosts own the addresses of containers that still run here.',
   }),
-  replace: () => ({
-    summary:
-      'Stop the containers and the agent of this host, and move its state directory away. Join as a new member and start the agent. Then follow `hedgerow doctor` on another host to forget the old one.',
+  replace: (_, { isOperator }) => ({
+    summary: `Stop the containers and the agent of this host, move its state directory away, and ${getTokenAdvice(isOperator)}. Join as a new member and start the agent. Then follow \`hedgerow doctor\` on another host to forget the old one.`,
     commands: ['hedgerow join TOKEN'],
     risk: 'Never start the old state directory again. The addresses of containers that still run here are allocated again.',
   }),
@@ -244,5 +242,10 @@ export function recoveryStep(
   const memberNames = members.map(context.nameOf);
   const actions = actionsByKind[context.kind ?? 'host'];
   const wording = actions[action](memberNames, { ...context, mustWait });
-  return { action, members, ...wording, ...(context.hasUp && recoveryForUp(action, memberNames)) };
+  return {
+    action,
+    members,
+    ...wording,
+    ...(context.hasUp && recoveryForUp(action, memberNames, context.isOperator)),
+  };
 }

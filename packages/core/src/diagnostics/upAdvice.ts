@@ -1,6 +1,6 @@
 /** The advice that differs on a host that `hedgerow up` has set up. Its user knows `up` and `down`, and not the agent's flags. */
 import type { AlarmArguments } from './alarms.ts';
-import { joinNames, pluralize } from './phrases.ts';
+import { getTokenAdvice, joinNames, operatorTokenStep, pluralize } from './phrases.ts';
 import type { Catalogue, ReportedDiagnostic } from './types.ts';
 import type { WaitingArguments } from './waiting.ts';
 
@@ -9,7 +9,7 @@ export const upWithTokenAdvice: string =
   'run `hedgerow up TOKEN` here, with a token from `hedgerow token create` on a running host';
 
 /** For a member that has ended. `down` then has nothing to leave. */
-const rejoinAdvice = `Remove this host's containers and run \`hedgerow down\`. Then ${upWithTokenAdvice}`;
+const rejoinAdvice = `Remove this host's containers and run \`hedgerow down\`. Then ${upWithTokenAdvice}. If this host was an operator, ${operatorTokenStep}`;
 
 /** For a member whose state cannot be trusted. It cannot leave, and a copy must not leave in the original's name. */
 const resetHostAdvice =
@@ -142,9 +142,9 @@ export function adviceForUp({ code, cause = '', args = {} }: ReportedDiagnostic)
 export function recoveryForUp(
   action: string,
   members: readonly string[],
+  isOperator: boolean,
 ): { readonly summary?: string; readonly commands?: readonly string[] } {
-  const preparationText =
-    "Remove this host's containers, and get a token from `hedgerow token create` on another host.";
+  const preparationText = `Remove this host's containers, and ${getTokenAdvice(isOperator)}.`;
   switch (action) {
     case 'rejoin':
       return { summary: preparationText, commands: ['hedgerow down', 'hedgerow up TOKEN'] };

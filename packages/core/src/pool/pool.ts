@@ -155,7 +155,7 @@ function warningsOf({ prefix, blockLength, subnet, durable }: Pool): readonly st
   if (subnet === 'block' && family === 4 && bits - blockLength < maxBlockBits) {
     warnings.push(
       `with subnet=block, the standard bridge plugin holds only one block on each host, here of ${2 ** (bits - blockLength)} addresses; ` +
-        'for a bridge, use block=24',
+        'for more, use larger blocks, up to block=24, or the ptp plugin',
     );
   }
   if ((subnet === 'block' ? blockLength : length) === bits) {

@@ -2,8 +2,9 @@
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import type { Command } from 'commander';
-import type { Agent } from '../agent/index.ts';
+import type { Agent, Born } from '../agent/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { type Config, parseDuration } from './config/index.ts';
@@ -158,6 +159,22 @@ function readTokenFile(file: string, io: Io): Result<string> {
   }
 }
 
+/** Joins as a new member. If that replaces a member, warns that the token's role replaces its role. Codes: those of `joinAsNewMember`. */
+export async function joinAgain(io: Io, stateDir: string, token: string): Promise<Result<Born>> {
+  const { joinAsNewMember } = await import('../agent/index.ts');
+  const { checkStateDirUnused } = await import('../store/index.ts');
+  const { decodeToken } = await import('../identity/token/index.ts');
+  const hadMember = !checkStateDirUnused(stateDir).ok;
+  const joined = await joinAsNewMember({ stateDir, token });
+  const decoded = decodeToken(token);
+  const role = decoded.ok ? decoded.value.invitation.role : undefined;
+  if (joined.ok && hadMember && role !== 'operator')
+    io.err(
+      `note: the token gave this host the role ${role}. If it was an operator, start its agent, and run "${promotionCommand(joined.value.member)}"`,
+    );
+  return joined;
+}
+
 // The code below implements `agent --rejoin FILE`. Once this node is forgotten and no container uses its addresses, the
 // agent exits, and its next start joins as a new member. The service manager only has to restart it.
 
@@ -174,9 +191,7 @@ export async function rejoinIfForgotten(
   { rejoin, state, run }: Config,
   io: Io,
 ): Promise<Result<unknown>> {
-  const { finishStateReplacement, joinAsNewMember, findStoredMember } = await import(
-    '../agent/index.ts'
-  );
+  const { finishStateReplacement, findStoredMember } = await import('../agent/index.ts');
   if (rejoin === undefined) return finishStateReplacement(state);
   const existing = findStoredMember({
     stateDir: state,
@@ -191,7 +206,7 @@ export async function rejoinIfForgotten(
     isFile: true,
     join: async (token) => {
       const precheck = checkBeforeJoin({ config: { run, state } }, token);
-      return precheck.ok ? joinAsNewMember({ stateDir: state, token }) : precheck;
+      return precheck.ok ? joinAgain(io, state, token) : precheck;
     },
     onFirstRetry: (why) =>
       io.err(`Cannot join yet, retrying for ${rejoinTimeoutMs / 60_000}m: ${withFlagNames(why)}`),

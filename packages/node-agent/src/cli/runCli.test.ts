@@ -33,7 +33,7 @@ describe('init', () => {
     expect(made.code).toBe(0);
     expect(made.err).toMatch(/single block/);
     expect(made.err).toMatch(/has 1 blocks of \/26 for 3 hosts/);
-    expect(made.err).toMatch(/ipMasq/);
+    expect(made.err).toMatch(/bridge plugin holds only one block/);
     const token = decodeToken(lastLine(made.out));
     expect(token.ok && made.out.includes(token.value.invitation.network)).toBe(true);
   });

@@ -14,6 +14,7 @@ import { withFlagNames } from '../flagNames.ts';
 import {
   addTokenOptions,
   addWaitOption,
+  joinAgain,
   joinWithRetries,
   parseWaitOption,
   readTokenInput,
@@ -97,15 +98,16 @@ async function requestAdmission(
   { ifNeeded, isBrief, ...attempts }: AdmissionOptions,
 ): Promise<Result<Born>> {
   const { config, io } = context;
-  const { joinAsNewMember, joinCluster } = await import('../../agent/index.ts');
+  const { joinCluster } = await import('../../agent/index.ts');
   const { checkBeforeJoin } = await import('../earlierCluster.ts');
-  const performJoin = ifNeeded ? joinAsNewMember : joinCluster;
   return joinWithRetries({
     ...attempts,
     join: async (token) => {
       const precheck = checkBeforeJoin(context, token);
       if (!precheck.ok) return precheck;
-      const joined = await performJoin({ stateDir: config.state, token });
+      const joined = ifNeeded
+        ? await joinAgain(io, config.state, token)
+        : await joinCluster({ stateDir: config.state, token });
       return isBrief && !joined.ok ? rewordConnectionRefusal(joined.error, token) : joined;
     },
     ...(ifNeeded ? { known: () => localMembership(context) } : {}),
@@ -245,7 +247,7 @@ export const rejoin: CommandSpec = {
       const clusterMismatch = await reconnectIfSameCluster(context, status.value.network, token);
       return clusterMismatch ?? reportRunningMember(context, status.value);
     }
-    const { joinAsNewMember, findStoredMember } = await import('../../agent/index.ts');
+    const { findStoredMember } = await import('../../agent/index.ts');
     const { state: stateDir, run: runDir } = config;
     const stored = findStoredMember({
       stateDir,
@@ -266,7 +268,7 @@ export const rejoin: CommandSpec = {
       isFile: tokenFile !== undefined,
       join: async (text) => {
         const precheck = checkBeforeJoin(context, text);
-        return precheck.ok ? joinAsNewMember({ stateDir, token: text }) : precheck;
+        return precheck.ok ? joinAgain(io, stateDir, text) : precheck;
       },
       onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${withFlagNames(why)}`),
       waitMs: waitMs.value,

@@ -8,6 +8,7 @@ import type { PeerStatus } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { printAnswer } from '../agentCalls.ts';
 import { addAuthorityOptions, loadCurrentAuthority, publishEntries } from '../authority.ts';
+import { lostRolesAdvice } from '../formerOperators.ts';
 import { addTokenOptions, readTokenInput } from '../joining.ts';
 import { printMembershipNotice } from '../membershipAdvice.ts';
 import { confirm, printResult } from '../output.ts';
@@ -21,12 +22,14 @@ const memberLs: CommandSpec = {
   help: 'list all hosts with their roles and sponsors',
   async run(context) {
     const status = await callAgent(context.config.run, 'GET /v1/status');
-    const shown = await printAnswer(
-      context,
-      callAgent(context.config.run, 'GET /v1/members'),
-      (members) => membersText(members, status.ok ? status.value.peers : []),
+    const members = await callAgent(context.config.run, 'GET /v1/members');
+    const shown = await printAnswer(context, Promise.resolve(members), (all) =>
+      membersText(all, status.ok ? status.value.peers : []),
     );
-    if (shown.ok) await printMembershipNotice(context, 'one-operator');
+    if (!members.ok) return shown;
+    const lostRoles = context.config.json ? [] : lostRolesAdvice(members.value);
+    for (const advice of lostRoles) context.io.err(`note: ${advice}`);
+    if (lostRoles.length === 0) await printMembershipNotice(context, 'one-operator');
     return shown;
   },
 };

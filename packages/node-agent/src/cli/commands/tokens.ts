@@ -17,6 +17,7 @@ import {
 } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { withFlagNames } from '../flagNames.ts';
+import { operatorTokenAdvice } from '../formerOperators.ts';
 import { printResult } from '../output.ts';
 import { checkSomeSponsorAnswers } from '../sponsors.ts';
 import { table } from '../text/terminal.ts';
@@ -133,9 +134,17 @@ const tokenCreate: CommandSpec = {
       );
     for (const warning of tokenWarnings(created.value.token).map(withFlagNames))
       io.err(`warning: ${warning}`);
+    if (command.getOptionValueSource('role') === 'default' && options.value.member === undefined)
+      await printOperatorTokenAdvice(context);
     return printResult(context, created.value, ({ token }) => token);
   },
 };
+
+async function printOperatorTokenAdvice({ config, io }: CommandContext): Promise<void> {
+  const members = await callAgent(config.run, 'GET /v1/members');
+  if (members.ok)
+    for (const advice of operatorTokenAdvice(members.value)) io.err(`note: ${advice}`);
+}
 
 /** `hedgerow token ls` */
 const tokenLs: CommandSpec = {

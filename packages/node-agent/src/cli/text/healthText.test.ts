@@ -112,7 +112,7 @@ test('status advises pool grow for stranded addresses, but blames the connection
   const args = { ...short, isRestricted: false, members: ['birch'], stranded: 0, held: 7 };
   const elsewhere = waiting('space', 'stranded', args);
   expect(textOf({ waiting: [elsewhere] })).toContain(
-    'default: 7 free addresses are on birch, and cannot move to this host. Stop containers here, or add addresses with `hedgerow pool grow default CIDR`\n',
+    'default: 7 free addresses are on birch, and cannot move to this host. Stop containers here, or add addresses with `hedgerow pool grow default CIDR`, and widen each network that names a subnet\n',
   );
   expect(textOf({ waiting: [elsewhere, down] })).toMatch(/^cause\n.*birch: refused\n.*\n\neffect/);
 });

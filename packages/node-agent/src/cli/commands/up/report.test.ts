@@ -24,6 +24,7 @@ async function serve({
   json = false,
   pools = [] as object[],
   status = {},
+  removed = [] as object[],
 } = {}): Promise<CallerContext> {
   const folder = mkdtempSync(join(tmpdir(), 'hg-report-'));
   const members = names.map((name, at) => ({
@@ -40,7 +41,7 @@ async function serve({
       pools,
       ...status,
     }),
-    members: () => members,
+    members: () => [...members, ...removed],
     pools: () => [],
     nodes: async () =>
       names.map((member) => ({

@@ -17,6 +17,7 @@ import { retryAcrossRestart, waitFor } from '../../agentCalls.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
+import { lostRoleLines } from '../../formerOperators.ts';
 import { runbookPath } from '../../manual.ts';
 import { alreadyPrintedCode, printResult } from '../../output.ts';
 import { isFounder, type OutageMembers, readRoster } from '../../roster.ts';
@@ -108,6 +109,7 @@ export async function printClosingLines(
     ...(isRepeated ? ['', ...stateLines, doctorReport] : [doctorReport, ...stateLines]),
     ...(isReady ? [] : [notReadyText]),
     ...emptyPoolLines(status),
+    ...(await lostRoleLines(config.run, outcome === 'joined' ? member : undefined)),
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
