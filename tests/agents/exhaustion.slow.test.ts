@@ -1,10 +1,12 @@
 // A cluster uses up its pool: every address is allocated exactly once, and a refused ADD gives the reason.
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { followAdvice } from '../support/advice.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer } from '../support/cni.ts';
 import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import type { TestNode } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
 
 /** 4 blocks of 4 addresses; the network, gateway and broadcast addresses are reserved. */
 const pool = 'default=10.79.0.0/28,block=30,gateway=10.79.0.1';
@@ -49,4 +51,10 @@ it('one of two racing nodes allocates the last address, and the other reports th
       .map(({ address }) => address)
       .sort(),
   ).toEqual([...given].sort());
+
+  const [first, second] = nodes as [TestNode, TestNode];
+  const { stdout } = await second.cli('status');
+  await followAdvice(first, stdout, 'pool grow', { CIDR: '10.79.0.0/27' });
+  for (const node of nodes)
+    await until('ADD succeeds', async () => addressOf(await node.cni('ADD', 'one-too-many')));
 });

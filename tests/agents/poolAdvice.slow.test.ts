@@ -13,14 +13,14 @@ let node: TestNode;
 let containers = 0;
 beforeAll(async () => {
   [node] = await createNodes(cleanup, ['alder']);
-  await formCluster([node], ['default=10.90.0.0/24'], startReady);
+  await formCluster([node], ['default=10.90.0.0/24'], (each) => startReady(each, '--zone', 'east'));
 });
 afterAll(() => cleanup.run());
 
 /** ADD for a new container. `main`: the keys beside `ipam`. */
 function add(keys: object, main: object = {}): Promise<CniAnswer> {
   const ipam = { type: 'hedgerow-ipam', runDir: node.place.runDir, waitMs: 20_000, ...keys };
-  const config = { cniVersion: '1.0.0', name: 'net', ipam, ...main };
+  const config = { cniVersion: '1.0.0', name: 'pods', ipam, ...main };
   return callCni({ plugin: hedgerowIpam, verb: 'ADD', containerId: `c${containers++}`, config });
 }
 
@@ -48,7 +48,7 @@ async function addPool(definition: string): Promise<void> {
   const [name] = definition.split('=');
   await until('the plugin knows the pool', async () => {
     const { answer } = await add({ pools: [name], exclude: ['0.0.0.0/0'], waitMs: 0 });
-    return answer?.code === 11;
+    return answer?.details?.includes('pool add') === false;
   });
 }
 
@@ -137,6 +137,7 @@ describe('a pool that does not suit the network', () => {
   const request = (address: string): object => ({ runtimeConfig: { ips: [address] } });
   const gatewayNeeded = { routes: [{ dst: '0.0.0.0/0' }] };
   it.each([
+    ['far=10.95.0.0/24,zone=west', {}, {}, 'pool set', { POOL: 'far', ZONE: 'east' }],
     ['off=10.95.1.0/24,disabled=true', {}, {}, 'pool enable', {}],
     [
       'zoned=10.95.2.0/24,range=10.95.2.9-10.95.2.9',
@@ -184,6 +185,42 @@ describe('a pool that does not suit the network', () => {
     await addPool('blocks=10.96.0.0/16,block=24,subnet=block');
     expect(await refusal({ subnet: '10.96.0.0/16', gateway: '10.96.0.1' })).toMatch(/: remove it/);
     await allocate({ subnet: '10.96.0.0/16' });
+  });
+
+  it('a gateway that a container has is reserved once that container is gone', async () => {
+    await addPool('taken=10.95.7.0/24');
+    await allocate({ pools: ['taken'] }, request('10.95.7.9'));
+    const holder = `c${containers - 1}`;
+    const keys = { pools: ['taken'], gateway: '10.95.7.9' };
+    const text = await refusal(keys);
+    expect(text).toMatch(new RegExp(`${holder}.*remove that container`));
+    await node.cni('DEL', holder, { pool: 'taken' });
+    await follow(text, 'pool set');
+    await allocate(keys);
+  });
+
+  it('a bridge with a fallback works as ptp, or without the fallback', async () => {
+    await addPool('next=10.95.8.0/24');
+    const [keys, bridge] = [
+      { fallbackPools: { default: ['next'] } },
+      { type: 'bridge', isGateway: true },
+    ];
+    expect(await refusal(keys, bridge)).toContain('use ptp, or remove the fallback');
+    await allocate(keys, { type: 'ptp' });
+    await allocate({}, bridge);
+  });
+
+  it('an unknown pool is added', async () => {
+    const text = await refusal({ pools: ['later'] });
+    await follow(text, 'pool add', { add: 'add later=10.95.9.0/24' });
+    await allocate({ pools: ['later'] });
+  });
+
+  it('a repeated ADD succeeds after the advised DEL', async () => {
+    addressOf(await node.cni('ADD', 'twice'));
+    expect(refusalText(await node.cni('ADD', 'twice'))).toContain('send DEL, then repeat the ADD');
+    await node.cni('DEL', 'twice');
+    addressOf(await node.cni('ADD', 'twice'));
   });
 
   it('CNI 0.2.0 is replaced by the advised version', async () => {

@@ -129,10 +129,7 @@ function findPluginProblem(
   // Refuse IPv4 fallbacks on a bridge that is the gateway, because it holds only one IPv4 subnet. Its option
   // `forceAddress` does not help: the bridge would change its address, which cuts off the containers of the other pool.
   if (config.type !== 'bridge' || !isRouter || family !== 4) return undefined;
-  return [
-    'the bridge plugin with isGateway holds only one IPv4 subnet',
-    `use ptp, or run \`hedgerow pool grow ${first?.name} CIDR\``,
-  ];
+  return ['the bridge plugin with isGateway holds only one IPv4 subnet', 'use ptp'];
 }
 
 function findRoutingProblem(

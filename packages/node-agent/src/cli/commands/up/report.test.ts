@@ -102,6 +102,16 @@ it('up says whether it founded or joined the cluster, and names the hosts', asyn
   expect(await printed(await serve(), 'member')).toMatch(/already a member.*first host, alder/s);
 });
 
+it('up says when a host has rejoined without its former role of operator', async () => {
+  const removed = [{ member: 'old', name: 'birch', role: 'operator', by: 'alder', isGone: true }];
+  const advice = /birch was an operator, .* a member\. .*--role operator --for birch /;
+  const demoted = await serve({ role: 'member', removed });
+  expect(await printed(demoted, 'new', { token })).toMatch(advice);
+  expect(await printed(demoted, 'repeated')).toMatch(advice);
+  expect(await printed(await serve({ removed }), 'new', { token })).not.toMatch(advice);
+  expect(await printed(await serve({ role: 'member' }), 'new', { token })).not.toMatch(advice);
+});
+
 it('a repeated up omits the first steps, and prints only the token after its advice', async () => {
   const healthy = await serve({ names: three });
   expect(await printed(healthy, 'member')).toMatch(/keep authority\.key.*Start a container/s);
