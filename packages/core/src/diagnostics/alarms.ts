@@ -1,7 +1,7 @@
 /** Alarms: conditions that need an operator. Each stays raised until its cause is gone. */
 
 import { durationText } from '../pool/index.ts';
-import { forceForget, joinNames, pluralize, runForget } from './phrases.ts';
+import { forceForget, joinNames, operatorTokenStep, pluralize, runForget } from './phrases.ts';
 import { risks } from './risks.ts';
 import { hostTerms, type Terms } from './terms.ts';
 import type { Catalogue, NoArguments } from './types.ts';
@@ -327,7 +327,7 @@ export const alarmsIn = (say: Terms): Catalogue<AlarmArguments> => ({
         'Stop the containers of this host, then its agent. `hedgerow addr ls` lists them.',
         `Stop ${say.itsUsers}.`,
       ),
-      `${say.either('On an operator host', 'Unless you use `replicas`, on another member')}, ${say.run('token create')}.`,
+      `${say.either('On an operator host', 'Unless you use `replicas`, on another member')}, ${say.run('token create')}.${say.either(` If this host was an operator, ${operatorTokenStep}.`, '')}`,
       `On this machine, ${say.either('run `hedgerow rejoin TOKEN` and start the agent', say.joinAsNew)}.`,
     ],
     risk: risks.rejoin,
