@@ -159,7 +159,7 @@ groups:
           description: |-
             Other hosts own its address space and may allocate addresses that its containers still use. It allocates no new addresses. `hedgerow status` on that host shows the alarm.
             1. Stop the containers of this host, then its agent. `hedgerow addr ls` lists them.
-            2. On an operator host, run `hedgerow token create`.
+            2. On an operator host, run `hedgerow token create`. If this host was an operator, add `--role operator --uses 1` on the first host, or promote this host after it has joined.
             3. On this machine, run `hedgerow rejoin TOKEN` and start the agent.
             Risk: The machine returns as a new member. Other hosts can allocate the addresses of containers that still run on it.
           runbook: docs/runbooks/returning-node.md
