@@ -13,7 +13,10 @@ import { requires } from '../support/requires.ts';
 import { hedgerow, hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
-type Keepers = readonly { readonly guardians?: { readonly members: readonly string[] } }[];
+type Keepers = readonly {
+  readonly member: string;
+  readonly guardians?: { readonly members: readonly string[] };
+}[];
 
 describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten member', () => {
   let cleanup: Cleanup;

@@ -64,7 +64,7 @@ describe("host-local's subnet and ranges", () => {
   const lanPool = '10.1.0.0/24,range=10.1.0.200-10.1.0.216,routes=none';
   const bridge = { type: 'bridge', isGateway: true };
   const large = { subnet: '10.1.0.0/16' };
-  test.each([
+  test.each<readonly [object, object, string]>([
     ...['macvlan', 'ipvlan', 'vlan', 'host-device', 'sriov', 'bridge'].map(
       (type) => [{ type }, lan, lanPool] as const,
     ),
