@@ -44,6 +44,14 @@ export function OneHolder({ block, address }: { block: Block | undefined; addres
     return <p>{reserved === undefined ? availabilityText : `reserved: ${reserved}`}</p>;
   }
   const since = holder.since === undefined ? 'unknown' : new Date(holder.since).toLocaleString();
+  // A peer of `openRanges` allocates to names, which have no interface.
+  if (holder.network === 'ranges' && holder.interface === '')
+    return (
+      <dl>
+        <dt>Name</dt>
+        <dd>{holder.pod}</dd>
+      </dl>
+    );
   if (holder.durable)
     return (
       <dl>
