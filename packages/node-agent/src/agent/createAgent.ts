@@ -18,7 +18,6 @@ import { runLocation } from './runtime/locations.ts';
 import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
 import { checkStateKind, OwnRanges } from './runtime/ownRanges.ts';
 import type { LibraryRole, Parts } from './runtime/parts.ts';
-import { portSharingOf } from './runtime/portSharing.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces } from './setup/start.ts';
@@ -67,7 +66,7 @@ export async function startAgent(
   // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
   if (host?.tunnel?.key !== undefined) await host?.routes?.settled();
   await nextTurn();
-  await portSharingOf(options).release?.();
+  await role?.release?.();
   const listenResult = await parts.transport.start();
   const existingBlocks = listenResult.ok
     ? (host?.runDirectory.discoverBlocks() ?? ok([]))
@@ -107,7 +106,7 @@ export async function openParts(
   const chosen = chooseBootId(node.value, hasRun);
   if (!chosen.ok) return chosen;
   const bootId = chosen.value;
-  const base = await assembleBase(node.value, () => must(parts));
+  const base = await assembleBase(node.value, role?.polls, () => must(parts));
   if (!base.ok) return base;
   const parts: Result<Parts> =
     bootId === undefined

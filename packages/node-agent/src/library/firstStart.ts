@@ -1,7 +1,7 @@
 /** Fills an empty state directory. It founds a cluster only on request, and only if nothing suggests that one exists. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
-import type { PortSharing } from '../agent/runtime/portSharing.ts';
+import type { PortSharing } from '../agent/runtime/parts.ts';
 import { initCluster } from '../agent/setup/initCluster.ts';
 import { joinWithKeyRequest } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';

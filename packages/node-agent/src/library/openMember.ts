@@ -1,6 +1,5 @@
 /** Founds, joins or reopens a replica of `openIpam` or a peer of `openRanges`, whichever its state directory needs. */
 import { type Result, refuse } from '@hedgerow/core';
-import { withPortSharing } from '../agent/runtime/portSharing.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { nodeName } from '../host/machine/announcement.ts';
@@ -69,11 +68,7 @@ async function startNewMember(
     settings,
   );
   if (!initialized.ok) return initialized;
-  const started = await startMember(
-    withPortSharing(agentOptions, initialized.value),
-    role,
-    invitation,
-  );
+  const started = await startMember(agentOptions, { ...role, ...initialized.value }, invitation);
   await initialized.value.release?.();
   // A peer of `openRanges` has no vote to wait for.
   if (!started.ok || role.kind === 'peer') return started;

@@ -23,7 +23,7 @@ import { Journal } from '../journal/journal.ts';
 import { VerifiedVoteCache } from './checkedVotes.ts';
 import { runLocation } from './locations.ts';
 import { openTransport } from './network.ts';
-import type { MemberParts, Parts, StoredNode } from './parts.ts';
+import type { MemberParts, Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
 import { SharedNames } from './sharedNames.ts';
 import { Shell } from './shell.ts';
@@ -36,6 +36,7 @@ export type BaseParts = Omit<MemberParts, 'pools' | 'tasks'>;
 /** Builds the parts that all kinds share. Nothing runs yet, and `parts` is called only later. */
 export async function assembleBase(
   node: StoredNode,
+  polls: PortSharing['polls'],
   parts: () => Parts,
 ): Promise<Result<BaseParts>> {
   const { log, env, shell } = node;
@@ -47,7 +48,7 @@ export async function assembleBase(
     guests: new GuestTracker(env, shell.state),
     preSharedKeys: preSharedKeys.value,
   };
-  const transport = await openTransport({ ...node, ...accessControl }, parts);
+  const transport = await openTransport({ ...node, ...accessControl, polls }, parts);
   return ok({
     ...node,
     ...accessControl,

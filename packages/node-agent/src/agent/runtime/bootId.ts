@@ -8,7 +8,7 @@ import type { AgentOptions } from '../../contract/agent.ts';
 import { readBootId } from '../../rundir/prepareRoot.ts';
 import { checkPrivate } from '../../store/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import type { StoredNode } from './parts.ts';
+import type { Parts, StoredNode } from './parts.ts';
 import { rangePools } from './poolKinds.ts';
 
 /** The note that is set if the latest start had no run directory. */
@@ -38,6 +38,15 @@ export function chooseBootId(node: StoredNode, hasRun: boolean): Result<string |
   if (isAbsent === wasAbsent) return ok(bootId);
   const stored = store.putNotes({ [noRunDirNoteName]: isAbsent ? 'yes' : undefined });
   return stored.ok ? ok(bootId) : stored;
+}
+
+/** True for a peer, and for a replica of `openIpam` without `runDir`. They serve no containers, whatever pools there are. */
+export function isNeverHost({
+  host,
+  library,
+  options,
+}: Pick<Parts, 'host' | 'library' | 'options'>): boolean {
+  return library === 'peer' || (library === 'replica' && !host && options.runDir === undefined);
 }
 
 function requiredBootId({ bootId }: AgentOptions): Result<string> {

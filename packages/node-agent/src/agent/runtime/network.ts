@@ -12,8 +12,7 @@ import { answerJoin, explainNonMember } from '../admission/answerJoin.ts';
 import { alarmFor } from './audience.ts';
 import { memberInMultiaddr } from './latestToken.ts';
 import { otherClusterAlarms } from './otherClusters.ts';
-import type { Parts, StoredNode } from './parts.ts';
-import { portSharingOf } from './portSharing.ts';
+import type { Parts, PortSharing, StoredNode } from './parts.ts';
 import type { RequestHandlers } from './tasks.ts';
 
 /** The configured listen addresses, or the default ones. */
@@ -38,7 +37,7 @@ function exchangeKeyRing(
  * started.
  */
 export async function openTransport(
-  node: StoredNode & Pick<Parts, 'guests' | 'preSharedKeys'>,
+  node: StoredNode & PortSharing & Pick<Parts, 'guests' | 'preSharedKeys'>,
   parts: () => Parts,
 ): Promise<Transport> {
   const { options, state, env, shell, log, guests, preSharedKeys } = node;
@@ -53,7 +52,7 @@ export async function openTransport(
     advertise: options.advertise ?? [],
     bootstrap: options.peers ?? [],
     fallback: state.store.identity.bootstrap,
-    polls: portSharingOf(options).polls,
+    polls: node.polls,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
     isGuest: (peer) => guests.has(peer),
     lookUpAddresses: (member) => onDemandAddresses(node, member),

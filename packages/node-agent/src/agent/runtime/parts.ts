@@ -18,6 +18,7 @@ import type { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
 import type { OpenedState } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
+import type { PollService } from '../../transport/types.ts';
 import type { GuestTracker } from '../admission/access.ts';
 import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
@@ -53,9 +54,15 @@ export interface StoredNode {
 }
 
 /** How the library opens a member. A peer publishes `value`, a JSON text. */
-export type LibraryRole =
-  | { readonly kind: 'replica' }
-  | { readonly kind: 'peer'; readonly value: string | undefined };
+export type LibraryRole = PortSharing &
+  ({ readonly kind: 'replica' } | { readonly kind: 'peer'; readonly value: string | undefined });
+
+/** What the library does on the agent's port, before and after the agent starts. */
+export interface PortSharing {
+  /** Frees the port. The agent calls it just before it listens, so that the port never seems unused. */
+  readonly release?: (() => Promise<void>) | undefined;
+  readonly polls?: PollService | undefined;
+}
 
 /** All parts of an agent. Only a host inspects or changes its machine, and only a peer has ranges. */
 export type Parts = HostParts | ReplicaParts | PeerParts;

@@ -8,6 +8,7 @@ import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachineIds } from '../../host/machine/machine.ts';
 import { loadClones, repeatedRecoveryFlags, type Store } from '../../store/index.ts';
+import { isNeverHost } from '../runtime/bootId.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { recordCheckFailure } from '../runtime/taskReports.ts';
 
@@ -63,7 +64,8 @@ export function buildStartInput(parts: Parts): Result<StartInput> {
     isCopied: parts.isCopied,
     ...offlineSettings,
     ...(offlineBlocks.value === undefined ? {} : { offlineMarks: offlineBlocks.value }),
-    probesHoldDowns: options.holdDownProbe !== 'off',
+    // Only a host can probe, and a hold-down that waits for a probe would otherwise never end.
+    probesHoldDowns: options.holdDownProbe !== 'off' && !isNeverHost(parts),
     names: loadStickyNames(state.store),
     ...(alone && !(isUnconfirmed && repeatedDiskFlags.value.includes('alone'))
       ? { isAlone: true }

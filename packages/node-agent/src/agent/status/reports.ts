@@ -31,6 +31,7 @@ import type { RouteProblem } from '../../host/network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { isSetUpByUp, kindOfSteps } from '../runtime/audience.ts';
+import { isNeverHost } from '../runtime/bootId.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
@@ -199,9 +200,9 @@ function waitingForMachine(parts: HostParts): readonly Waiting[] {
   ];
 }
 
-/** Reports the pools for containers that a replica does not serve. `openIpam` without `runDir` is not meant to. */
+/** Reports the pools for containers that a replica does not serve. */
 function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
-  if (parts.ranges || (parts.library && parts.options.runDir === undefined)) return [];
+  if (isNeverHost(parts)) return [];
   return containerPools(parts).map(({ name }) =>
     waiting('run-directory', 'absent', { pool: name }),
   );

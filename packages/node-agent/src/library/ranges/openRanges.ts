@@ -72,8 +72,7 @@ function checkFirstRanges(
   return isFounder && pools.length > 0 ? wantOfPrefixes(pools, zone, ranges) : ok(undefined);
 }
 
-/** A peer opens no block ahead of need. It also sends no probe, because it knows nothing about its host's network. */
+/** A peer opens no block ahead of need. */
 function peerOptions(options: AgentOptions): AgentOptions {
-  const tuning = { lowFree: 1, highFree: 1, ...options.tuning };
-  return { ...options, tuning, holdDownProbe: 'off' };
+  return { ...options, tuning: { lowFree: 1, highFree: 1, ...options.tuning } };
 }

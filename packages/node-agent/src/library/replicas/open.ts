@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
-import { withPortSharing } from '../../agent/runtime/portSharing.ts';
 import { archiveNames } from '../../agent/setup/archivedNames.ts';
 import { archiveMember, readStoredMember } from '../../agent/setup/storedMember.ts';
 import type { Agent } from '../../contract/agent.ts';
@@ -135,10 +134,7 @@ async function start(
       listen,
       peers: [...otherAddresses, ...(options.peers ?? [])],
     };
-    return startMember(
-      withPortSharing(agentOptions, { release, polls: pollService(self) }),
-      self.role,
-    );
+    return startMember(agentOptions, { ...self.role, release, polls: pollService(self) });
   };
   const started = await startOnOwnPort(self, startAt);
   await release?.();
