@@ -142,6 +142,25 @@ it('openIpam with a runDir serves a pool for containers that its cluster gains, 
   }
 }, 120_000);
 
+it('a replica without a runDir can leave after it has inherited blocks of a pool for containers', async () => {
+  initMixedCluster();
+  const tuning = { ...fastTuning, heartbeatMs: 1_000, forgetRestMs: 2_000 };
+  const a = must(await openIpam({ stateDir: dirOf('state'), name: 'a', listen, tuning }));
+  const replicas = [a];
+  try {
+    for (const name of ['b', 'c', 'd']) {
+      const options = { stateDir: dirOf(name), name, listen, tuning };
+      replicas.push(must(await openIpam({ ...options, join: must(await a.invite()) })));
+    }
+    await until('d owns space', () => must(a.agent.aboutForget('d')).owned.length > 0);
+    await replicas[3]?.close();
+    must(await a.remove('d'));
+    must(await a.remove(a.id));
+  } finally {
+    await Promise.all(replicas.map((each) => each.close()));
+  }
+}, 120_000);
+
 it("the reports of every peer show a peer's ranges and allocations, also in a /64", async () => {
   const runDir = dirOf('run');
   const a = await open('a', {
