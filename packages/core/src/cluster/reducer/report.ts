@@ -59,12 +59,8 @@ import {
 import { isOpeningBlock, isServingOffline, isTooFragmented } from '../supply/index.ts';
 import { isHelloOverdue, waitingForStart } from './starting.ts';
 
-/** The node's current phase, such as `joining` or `ready`. Without `opensBlocks`, it is ready although it has no open block. */
-export function phaseOf(
-  state: NodeState,
-  knownMembers: number,
-  opensBlocks: boolean = true,
-): Phase {
+/** The node's current phase, such as `joining` or `ready`. */
+export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesDespiteWipe(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
   if (isServingOffline(state))
@@ -72,8 +68,7 @@ export function phaseOf(
   // A node with the alarm `isolated` reports `joining`, because it allocates nothing until its guardians confirm its
   // register.
   if (isIsolated(state)) return 'joining';
-  const needsNoBlock =
-    !opensBlocks || [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
+  const needsNoBlock = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
   if (!state.booted || !(needsNoBlock || [...state.blocks.values()].some(isReadyBlock)))
     return 'joining';
   const isAlone = ![...state.peers.values()].some((peer) => peer.connected);

@@ -112,10 +112,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     listen: listenAddresses(parts.options),
     routes: parts.options.routes ?? 'none',
     ...(host?.tunnel && { tunnel: host.tunnel.status() }),
-    ...stateWithNameLog(
-      parts,
-      phaseOf(node, others + 1, parts.library !== 'replica' || host !== undefined),
-    ),
+    ...stateWithNameLog(parts, phaseOf(node, others + 1)),
     pools: blockPools(parts).map((pool) => ({
       ...poolStatus(parts, pool),
       ...outsideZoneField(parts, pool),

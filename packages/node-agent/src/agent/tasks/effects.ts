@@ -10,6 +10,7 @@ import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { alarmFor } from '../runtime/audience.ts';
+import { isNeverHost } from '../runtime/bootId.ts';
 import { onLeft, recordMembershipEnd } from '../runtime/memberEnd.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
@@ -56,10 +57,9 @@ export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks[
     if (host) return runBlockEffect(host, effect);
     const { pool, prefix } = effect;
     unanswered.delete(prefix);
-    // A replica opens no block.
-    const type = ranges ? ranges.outcomeOf(effect) : effect.type === 'withdrawBlock' && 'withdrawn';
+    const type = ranges ? ranges.outcomeOf(effect) : replicaOutcomeOf(parts, effect);
     if (type) queueMicrotask(() => shell.dispatch({ type, pool, prefix }));
-    else if (!ranges) unanswered.set(prefix, effect);
+    else if (!isNeverHost(parts)) unanswered.set(prefix, effect);
   }
   return {
     start: () => parts.shell.connect({ ...createShellPorts(parts, tasks, failedVotes), block }),
@@ -242,6 +242,18 @@ function runBlockEffect({ runDirectory, tasks }: HostParts, effect: BlockEffect)
   if (effect.type === 'closeBlock') return runDirectory.close(effect);
   const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
   tasks.lan.openAfterScans(effect, runDirectory.defer(goal, effect));
+}
+
+/**
+ * A replica allocates from no block. One that never will reports its blocks as open, or the reducer would keep replacing
+ * them and use up the pool.
+ */
+function replicaOutcomeOf(
+  parts: Dependencies,
+  { type }: BlockEffect,
+): 'published' | 'withdrawn' | undefined {
+  if (type === 'withdrawBlock') return 'withdrawn';
+  return type !== 'closeBlock' && isNeverHost(parts) ? 'published' : undefined;
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */
