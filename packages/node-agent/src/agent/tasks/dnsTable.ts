@@ -79,6 +79,35 @@ function aliasesOf(name: string, byMember: NameTableInputs['byMember']): readonl
   });
 }
 
+/** Warns of the plain names that may lead a container of this host to the wrong project. */
+function plainNameWarnings(
+  inputs: NameTableInputs,
+  served: MemberRecords,
+  withheld: ReadonlyMap<string, readonly NameClaim[]>,
+): readonly Condition[] {
+  const { byMember } = inputs;
+  const lookUpServedName = createNameLookup(served, byMember);
+  const context = {
+    isInPool: inputs.isInPool,
+    published: lookUpServedName,
+    aliasesOf: (name: string) => aliasesOf(name, byMember),
+  };
+  const podmanClients = inputs.podmanClients ?? [];
+  const misdirected = findMisdirectedDependencies(inputs.containers, podmanClients, context);
+  const ambiguities = findAmbiguities(inputs.containers, context).filter(
+    ({ client, name }) =>
+      !misdirected.some(
+        (each) =>
+          each.project === client.project && each.service === client.service && each.name === name,
+      ),
+  );
+  return [
+    ...dependencyWarnings(misdirected),
+    ...ambiguityWarnings(ambiguities, withheld),
+    ...fallbackWarnings(findFallbackNames(podmanClients, lookUpServedName)),
+  ];
+}
+
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: NameTableInputs): NameTable {
   const { byMember, hostOf } = inputs;
@@ -102,29 +131,12 @@ export function nameTable(inputs: NameTableInputs): NameTable {
     ]),
   );
   const served = servedRecords(chosenRecords, inputs.isReachable);
-  const lookUpServedName = createNameLookup(served, byMember);
-  const context = {
-    isInPool: inputs.isInPool,
-    published: lookUpServedName,
-    aliasesOf: (name: string) => aliasesOf(name, byMember),
-  };
-  const podmanClients = inputs.podmanClients ?? [];
-  const misdirected = findMisdirectedDependencies(inputs.containers, podmanClients, context);
-  const ambiguities = findAmbiguities(inputs.containers, context).filter(
-    ({ client, name }) =>
-      !misdirected.some(
-        (each) =>
-          each.project === client.project && each.service === client.service && each.name === name,
-      ),
-  );
   const records = [...unconflictedRecords.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
-    ...dependencyWarnings(misdirected),
     ...conflictWarnings({ withheld, reassigned }, records, hostOf),
-    ...ambiguityWarnings(ambiguities, withheld),
-    ...fallbackWarnings(findFallbackNames(podmanClients, lookUpServedName)),
+    ...plainNameWarnings(inputs, served, withheld),
     ...duplicateServiceWarnings(
       copies.filter(({ name }) => !withheld.has(name)),
       hostOf,
