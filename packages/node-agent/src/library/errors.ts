@@ -40,12 +40,15 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   failed: [],
 };
 
-/** The messages of the codes whose author cannot know that a program reads them: another member, or the store. */
+/** The messages of the codes whose author cannot know that a program reads them: another member, the store, or a method of the agent. */
 function messageOfCode(code: string, kind: LibraryKind): string | undefined {
   const { itsUsers, joinAsNew, run } = termsByKind[kind];
   const invite = `Call invite() on a running ${kind}.`;
   const replace = `Do not restore an old copy: addresses would be allocated twice. Stop ${itsUsers}, ${joinAsNew}.`;
+  const noKey = `This ${kind} has no usable authority key, so it cannot invite or remove others, or change pools. Use the founder, or a ${kind} that joined with the result of invite().`;
   const messages: Readonly<Record<string, string>> = {
+    'not-allowed': noKey,
+    'not-authority': noKey,
     unverified:
       'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.',
     self: `A ${kind} cannot remove itself by force. Nothing was changed. Instead ${run('leave')}.`,
@@ -111,14 +114,5 @@ export function refuseClosed(): IpamResult<never> {
   return refuse(
     'stopped',
     'This replica is closed. Call openIpam with the same `stateDir` to reopen it.',
-  );
-}
-
-/** Replaces the agent's refusal of a member without the authority key. It advises `authorityKey`, which `invite` and `remove` lack. */
-export function withKeyAdvice<T>(result: Result<T>): Result<T> {
-  if (result.ok || !['not-allowed', 'not-authority'].includes(result.error.code)) return result;
-  return refuse(
-    result.error.code,
-    'This member has no usable authority key, so it cannot invite or remove others. Use the founder, or a member that joined with the result of invite().',
   );
 }

@@ -14,13 +14,7 @@ import type {
 } from '../contract/ipam.ts';
 import { checkHolderName } from '../support/holderNames.ts';
 import { allocateSkippingDisabled } from './defaultPools.ts';
-import {
-  refuseAborted,
-  refuseClosed,
-  refuseRemoved,
-  withKeyAdvice,
-  withPublicCode,
-} from './errors.ts';
+import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
 import { durablePoolKind } from './poolSpecs.ts';
 import { removeReplicas } from './removeReplica.ts';
@@ -98,9 +92,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     async invite(options = {}) {
       const checked = check(options, { ttlMs: 'a number?' });
       return withPublicCode(
-        checked.ok
-          ? withKeyAdvice(createInvitation(agent, membership, withoutUndefined(options)))
-          : checked,
+        checked.ok ? createInvitation(agent, membership, withoutUndefined(options)) : checked,
       );
     },
     async remove(replica, options = {}) {
@@ -109,7 +101,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
       const operator = becomeOperator(agent, membership);
       if (!operator.ok) return withPublicCode(operator, 'not-allowed');
       const outcome = await removeReplicas({ agent, membership }, [replica].flat(), options);
-      return withPublicCode(withKeyAdvice(outcome), 'cannot-remove');
+      return withPublicCode(outcome, 'cannot-remove');
     },
     close,
     [Symbol.asyncDispose]: close,

@@ -38,10 +38,7 @@ export async function setPool(
   const key = becomeOperator(agent, membership);
   if (!key.ok) return key;
   if (key.value === undefined)
-    return refuse(
-      'not-allowed',
-      'This member has no authority key, so it cannot change pools. Use a member that has one.',
-    );
+    return refuse('not-allowed', 'A change of pools needs the authority key.');
   const call = { agent, signer: signerOf(key.value), signal };
   const pool = parsed.value;
   const current = agent.pools().find(({ name }) => name === pool.name);

@@ -7,7 +7,7 @@ import type { RemovalReport } from '../../contract/departures.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RangeRemoval } from '../../contract/ranges.ts';
 import { nameOrId } from '../../support/text.ts';
-import { refuseAborted, withKeyAdvice } from '../errors.ts';
+import { refuseAborted } from '../errors.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { findLostReplica, waitUntilRemoved } from '../removeReplica.ts';
@@ -26,7 +26,7 @@ export async function removePeers(
   const operator = becomeOperator(agent, membership);
   if (!operator.ok) return operator;
   const forget = createForgetter(peer, { now: true });
-  const outcome = await waitUntilRemoved(names.join(', '), signal, async () => {
+  return waitUntilRemoved(names.join(', '), signal, async () => {
     const precheck = await checkRemovable(agent, members.value, force);
     if (!precheck.ok || precheck.value !== undefined) return precheck;
     const forgetProgress = forget(members.value);
@@ -34,7 +34,6 @@ export async function removePeers(
       ? freePinnedRanges(agent, members.value)
       : forgetProgress;
   });
-  return withKeyAdvice(outcome);
 }
 
 async function findPeers(

@@ -6,7 +6,7 @@ import { checkStrictOptions } from '../../agent/operations/guard.ts';
 import type { Allocations } from '../../agent/runtime/rangeAllocations.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';
 import type { AddressRange, RangeAllocation, RangeScope, Ranges } from '../../contract/ranges.ts';
-import { withKeyAdvice, withPeerCode } from '../errors.ts';
+import { withPeerCode } from '../errors.ts';
 import { checkName } from '../handle.ts';
 import { createInvitation } from '../invitation.ts';
 import { withoutUndefined } from '../withoutUndefined.ts';
@@ -97,7 +97,7 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
       ),
     invite: async (options = {}) =>
       callChecked(peer, options, { ttlMs: 'a number?' }, () =>
-        withKeyAdvice(createInvitation(agent, membership, withoutUndefined(options))),
+        createInvitation(agent, membership, withoutUndefined(options)),
       ),
     remove: (names, options = {}) =>
       callCheckedAsync(

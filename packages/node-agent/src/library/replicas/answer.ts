@@ -5,7 +5,7 @@ import { formerStatePath } from '../../agent/setup/storedMember.ts';
 import type { Agent } from '../../contract/agent.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';
-import { withKeyAdvice } from '../errors.ts';
+import { withPublicCode } from '../errors.ts';
 import { createInvitation } from '../invitation.ts';
 import { lostMajorityAdvice, movedVolumeAdvice, needsAloneOption } from '../quorumAdvice.ts';
 import type { RunningMember } from '../startMember.ts';
@@ -89,7 +89,7 @@ export function createInviter({ role }: LocalReplica): (running: RunningMember) 
       return { obstacle: `The cluster has no quorum. ${advice}` };
     }
     if (!last?.ok || performance.now() - createdAtMs > invitationReuseMs) {
-      last = withKeyAdvice(createInvitation(agent, membership, { ttlMs: 5 * invitationReuseMs }));
+      last = withPublicCode(createInvitation(agent, membership, { ttlMs: 5 * invitationReuseMs }));
       createdAtMs = performance.now();
     }
     return last.ok ? { invitation: last.value } : { obstacle: last.error.message };
