@@ -65,6 +65,7 @@ const settings: Readonly<Record<string, unknown>> = {
   'hold-down-probe': 'off',
   'preserve-source': 'on',
   forwarding: 'accept',
+  'masquerade-network': '/etc/cni/net.d/10-hedgerow.conflist',
   dns: 'on',
   'leak-collection': 'off',
   'probe-addresses': 'on',
