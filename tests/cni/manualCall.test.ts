@@ -14,7 +14,7 @@ it("the guide's manual plugin calls allocate, list and release an address", asyn
     await node.start().untilReady();
     const { runDir } = node.place;
     const script = openPage('how-to/cni-runtimes.md')
-      .after('lists it and releases it:')
+      .after('lists and releases an address:')
       .replaceAll('/opt/cni/bin/hedgerow-ipam', hedgerowIpam)
       .replace('"type":"hedgerow-ipam"', `"type":"hedgerow-ipam","runDir":"${runDir}"`)
       .replace('hedgerow addr ls', `${hedgerow} addr ls --run ${runDir}`);

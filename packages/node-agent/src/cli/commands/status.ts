@@ -113,9 +113,9 @@ export const mapCommand: CommandSpec = {
     const { pool } = command.opts<{ pool?: string }>();
     const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
     if (!report.ok) return report;
+    // An agent of 0.1.0 has a map, but no status that this command can read.
     const status = await callAgent(config.run, 'GET /v1/status');
-    if (!status.ok) return status;
-    const duplicates = knownDuplicates(status.value);
+    const duplicates = status.ok ? knownDuplicates(status.value) : [];
     return printResult(context, report.value, (map) => mapText({ ...map, duplicates }, io));
   },
 };
