@@ -114,6 +114,9 @@ describe('a full network', () => {
     const keys = { subnet: '10.94.2.0/24', rangeStart: '10.94.2.10', rangeEnd: '10.94.2.11' };
     expect(await fill(keys)).toMatch(/or widen rangeStart and rangeEnd of ipam within its subnet$/);
     await allocate({ ...keys, rangeEnd: '10.94.2.12' });
+    const { subnet } = keys;
+    expect(await fill({ subnet, ipRange: '10.94.2.32/31' })).toContain('widen ipRange of ipam');
+    await allocate({ subnet, ipRange: '10.94.2.32/30' });
     const subnets = [{ subnet: '10.94.2.64/30' }];
     expect(await fill({ pools: ['roomy'], subnets })).toMatch(/another part of 10.94.2.0\/24/);
     await allocate({ pools: ['roomy'], subnets: [...subnets, { subnet: '10.94.2.68/30' }] });

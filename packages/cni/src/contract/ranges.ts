@@ -22,6 +22,8 @@ export interface Range {
   readonly subnet: Prefix;
   /** The addresses from `rangeStart` to `rangeEnd`, or those of `ipRange`. Undefined for the whole subnet. */
   readonly bounds: Span | undefined;
+  /** The keys that set `bounds`, for messages. */
+  readonly boundKeys: string;
   /** The same addresses as prefixes, or the whole subnet. */
   readonly allowed: readonly Prefix[];
   readonly gateway: Address | undefined;
@@ -128,7 +130,8 @@ function readRange(fields: JsonObject, field: string): CniResult<Range> {
   if (gateway.value && gateway.value.family !== family)
     return badField(`${field}.gateway`, `an IPv${family} address`);
   const allowed = bounds.value ? prefixesOf(bounds.value) : [subnet];
-  return ok({ field, subnet, bounds: bounds.value, allowed, gateway: gateway.value });
+  const boundKeys = fields.rangeStart || fields.rangeEnd ? 'rangeStart and rangeEnd' : 'ipRange';
+  return ok({ field, subnet, bounds: bounds.value, boundKeys, allowed, gateway: gateway.value });
 }
 
 /** `rangeStart` and `rangeEnd` take precedence over `ipRange`, because host-local reads only them. */

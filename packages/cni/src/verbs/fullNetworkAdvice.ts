@@ -70,12 +70,12 @@ function poolRangeAdvice(ranges: readonly Range[], pool: OpenPool): string | und
 }
 
 function rangeAdvice(
-  { field, subnet, bounds }: Range,
+  { field, subnet, bounds, boundKeys }: Range,
   pool: OpenPool,
   poolAdvice: string,
 ): string | undefined {
   if (bounds !== undefined) {
-    const widen = `widen rangeStart and rangeEnd of ${field} within its subnet`;
+    const widen = `widen ${boundKeys} of ${field} within its subnet`;
     return pool.ranges === undefined ? widen : `${widen}, and ${poolAdvice}`;
   }
   if (subnet.length > pool.prefix.length)

@@ -43,7 +43,7 @@ test.each([
 );
 
 test.each([
-  ['a=10.0.0.0/24', /boots while .* 252 addresses in single-address blocks.* a \/23 survives/],
+  ['a=10.0.0.0/24', /boots while .*252 addresses in single-address blocks.* a \/23 survives/],
   ['a=fd00::/120', /a \/119 survives/],
   ['a=10.0.0.0/16,block=32', /single-address blocks/],
   ['a=10.0.0.0/22,block=24', /in 4 blocks/],

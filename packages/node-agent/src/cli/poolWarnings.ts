@@ -102,7 +102,7 @@ export function loneBootNotes(pool: Pool): readonly string[] {
       ? `${addresses} addresses in single-address blocks`
       : `${addresses} addresses in ${plural(blocks, 'block')}`;
   return [
-    `pool ${pool.name}: if a host boots while the others are off, its containers in this pool wait for them, because no host pins part of a pool with ${layout}. ${loneBootSizes(familyOf(pool.prefix))}`,
+    `pool ${pool.name}: if a host boots while the others are off, its containers in this pool wait for them, because the pool is too small to set a part aside for each host (${layout}). ${loneBootSizes(familyOf(pool.prefix))}`,
   ];
 }
 

@@ -126,7 +126,7 @@ function notAllowedMessage(parts: Parts, role: Role = 'member'): string | undefi
     names === ''
       ? `No remaining host may do so: specify an authority key with \`authorityKey\`, and ${joiningNodeAdvice}`
       : `Create the token on ${names}, or specify an authority key with \`authorityKey\`, and ${joiningNodeAdvice}`;
-  return `This host may not admit a host as ${role}. ${advice}.`;
+  return `This host has no right to add hosts with the role ${role}. ${advice}.`;
 }
 
 const joiningNodeAdvice =
@@ -150,7 +150,7 @@ function unusableTokenMessage(parts: Parts, { signed }: Prepared): string | unde
   const why =
     sponsors.length === 0
       ? `no remaining host may admit a host as ${role}`
-      : `this host would have to count its uses, but may not admit a host as ${role}. Create it without a limit on uses`;
+      : `this host would have to count its uses, but has no right to add hosts with the role ${role}. Create it without a limit on uses`;
   const conjunction = sponsors.length === 0 ? '. Name' : ', or specify';
   return `This token would not work: ${why}${conjunction} ${joiningNodeAdvice}. Nothing was changed.`;
 }

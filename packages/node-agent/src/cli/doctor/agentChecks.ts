@@ -94,9 +94,10 @@ function removalFindings({ alarms }: Status): readonly Finding[] {
 function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
   const risk = riskOf('waiting', entry);
   const refusesNames = entry.code === 'names' && entry.cause !== 'leaving';
+  const poolLabel = entry.code === 'space' && entry.pool ? ` (pool ${entry.pool})` : '';
   return toFinding(refusesNames ? 'problem' : 'warning', {
     ...entry,
-    message: `waiting: ${entry.message}`,
+    message: `waiting${poolLabel}: ${entry.message}`,
     ...(risk && { risk }),
   });
 }

@@ -508,6 +508,12 @@ test("doctor's collapsed warnings say how to replace a dead host, unless the rec
   expect(doctorText(planned, { colour: false })).not.toContain('To replace');
 });
 
+test('doctor names the pool that is short of addresses', () => {
+  const short = waitingFor('space', 'full', { pool: 'default', free: 3, isRestricted: false });
+  const agent = { status: { ...status, waiting: [short] } };
+  expect(JSON.stringify(diagnose({ ...well, agent }))).toContain('waiting (pool default): ');
+});
+
 test('doctor reports a full pool once, with advice to grow it', () => {
   const full = waitingFor('space', 'full', { pool: 'default', free: 0, isRestricted: false });
   const agent = { status: { ...status, waiting: [full] } };

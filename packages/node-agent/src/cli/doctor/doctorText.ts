@@ -79,7 +79,7 @@ function withShortagesMerged(
     .map((each) => {
       const reason = reasonFor(each);
       if (reason === undefined) return each;
-      const todo = reason.message.replace(/^waiting: /, '');
+      const todo = reason.message.replace(/^waiting[^:]*: /, '');
       return { ...each, todo, ...(reason.risk && { risk: reason.risk }) };
     });
 }
@@ -103,7 +103,7 @@ function withOutageEffectsMerged(
   const summary: FindingWithCheckName = {
     level: 'warning',
     check: unreachableFinding.check,
-    message: `this causes ${plural(outageFindings.length, 'more warning')}, which --json lists`,
+    message: `that outage causes ${plural(outageFindings.length, 'more warning')}, which "hedgerow doctor --json" lists`,
     ...(isIsolated && !hasCommands && { todo: replaceHostAdvice }),
   };
   return findings

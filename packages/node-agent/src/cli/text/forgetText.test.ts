@@ -40,7 +40,7 @@ test('the forget prompt warns of duplicates if the host boots again, even if it 
     forceForgetPlanText([pinned], false, 'alder', false),
   ])
     expect(text).toMatch(
-      /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
+      /pinned to oak, for a boot without the other hosts, stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
     );
   expect(forceForgetPlanText([pinned, report], false, 'alder', false)).toContain(
     'If oak or birch still runs or boots again',

@@ -133,7 +133,7 @@ function addressReuseText(subject: string, reports: readonly ForgetReport[], now
   const holdDown = `${subject} stay unused for ${time}.`;
   const membersWithPins = reports.filter(hasPinnedBlocks).map(nameOrId);
   if (membersWithPins.length === 0) return holdDown;
-  return `${holdDown} Those that ${membersWithPins.join(' or ')} would use after booting alone stay unused until you free them: "hedgerow status" will list them.`;
+  return `${holdDown} The blocks that are pinned to ${membersWithPins.join(' or ')}, for a boot without the other hosts, stay unused until you free them: "hedgerow status" will list them.`;
 }
 
 /** `--now` confirms nothing about other members, so it does not end a hold-down that this member was keeping for one. */

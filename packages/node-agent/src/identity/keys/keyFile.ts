@@ -37,8 +37,8 @@ const nodeKeyAdvice: KeyAdvice = {
 
 const authorityKeyAdvice: KeyAdvice = {
   missing:
-    ' "hedgerow up" or "hedgerow init" wrote the authority key to authority.key in the state directory of the first ' +
-    'host: specify its current path with `authorityKey`.',
+    ' Run this command on the first host, where "hedgerow up" or "hedgerow init" wrote authority.key to the state ' +
+    'directory. If you have moved that key, specify its path with `authorityKey`.',
   malformed:
     'Specify the file that "hedgerow up" or "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
   exposed:
