@@ -16,6 +16,7 @@ import {
 import { expect, it, vi } from 'vitest';
 import * as routing from '../../packages/node-agent/src/agent/runtime/routing.ts';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
+import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { addPool } from '../support/authorityActions.ts';
 import { fastTuning } from '../support/embedded.ts';
 import { listen, own, pods, refused, useRangePeers } from '../support/rangePeers.ts';
@@ -188,6 +189,20 @@ it("the reports of every peer show a peer's ranges and allocations, also in a /6
   expect(must(a.agent.showAddress(unallocated)).reserved).toContain('program may use it');
   expect(await callAgent(runDir, 'POST /v1/gc', {})).toMatchObject(refused('not-applicable'));
   expect(warned('HEDGEROW_MIXED')).toEqual([]);
+
+  const env = { HEDGEROW_STATE: dirOf('a'), HEDGEROW_RUN: runDir };
+  const hedgerow = (command: string) => runCommand(command.split(' '), env);
+  for (const [command, code, advice] of [
+    ['leave b --yes --force', 1, 'program must call leave()'],
+    ['forget b --yes', 1, 'program must call leave()'],
+    ['pool set pods isolated=true', 2, '"isolated" has no effect on ranges'],
+    ['pool add more=10.245.0.0/16,sticky=10m --yes', 2, '"sticky" has no effect on ranges'],
+  ] as const)
+    expect(await hedgerow(command)).toMatchObject({
+      code,
+      err: expect.stringContaining(advice),
+    });
+  expect(await hedgerow('pool set pods static=10.244.200.0/24')).toMatchObject({ code: 0 });
 }, 120_000);
 
 it('a host and a peer in one cluster both warn of it', async () => {

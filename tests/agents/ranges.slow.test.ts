@@ -14,8 +14,9 @@ import {
   stop,
   useRangePeers,
 } from '../support/rangePeers.ts';
+import { until } from '../support/until.ts';
 
-const { dirOf, tryOpen, open, found, add } = useRangePeers();
+const { dirOf, tryOpen, open, found, add, warned } = useRangePeers();
 
 it('five peers each get a range in both families, even while one member is off and another has never started', async () => {
   const a = await found(pods, pods6);
@@ -140,6 +141,32 @@ it('peers found a cluster from a replica list, and do not reuse the range of a p
   const all = [...before, ...own(await open('d', options))].sort();
   expect(new Set(all).size).toBe(4);
   await expect.poll(() => listed(a)).toEqual(all);
+});
+
+it('a listed peer that was forgotten warns of its old range as it joins anew, and remove() ends the hold-down', async () => {
+  const ports = [await freePort(), await freePort(), await freePort()];
+  const replicas = ports.map((port) => `127.0.0.1:${port}`);
+  const options = { pools: [pods], replicas, secret: 's'.repeat(32), listen: undefined };
+  const [a, b, c] = await Promise.all([open('a', options), open('b', options), open('c', options)]);
+  const [cidr = ''] = own(c);
+  await stop(c, a);
+  await until('c is forgotten', () => {
+    const { isGone, state } = must(a.agent.aboutForget(c.id));
+    if (!isGone && state !== 'running') must(a.agent.forget(c.id, {}));
+    return isGone;
+  });
+  expect(own(await open('c', options))).not.toContain(cidr);
+  expect(warned('HEDGEROW_REMOVED')).toEqual([expect.stringContaining(cidr)]);
+
+  // At most one of them is the heir.
+  const message = expect.stringMatching(`hold-down.*remove\\('${c.id}'\\)`);
+  for (const peer of [a, b])
+    await expect
+      .poll(() => peer.requestRange({ cidr, waitMs: 500 }), { timeout: 60_000 })
+      .toMatchObject({ error: { code: 'not-ready', message } });
+  must(await b.remove(c.id));
+  expect(await a.requestRange({ ...patiently, cidr })).toMatchObject({ value: [{ cidr }] });
+  must(await b.remove(c.id));
 });
 
 it("openRanges fails on a copy of a running peer's state directory, and the original keeps its ranges", async () => {

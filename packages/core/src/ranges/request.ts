@@ -12,6 +12,7 @@ import { findChoosableBlock, unchoosableBlocks } from '../cluster/supply/index.t
 import { maxPins } from '../membership/pins.ts';
 import type { Pool } from '../pool/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
+import { describeHoldDown } from './holdDown.ts';
 import type { RangeKeeper } from './keeper.ts';
 import { findRangeHolder } from './list.ts';
 
@@ -59,6 +60,12 @@ export class RangeAttempt {
     if (!stored.ok) return stored;
     this.#pending = [];
     return ok(this.#found.filter((block) => listsBlock(keeper.stored, block)));
+  }
+
+  /** Says how to end the hold-down of a requested block, if one is in hold-down. */
+  describeHoldDown(): string | undefined {
+    const blocks = 'blocks' in this.#want ? this.#want.blocks : [];
+    return blocks.map((block) => describeHoldDown(this.#keeper, block)).find(Boolean);
   }
 
   /** Ends the request, whatever its outcome. Blocks that have not become ranges can return to the pool. */

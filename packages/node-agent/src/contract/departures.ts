@@ -162,6 +162,6 @@ export interface DepartureMethods {
   leave(options?: LeaveOptions): Result<LeaveReport>;
   /** The progress of `leave`. */
   leaving(): LeaveReport;
-  /** Orders another node to leave. `order` is as for `forget`. Codes: `not-authority`, `not-connected`, `durable`, and those of `aboutForget`. */
+  /** Orders another node to leave. `order` is as for `forget`. Codes: `not-authority`, `not-connected`, `durable`, `ranges`, and those of `aboutForget`. */
   orderLeave(member: string, order?: Order): Promise<Result<NamedMember>>;
 }

@@ -41,6 +41,7 @@ import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { reportedSize } from '../status/mapReport.ts';
+import { queryKind } from '../status/memberKind.ts';
 import { msSinceContact, namedMember } from '../status/peers.ts';
 import { commandLineName, removalReport } from '../status/recovery.ts';
 import { type StatusSources, statusOf, withMemberNames } from '../status/reports.ts';
@@ -476,6 +477,12 @@ async function orderLeave(
     );
   }
   const name = env.replica.members.get(member)?.name ?? '';
+  // A peer ignores the order while it has ranges, and pins each of them.
+  if (env.replica.pins?.of(member)?.blocks.length && (await queryKind(parts, member)) === 'peer')
+    return refuse(
+      'ranges',
+      `${name || member} is a peer of openRanges, and only its program knows whether its ranges are in use. Nothing was changed. That program must call leave().`,
+    );
   const count = knownDurableCount(parts.shell.state, env, member);
   if (count > 0 && !canInheritDurableAddresses(env))
     return refuseDurableRelease(name || member, count, ' on that host');

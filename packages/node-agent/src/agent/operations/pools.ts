@@ -63,7 +63,7 @@ import { adviceTexts } from '../../wording/advice.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
 import { effectiveCooldownMs } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { allPools } from '../runtime/poolKinds.ts';
+import { allPools, checkRangeSettings } from '../runtime/poolKinds.ts';
 import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status/zones.ts';
 import type { MethodContext } from './guard.ts';
 import { checkAuthority } from './members.ts';
@@ -124,6 +124,8 @@ function planPoolChange(
   if (pool === undefined) return refuseUnknownPool(parts, name);
   const keysCheck = checkKeys(changes);
   if (!keysCheck.ok) return keysCheck;
+  const rangesCheck = checkPeerSettings(parts, changes);
+  if (!rangesCheck.ok) return rangesCheck;
   const properties = parseProperties(pool, changes);
   if (!properties.ok) return refuseUnchanged(properties.error);
   const { pools } = parts.env.replica;
@@ -221,6 +223,15 @@ function checkKeys(changes: readonly string[]): Result<void> {
     return refuseNoChange('bad-pool', `Unknown pool property "${key}".${suggestion} ${keysText}`);
   }
   return ok(undefined);
+}
+
+/** On a peer, refuses the properties that have no effect on ranges. It may still unset them. */
+function checkPeerSettings({ ranges }: Dependencies, settings: readonly string[]): Result<void> {
+  if (ranges === undefined) return ok(undefined);
+  const check = checkRangeSettings(
+    splitSettings(settings).filter(({ value }) => value !== 'default'),
+  );
+  return check.ok ? check : refuseNoChange(check.error.code, check.error.message);
 }
 
 function refuseNoChange(code: string, message: string): Result<never> {
@@ -366,6 +377,8 @@ function planPoolAddition(
 ): Result<AdditionPlan> {
   const parsed = parseAddedPool(parts, text);
   if (!parsed.ok) return refuseUnchanged(parsed.error);
+  const rangesCheck = checkPeerSettings(parts, text.split(',').slice(1));
+  if (!rangesCheck.ok) return rangesCheck;
   const hasBlockSize = specifiesBlockLength(text);
   const parsedPool = parsed.value;
   const pool = hasBlockSize ? parsedPool : withRemovableExclusions(parts, parsedPool);

@@ -6,7 +6,7 @@ import type { Piece } from '@hedgerow/core/internal/offline';
 import { RangeKeeper, type RangeRecord } from '@hedgerow/core/internal/ranges';
 import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';
-import type { OpenedState, Store } from '../../store/index.ts';
+import { type OpenedState, openState, type Store } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import { Allocations } from './rangeAllocations.ts';
 import type { Shell } from './shell.ts';
@@ -124,21 +124,36 @@ export class OwnRanges extends RangeKeeper {
   }
 }
 
-/** Loads the stored ranges. `latestSequence` is that of the peer's pin statement on this disk. */
-function loadRecord(store: Store, latestSequence: number): Result<RangeRecord | undefined> {
+/** Reads the ranges in the state directory of a peer that does not run. Codes: `state-damaged`, and those of `openState`. */
+export function readStoredRanges(stateDir: string): Result<readonly Piece[]> {
+  const state = openState(stateDir);
+  if (!state.ok) return state;
+  const ranges = loadRanges(state.value.store);
+  state.value.store.close();
+  return ranges.ok ? ok(ranges.value ?? []) : ranges;
+}
+
+/** Returns null until the peer has stored its first ranges. */
+function loadRanges(store: Store): Result<readonly Piece[] | null> {
   const note = store.note(rangesNoteName);
   if (!note.ok) return note;
-  const sequenceNote = store.note(sequenceNoteName);
-  if (!sequenceNote.ok) return sequenceNote;
-  let ranges: readonly Piece[] | null;
   try {
-    ranges = rangesShape.parse(JSON.parse(note.value ?? 'null'));
+    return ok(rangesShape.parse(JSON.parse(note.value ?? 'null')));
   } catch {
     return refuse(
       'state-damaged',
       'The stored list of ranges is damaged. Stop what uses them, and remove this peer from another one.',
     );
   }
+}
+
+/** Loads the stored ranges. `latestSequence` is that of the peer's pin statement on this disk. */
+function loadRecord(store: Store, latestSequence: number): Result<RangeRecord | undefined> {
+  const loaded = loadRanges(store);
+  if (!loaded.ok) return loaded;
+  const ranges = loaded.value;
+  const sequenceNote = store.note(sequenceNoteName);
+  if (!sequenceNote.ok) return sequenceNote;
   if (ranges === null) return ok(undefined);
   if (sequenceNote.value !== undefined) return ok({ ranges, sequence: Number(sequenceNote.value) });
   // 0.6.0 stored no sequence. Store it now, before a sync can bring a later statement.

@@ -4,16 +4,13 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
-import * as z from 'zod';
 import { shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { decodeAnswer } from '../status/nodeSummary.ts';
-import { queryNode } from '../status/nodes.ts';
+import { queryKind } from '../status/memberKind.ts';
 import { intervalTask, skipIfRunning } from './schedule.ts';
 
 const maxIntervalMs = 2_000;
-const kindSchema = z.object({ isPeer: z.boolean().optional() });
 
 /** Creates the task. A replica has no blocks, so it neither warns nor counts. */
 export function watchMixedKinds(parts: Parts): Task {
@@ -46,19 +43,4 @@ export function watchMixedKinds(parts: Parts): Task {
   }
   const intervalMs = Math.min(maxIntervalMs, parts.shell.state.tuning.heartbeatMs);
   return intervalTask(intervalMs, skipIfRunning(check));
-}
-
-async function queryKind(
-  parts: Parts,
-  member: MemberId,
-): Promise<'host' | 'replica' | 'peer' | undefined> {
-  const answer = await parts.transport.queryRoutes(member);
-  const reply = answer && decodeAnswer(kindSchema, answer);
-  if (reply === undefined) return undefined;
-  if (reply.isPeer) return 'peer';
-  const summary = await queryNode(parts, member);
-  if (summary === undefined) return undefined;
-  if (summary.pools.length > 0) return 'host';
-  // A peer of release 0.6.0 does not say that it is one, and reports no pools.
-  return reply.isPeer === undefined ? 'peer' : 'replica';
 }

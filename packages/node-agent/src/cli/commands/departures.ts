@@ -153,8 +153,7 @@ async function confirmRemovals(
   const { command, io } = context;
   const { now = false, yes = false, unsafe = false } = command.opts<Flags>();
   const stillRunning = plans.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
-  if (stillRunning !== undefined)
-    return refusal('connected', 'forget', { member: nameOrId(stillRunning) });
+  if (stillRunning !== undefined) return refuseConnected(context, nameOrId(stillRunning));
   const removals: Removal[] = [];
   for (const targets of unsafe ? [plans] : plans.map((each): ForgetReports => [each])) {
     const orders = await prepareOrders(context, targets, durable);
@@ -177,6 +176,15 @@ async function confirmRemovals(
   if (yes || affectedPlans.length === 0) return ok(removals);
   const confirmation = await confirm(io, affectedPlans.map(nameOrId).join(' '));
   return confirmation.ok ? ok(removals) : confirmation;
+}
+
+/** Refuses to forget a connected member. A peer of `openRanges` leaves only through its program. */
+async function refuseConnected({ config }: CallerContext, member: string): Promise<Result<never>> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const refused = refusal('connected', 'forget', { member });
+  if (!status.ok || !status.value.isPeer) return refused;
+  const message = `${member} is still connected to this peer; nothing was changed. If it runs, its program must call leave(). If it has just lost power, call remove('${member}') here.`;
+  return { ok: false, error: { ...refused.error, message } };
 }
 
 /** Carries out the removals in turn. One that fails does not stop the others, and the result has all failures. */

@@ -26,13 +26,12 @@ export async function removePeers(
   const operator = becomeOperator(agent, membership);
   if (!operator.ok) return operator;
   const forget = createForgetter(peer, { now: true });
+  const freeRanges = createRangeFreer(agent, members.value);
   return waitUntilRemoved(names.join(', '), signal, async () => {
     const precheck = await checkRemovable(agent, members.value, force);
     if (!precheck.ok || precheck.value !== undefined) return precheck;
     const forgetProgress = forget(members.value);
-    return forgetProgress.ok && forgetProgress.value === undefined
-      ? freePinnedRanges(agent, members.value)
-      : forgetProgress;
+    return forgetProgress.ok && forgetProgress.value === undefined ? freeRanges() : forgetProgress;
   });
 }
 
@@ -86,17 +85,35 @@ async function checkRemovable(
   );
 }
 
-/** Frees the ranges of departed members that still pin them, as after an interrupted removal. Returns what it waits for. */
-function freePinnedRanges(agent: Agent, members: readonly string[]): Result<string | undefined> {
-  for (const member of members) {
-    const report = agent.aboutForget(member);
-    if (!report.ok) return report;
-    if (!report.value.pinnedBlocks) continue;
-    const forgetResult =
-      report.value.state === 'running' ? report : agent.forget(member, { now: true });
-    return forgetResult.ok ? ok('its ranges are returning to the pool.') : forgetResult;
-  }
-  return ok(undefined);
+/** True if the member has already departed. It may have been forgotten without `now`, and only its heir would know. */
+function mayHaveHoldDown(agent: Agent, member: string): boolean {
+  const report = agent.aboutForget(member);
+  return report.ok && report.value.isGone && !report.value.isConnected;
+}
+
+/**
+ * Creates the function that frees the ranges of departed members, and returns what it waits for. They may still be pinned,
+ * as after an interrupted removal, or in hold-down.
+ */
+function createRangeFreer(
+  agent: Agent,
+  members: readonly string[],
+): () => Result<string | undefined> {
+  const departedEarlier = members.filter((member) => mayHaveHoldDown(agent, member));
+  const ordered = new Set<string>();
+  return () => {
+    for (const member of members) {
+      const report = agent.aboutForget(member);
+      if (!report.ok) return report;
+      const { pinnedBlocks, state } = report.value;
+      const hasEndedHoldDown = ordered.has(member) && state === 'done';
+      if (!pinnedBlocks && (hasEndedHoldDown || !departedEarlier.includes(member))) continue;
+      const forgetResult = state === 'running' ? report : agent.forget(member, { now: true });
+      if (state !== 'running') ordered.add(member);
+      return forgetResult.ok ? ok('its ranges are returning to the pool.') : forgetResult;
+    }
+    return ok(undefined);
+  };
 }
 
 /** Implements `Ranges.leave`. `checkUnused` runs in the same turn of the event loop in which the ranges end. */

@@ -3,25 +3,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseRangePool } from '@hedgerow/core/internal/newPools';
 import { splitSettings } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
-import { rangePools } from '../../agent/runtime/poolKinds.ts';
+import { checkRangeSettings, rangePools } from '../../agent/runtime/poolKinds.ts';
 import { withPeerCode } from '../errors.ts';
 import type { PoolKind } from '../poolSpecs.ts';
 import type { Peer } from './peer.ts';
-
-/** The properties that only the plugin, the daemon or `openIpam` would honour. */
-const unsupportedKeys: ReadonlySet<string> = new Set([
-  'cooldown',
-  'durable',
-  'high-free',
-  'isolated',
-  'low-free',
-  'rest',
-  'sticky',
-]);
-
-function keysOf(spec: string): readonly string[] {
-  return splitSettings(spec.split(',').slice(1)).map(({ key }) => key.toLowerCase());
-}
 
 /** The pools of `openRanges`, whose `subnet` defaults to `block`. */
 export const rangePoolKind: PoolKind = {
@@ -31,9 +16,9 @@ export const rangePoolKind: PoolKind = {
 
 function parsePool(spec: string): Result<Pool> {
   const pool = withPeerCode(parseRangePool(spec), 'bad-pool');
-  const key = pool.ok ? keysOf(spec).find((each) => unsupportedKeys.has(each)) : undefined;
-  if (key === undefined) return pool;
-  return refuse('bad-pool', `The pool property "${key}" has no effect on ranges. Remove it.`);
+  if (!pool.ok) return pool;
+  const settingsCheck = checkRangeSettings(splitSettings(spec.split(',').slice(1)));
+  return settingsCheck.ok ? pool : settingsCheck;
 }
 
 /** Parses the option `pools`. Code: `bad-pool`. */

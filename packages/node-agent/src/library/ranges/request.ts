@@ -44,8 +44,10 @@ export async function requestRanges(
     attempt = undefined;
     return undefined;
   });
+  const isOverdue = !outcome.ok && outcome.error.code === 'not-ready';
+  const holdDown = isOverdue ? attempt?.describeHoldDown() : undefined;
   attempt?.end();
-  return outcome;
+  return holdDown === undefined ? outcome : refuse('not-ready', holdDown);
 }
 
 /** False if every block is some peer's range. Otherwise a donor may have reported no space because its grant is on the way. */

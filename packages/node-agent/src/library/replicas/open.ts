@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
+import { readStoredRanges } from '../../agent/runtime/ownRanges.ts';
 import { archiveNames } from '../../agent/setup/archivedNames.ts';
 import { archiveMember, readStoredMember } from '../../agent/setup/storedMember.ts';
 import type { Agent } from '../../contract/agent.ts';
@@ -106,8 +107,20 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
+  if (self.role.kind === 'peer') warnOfLostRanges(stateDir);
   const savedNames = await archiveNames(stateDir);
   return savedNames.ok ? archiveMember(stateDir) : savedNames;
+}
+
+/** Warns that a removed peer has lost its ranges. One that has left by itself has none. */
+function warnOfLostRanges(stateDir: string): void {
+  const stored = readStoredRanges(stateDir);
+  if (stored.ok && stored.value.length === 0) return;
+  const prefixes = stored.ok ? ` (${stored.value.map(({ prefix }) => prefix).join(', ')})` : '';
+  process.emitWarning(
+    `openRanges: this peer was removed, and joins as a new one without its allocations. Other peers may have its earlier ranges${prefixes}. Stop what uses them, and use only those of own().`,
+    { code: 'HEDGEROW_REMOVED' },
+  );
 }
 
 async function isInReplicaList(self: LocalReplica): Promise<boolean> {

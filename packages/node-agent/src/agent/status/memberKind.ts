@@ -1,0 +1,23 @@
+/** Asks a member for its kind, which no announcement states. */
+import type { MemberId } from '@hedgerow/core/crypto';
+import * as z from 'zod';
+import { decodeAnswer } from './nodeSummary.ts';
+import { queryNode } from './nodes.ts';
+
+const kindSchema = z.object({ isPeer: z.boolean().optional() });
+
+/** Undefined if the member does not answer. */
+export async function queryKind(
+  parts: Parameters<typeof queryNode>[0],
+  member: MemberId,
+): Promise<'host' | 'replica' | 'peer' | undefined> {
+  const answer = await parts.transport.queryRoutes(member);
+  const reply = answer && decodeAnswer(kindSchema, answer);
+  if (reply === undefined) return undefined;
+  if (reply.isPeer) return 'peer';
+  const summary = await queryNode(parts, member);
+  if (summary === undefined) return undefined;
+  if (summary.pools.length > 0) return 'host';
+  // A peer of release 0.6.0 does not say that it is one, and reports no pools.
+  return reply.isPeer === undefined ? 'peer' : 'replica';
+}
