@@ -285,6 +285,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'not-running': [{ socket }],
     failed: [{ socket, detail }],
     left: [{ detail: 'This host has left its cluster.' }],
+    library: [{ socket: '/run/vpn/api.sock', opener: 'openIpam' }],
     'no-permission': [{ socket }],
     ended: [{}],
   },

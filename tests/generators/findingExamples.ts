@@ -17,10 +17,11 @@ export const findingExamples: Examples<FindingArguments> = {
   'agent-down': {
     'no-answer': [{ detail, hasRunDirectory: true, canAllocate: false }],
     stopped: [{ command, hasRunDirectory: true, canAllocate: true }],
+    library: [{ detail: 'The program that uses openIpam is not running.' }],
   },
   'no-allocation': {
     unconfirmed: [{ hasPlan: true }],
-    'no-block': [{ hasPlan: true }],
+    'no-block': [{ hasPlan: true }, { hasPlan: true, hasNoContainers: true }],
     'no-address': [{ pool, hasPlan: false }],
   },
   'space-unreachable': { held: [{ count: 2, pools: { default: 128 }, hasPlan: true }] },

@@ -86,11 +86,12 @@ export function openReadyRunDir(
       return cniError(neverStarted, 'the agent has not been started', details);
     }
     const { agent, place } = runDir.value;
-    if (agent === undefined && typeof port.files.lstat(libraryMarkerPath(place.root)) !== 'string')
+    const marker = agent ? 'ENOENT' : port.files.readText(libraryMarkerPath(place.root), 64);
+    if (typeof marker !== 'string')
       return cniError(
         neverStarted === 'tryAgain' ? 'config' : neverStarted,
         `${place.root} belongs to a program that uses openRanges or openIpam, which serve no containers`,
-        'embed an agent with createAgent and set ipam.runDir to its runDir, or give a range to host-local',
+        `embed an agent with createAgent and set ipam.runDir to its runDir${marker.text === 'peer\n' ? ', or give a range to host-local' : ''}`,
       );
     const usableBlocks = usableBlocksOf(port, agent);
     const isReady = usableBlocks.ok && agent?.wasReady;

@@ -7,6 +7,7 @@ import type { Catalogue, NoArguments, Wording } from './types.ts';
 
 type Detail = { readonly detail: string };
 type WithRecoveryPlan = { readonly hasPlan: boolean };
+type NoAllocationArgs = WithRecoveryPlan & { readonly hasNoContainers?: boolean };
 type DiskSpaceArgs = { readonly what: string; readonly path: string; readonly left: string };
 /** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
 type AgentDownArgs = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
@@ -23,11 +24,12 @@ export interface FindingArguments extends ContainerFindingArguments {
   'agent-down': {
     'no-answer': Detail & AgentDownArgs;
     stopped: AgentDownArgs & { readonly command: string };
+    library: Detail;
   };
   'no-allocation': {
     unconfirmed: WithRecoveryPlan;
-    'no-block': WithRecoveryPlan;
-    'no-address': WithRecoveryPlan & { readonly pool: string };
+    'no-block': NoAllocationArgs;
+    'no-address': NoAllocationArgs & { readonly pool: string };
   };
   'space-unreachable': {
     held: WithRecoveryPlan & {
@@ -184,6 +186,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: `this host is a member, but its agent is not running${down.hasRunDirectory ? `. ${agentDownImpact(down)}` : ''}`,
         remedy: `start it with "${command}", or name its run directory with --run`,
       }),
+      library: ({ detail }) => ({ message: detail }),
     },
   },
   'no-allocation': {
@@ -198,11 +201,15 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         remedy: recoveryAdvice(args),
       }),
       'no-block': (args) => ({
-        message: `${noContainerMessage}: it has no usable address and cannot get one`,
+        message: args.hasNoContainers
+          ? 'this host cannot allocate addresses'
+          : `${noContainerMessage}: it has no usable address and cannot get one`,
         remedy: recoveryAdvice(args),
       }),
       'no-address': (args) => ({
-        message: `no container can get an address of pool ${args.pool} on this host`,
+        message: args.hasNoContainers
+          ? `this host cannot get addresses of pool ${args.pool}`
+          : `no container can get an address of pool ${args.pool} on this host`,
         remedy: recoveryAdvice(args),
       }),
     },
@@ -215,7 +222,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       held: (args) => {
-        const amounts = Object.entries(args.pools).map(([pool, sum]) => `${sum} of pool ${pool}`);
+        const amounts = Object.entries(args.pools).map(
+          ([pool, sum]) =>
+            `${sum < Number.MAX_SAFE_INTEGER ? sum : '2^53 or more'} of pool ${pool}`,
+        );
         return {
           message: `addresses are owned by ${pluralize(args.count, 'unreachable host')}: ${amounts.join(', ')}`,
           remedy: recoveryAdvice(args),

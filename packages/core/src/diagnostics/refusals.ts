@@ -66,6 +66,7 @@ export interface RefusalArguments {
     'not-running': Socket;
     failed: Socket & Detail;
     left: Detail;
+    library: Socket & { readonly opener: string };
     'no-permission': Socket;
     ended: NoArguments;
   };
@@ -273,6 +274,8 @@ export const refusals: Catalogue<RefusalArguments> = {
         `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${runDirHint}.`,
       left: ({ detail }) =>
         `No agent runs here. The last agent reported: ${detail} Get the token from \`hedgerow token create\` on an operator host, and start the agent after the rejoin.`,
+      library: ({ socket, opener }) =>
+        `The program that uses ${opener} is not running, or its local API is off: nothing answers on ${socket}. Start that program with \`api: true\`.`,
       'no-permission': ({ socket }) =>
         `Only the agent's user may use ${socket}. Run this as that user.`,
       ended: () => 'The agent stopped, which ended its event stream.',

@@ -8,6 +8,7 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
 import type { JournalEntry } from '../contract/journal.ts';
 import { startAndStopReasons } from '../rundir/heartbeat.ts';
+import { libraryOpenerOf } from '../rundir/libraryMarker.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { version } from '../support/version.ts';
 import { joinFileBody } from './fileBody.ts';
@@ -167,6 +168,8 @@ function readAnswer<T>(path: string, status: number, text: string): Result<T> {
  * leave.
  */
 function refuseNotRunning(runDir: string, socket: string): Result<never> {
+  const opener = libraryOpenerOf(runDir);
+  if (opener !== undefined) return refusal('agent-down', 'library', { socket, opener });
   const agentFile = readAgentFile(nodeFiles, runDir);
   const { ready = false, reasons = [] } =
     typeof agentFile !== 'string' && agentFile.ok ? agentFile.value : {};

@@ -53,3 +53,8 @@ export function poolsWithoutAddress(
 export function isRemoved({ alarms }: Pick<Status, 'alarms'>): boolean {
   return alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
 }
+
+/** False for a peer of `openRanges`, and for a member that has only `durable=only` pools. */
+export function servesContainers({ isPeer, sharedNames, pools }: Status): boolean {
+  return !isPeer && (sharedNames === undefined || pools.length > 0);
+}

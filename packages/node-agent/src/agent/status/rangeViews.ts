@@ -72,16 +72,18 @@ export function allocatableIn(pool: Pool, blocks: readonly { readonly prefix: st
   );
 }
 
+const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
+
 /** Adds the usage of a peer's ranges to the status of a pool. The reducer does not count it. */
 export function withRangeUsage(ranges: OwnRanges, pool: Pool, status: PoolStatus): PoolStatus {
   const byRange = Map.groupBy(ranges.allocations.list(), ({ range }) => range);
-  let free = 0;
+  let free = 0n;
   const holdings = status.holdings.map((holding) => {
     if (!ranges.stored.some(({ prefix }) => prefix === holding.prefix)) return holding;
     const used = byRange.get(holding.prefix)?.length ?? 0;
-    const usable = Math.min(Number(allocatableIn(pool, [holding])), Number.MAX_SAFE_INTEGER);
-    free = Math.min(free + Math.max(0, usable - used), Number.MAX_SAFE_INTEGER);
-    return { ...holding, used, usable };
+    const usable = allocatableIn(pool, [holding]);
+    if (usable > used) free += usable - BigInt(used);
+    return { ...holding, used, usable: capped(usable) };
   });
-  return { ...status, holdings, free: { ...status.free, committed: free } };
+  return { ...status, holdings, free: { ...status.free, committed: capped(free) } };
 }

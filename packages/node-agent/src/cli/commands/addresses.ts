@@ -206,9 +206,9 @@ export function addressesText(
     row.address,
     nodeText(row),
     row.pod ?? '',
-    idText(row),
+    isPeerAllocation(row) ? '' : idText(row),
     row.interface,
-    row.network,
+    isPeerAllocation(row) ? '' : row.network,
     row.pool,
     isDurableOnlyRow(row) ? '' : row.block,
   ]);
@@ -318,8 +318,8 @@ function reuseDelayText({
 }
 
 /** A peer of `openRanges` records only the name. */
-function isPeerAllocation({ network, claim }: AddressHolder): boolean {
-  return network === 'ranges' && claim === '';
+function isPeerAllocation(holder: Pick<AddressReport, 'network' | 'interface'>): boolean {
+  return holder.network === 'ranges' && holder.interface === '';
 }
 
 function holderRows(holder: AddressHolder): readonly (readonly [string, string])[] {

@@ -1,9 +1,11 @@
 /** `hedgerow names`: the DNS names of the cluster's containers. */
+import { refuse } from '@hedgerow/core';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../api/index.ts';
 import type { DnsName, PeerStatus } from '../../contract/status.ts';
 import { dnsLimits } from '../../host/dns/names.ts';
 import { familyOf } from '../../support/addresses.ts';
+import { servesContainers } from '../../wording/conditions.ts';
 import { printAnswer } from '../agentCalls.ts';
 import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
@@ -62,6 +64,11 @@ export const namesCommand: CommandSpec = {
     const { run } = context.config;
     const status = await callAgent(run, 'GET /v1/status');
     if (!status.ok) return status;
+    if (!servesContainers(status.value))
+      return refuse(
+        'not-applicable',
+        'This command does not apply to a host that serves no containers, because only containers have DNS names. Run "hedgerow addr ls" to list its allocations.',
+      );
     return printAnswer(context, callAgent(run, 'GET /v1/names'), (all) =>
       namesText(all, status.value),
     );

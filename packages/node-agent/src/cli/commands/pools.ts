@@ -164,11 +164,14 @@ function totalsLines(pools: readonly ListedPool[]): readonly string[] {
     return group.length > 1 ? [row(`all IPv${family}`, group)] : [];
   });
   const titles = ['POOL', ...columns.map(([, label]) => label.toUpperCase())];
-  const missing = new Set(all.flatMap((each) => each.missing.map(missingMemberText)));
+  const notes = all.flatMap(({ missing, unknown }) => {
+    const effect = unknown === '0' ? 'The counts may be out of date' : 'Counted as unknown';
+    return missing.map((each) => `${effect}: ${missingMemberText(each)}.`);
+  });
   return [
     '\nAddresses on all hosts:',
     table([titles, ...all.map((each) => row(each.pool, [each])), ...sums]),
-    ...[...missing].map((text) => `Counted as unknown: ${text}.`),
+    ...new Set(notes),
   ];
 }
 

@@ -111,14 +111,25 @@ export const mapCommand: CommandSpec = {
   async run(context) {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
-    const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
-    if (!report.ok) return report;
     // An agent of 0.1.0 has a map, but no status that this command can read.
     const status = await callAgent(config.run, 'GET /v1/status');
+    if (status.ok && asksForDurableOnlyPools(status.value, pool))
+      return refuse(
+        'not-applicable',
+        'The map does not apply to durable=only pools, such as those of openIpam, because no host owns a part of them. Run "hedgerow pool ls" to see how full they are.',
+      );
+    const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
+    if (!report.ok) return report;
     const duplicates = status.ok ? knownDuplicates(status.value) : [];
     return printResult(context, report.value, (map) => mapText({ ...map, duplicates }, io));
   },
 };
+
+/** True if `pool` has `durable=only`, or all pools do. */
+function asksForDurableOnlyPools({ pools, sharedNames }: Status, pool?: string): boolean {
+  if (sharedNames === undefined) return false;
+  return pools.length === 0 || sharedNames.pools.some(({ name }) => name === pool);
+}
 
 /** How many past events `--follow` prints first. */
 const pastEventsToPrint = 10;

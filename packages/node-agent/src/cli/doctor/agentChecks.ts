@@ -5,7 +5,7 @@ import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { formatList, plural, roundedDurationText } from '../../support/text.ts';
-import { isRemoved, poolsWithoutAddress } from '../../wording/conditions.ts';
+import { isRemoved, poolsWithoutAddress, servesContainers } from '../../wording/conditions.ts';
 import { overlapOutage } from '../../wording/overlapOutage.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
@@ -46,14 +46,15 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
         faultFinding('agent-down', 'stopped', { command: agent.startCommand, ...downDetails }),
       ];
     const detail = agent.problem ?? 'The agent is not responding.';
+    if (agent.isLibrary) return [faultFinding('agent-down', 'library', { detail })];
     return [faultFinding('agent-down', 'no-answer', { detail, ...downDetails })];
   }
   if (isRemoved(status)) return removalFindings(status);
-  const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
+  const isIsolatedHost = status.state === 'isolated' && servesContainers(status);
   const slowNotices = noticesOf(status).host.filter(({ code }) => code === 'slow');
   const faults = [
     ...allocationFaults(status, agent),
-    ...(status.state === 'isolated' && !hasOnlyNames ? [faultFinding('peer', 'isolated', {})] : []),
+    ...(isIsolatedHost ? [faultFinding('peer', 'isolated', {})] : []),
     ...unreachableSpaceFaults(status, agent),
     ...status.alarms.map((alarm) => toFinding('problem', alarm)),
     ...status.waiting.filter(({ code }) => !codesCheckedElsewhere.has(code)).map(waitingFinding),
@@ -220,10 +221,11 @@ function allocationFaults(status: Status, { unconfirmed }: AgentFacts): readonly
   const { hasOpenBlock, waiting, blockedPools = [] } = status;
   const hasPlan = status.recovery !== undefined;
   if (unconfirmed === true) return [faultFinding('no-allocation', 'unconfirmed', { hasPlan })];
+  const args = { hasPlan, ...(!servesContainers(status) && { hasNoContainers: true }) };
   if (hasOpenBlock === false && waiting.some(({ code }) => noNewBlockWaitCodes.has(code)))
-    return [faultFinding('no-allocation', 'no-block', { hasPlan })];
+    return [faultFinding('no-allocation', 'no-block', args)];
   return poolsWithoutAddress(waiting, blockedPools).map((pool) =>
-    faultFinding('no-allocation', 'no-address', { pool, hasPlan }),
+    faultFinding('no-allocation', 'no-address', { pool, ...args }),
   );
 }
 

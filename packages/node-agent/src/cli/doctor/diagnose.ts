@@ -1,7 +1,7 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
-import type { RecoveryStatus, Status } from '../../contract/status.ts';
-import { isRemoved } from '../../wording/conditions.ts';
+import type { RecoveryStatus } from '../../contract/status.ts';
+import { isRemoved, servesContainers } from '../../wording/conditions.ts';
 import { withFlagNames } from '../flagNames.ts';
 import {
   checkAgent,
@@ -18,7 +18,7 @@ import {
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import { checkNames } from './dns.ts';
 import { checkDuplicates } from './duplicates.ts';
-import type { Facts } from './facts.ts';
+import type { AgentFacts, Facts } from './facts.ts';
 import { type Finding, type FindingWithCheckName, skippedFinding } from './findings.ts';
 import { checkSavedRulesets } from './firewall/savedRuleset.ts';
 import { checkTransit } from './firewall/transit.ts';
@@ -72,11 +72,16 @@ const removedHostChecks: Readonly<Record<string, Check>> = {
   firewall: checkSavedRulesets,
 };
 
-function checksFor(status: Status | undefined): Readonly<Record<string, Check>> {
-  if (status === undefined) return allChecks;
+/** The checks of a library member that does not answer. The others would advise setting up a host. */
+const stoppedLibraryChecks: Readonly<Record<string, Check>> = {
+  agent: checkAgent,
+  nodes: () => [skippedFinding('the other checks run once that program answers')],
+};
+
+function checksFor({ status, isLibrary }: AgentFacts): Readonly<Record<string, Check>> {
+  if (status === undefined) return isLibrary ? stoppedLibraryChecks : allChecks;
   if (isRemoved(status)) return removedHostChecks;
-  const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
-  return hasOnlyNames || status.isPeer ? agentChecks : allChecks;
+  return servesContainers(status) ? allChecks : agentChecks;
 }
 
 /** The result of `hedgerow doctor`. */
@@ -93,7 +98,7 @@ const levelOrder: readonly Finding['level'][] = ['problem', 'warning', 'skipped'
 /** Runs all checks, and sorts the most severe findings first. */
 export function diagnose(facts: Facts): Diagnosis {
   const { status } = facts.agent;
-  const found = Object.entries(checksFor(status)).flatMap(([check, runCheck]) =>
+  const found = Object.entries(checksFor(facts.agent)).flatMap(([check, runCheck]) =>
     runCheck(facts).map(
       (finding): FindingWithCheckName => ({
         check,

@@ -105,6 +105,8 @@ export interface AgentFacts {
   readonly canAllocate?: boolean;
   /** The command that starts the agent, if this host is a member whose agent was stopped. */
   readonly startCommand?: string;
+  /** True if no agent answers, and the run directory is that of a library member. */
+  readonly isLibrary?: boolean;
   readonly problem?: string;
 }
 

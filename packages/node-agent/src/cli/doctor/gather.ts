@@ -10,6 +10,7 @@ import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSysctls, readSysctl } from '../../host/machine/forwarding.ts';
 import { publishedState, realKernel, routeModeOf, scriptFile } from '../../host/network/index.ts';
+import { libraryOpenerOf } from '../../rundir/libraryMarker.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
@@ -144,6 +145,7 @@ async function gatherNodeFacts(
  * other `problem` already explains itself.
  */
 function missingAgentFacts(run: string, host: Host, problem: string): AgentFacts {
+  if (libraryOpenerOf(run) !== undefined) return { problem, isLibrary: true };
   const genericRefusal = refusal('agent-down', 'not-running', { socket: apiSocketPath(run) });
   if (problem !== genericRefusal.error.message || !host.node.hasState()) return { problem };
   return {

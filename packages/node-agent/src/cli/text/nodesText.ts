@@ -1,7 +1,7 @@
 /** The table of members in `hedgerow status`, with departed and unreachable ones first. */
 import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
 import { hostAddress } from '../../support/outage.ts';
-import { plural, roundedDurationText, shortId } from '../../support/text.ts';
+import { formatCount, plural, roundedDurationText, shortId } from '../../support/text.ts';
 import { colourByTone, type Screen, tableWithHeader } from './terminal.ts';
 
 /** The most members that `hedgerow status` lists. `member ls` lists all. */
@@ -105,7 +105,7 @@ function usageText(node: NodeReport): string {
     blocks.length > 0 &&
     !blocks.some(({ used, usable }) => used > 0 && usable > 0) &&
     usage.used > 0;
-  return isWithheld ? `${usage.used}` : `${usage.used} of ${usage.used + usage.free}`;
+  return isWithheld ? `${usage.used}` : `${usage.used} of ${formatCount(usage.used + usage.free)}`;
 }
 
 function totalUsage({

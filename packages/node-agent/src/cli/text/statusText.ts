@@ -24,7 +24,7 @@ import {
   roundedDurationText,
   shortId,
 } from '../../support/text.ts';
-import { isRemoved, poolsWithoutAddress } from '../../wording/conditions.ts';
+import { isRemoved, poolsWithoutAddress, servesContainers } from '../../wording/conditions.ts';
 import { pinsText } from '../../wording/pins.ts';
 import { drainsText } from './drainsText.ts';
 import { awaitsConfirmDisk, healthText } from './healthText.ts';
@@ -84,7 +84,7 @@ function stateTone({ state, alarms, waiting }: Status): Tone {
 /** Says whether containers can start, for the states whose names leave that open. */
 function containersText(status: Status): readonly string[] {
   const { state, hasOpenBlock, areBlocksExpired, waiting, blockedPools = [] } = status;
-  if (status.sharedNames && status.pools.length === 0) return [];
+  if (!servesContainers(status)) return [];
   if (state === 'ready')
     return fullPoolsText(
       waiting.filter(({ cause }) => cause !== 'requesting'),
@@ -160,7 +160,7 @@ function poolText(pool: PoolStatus, status: StatusWithNodes, isVerbose: boolean)
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
-  const freeText = `, ${pool.free.committed} free, ${formatCount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
+  const freeText = `, ${formatCount(pool.free.committed)} free, ${formatCount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
   const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
   const usageText = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : freeText}`;
   const rows = isVerbose ? holdingRows(pool.holdings) : briefHoldingRows(pool.holdings);
@@ -251,7 +251,7 @@ function holdingRow(holding: HoldingStatus): readonly string[] {
     return [prefix, use === 'resting' ? 'hold-down' : use, addressCountText(size)];
   if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
   if (usable === 0) return [prefix, use, `${used} in use; no automatic allocation`];
-  return [prefix, use, `${used}${used > usable ? '' : ` of ${usable}`} in use`];
+  return [prefix, use, `${used}${used > usable ? '' : ` of ${formatCount(usable)}`} in use`];
 }
 
 function guardianText({ guardians }: Status, colour: boolean): string {

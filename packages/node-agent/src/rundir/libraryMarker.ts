@@ -1,0 +1,11 @@
+/** Recognises the run directory of a library member that serves no containers. */
+import { readAgentFile } from '@hedgerow/core/claims';
+import { libraryMarkerPath } from '@hedgerow/core/internal/allocation';
+import { nodeFiles } from './nodeFiles.ts';
+
+/** The function that opened the member of `runDir`. Undefined if no member has marked it, or an agent has run there. */
+export function libraryOpenerOf(runDir: string): 'openRanges' | 'openIpam' | undefined {
+  const marker = nodeFiles.readText(libraryMarkerPath(runDir), 64);
+  if (typeof marker === 'string' || readAgentFile(nodeFiles, runDir) !== 'ENOENT') return undefined;
+  return marker.text.trim() === 'peer' ? 'openRanges' : 'openIpam';
+}

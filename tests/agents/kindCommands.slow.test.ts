@@ -1,0 +1,71 @@
+// What the command line says about a peer and a replica, which have no containers and no service.
+import { must, openIpam } from '@hedgerow/node-agent';
+import { expect, it } from 'vitest';
+import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
+import { fastTuning } from '../support/embedded.ts';
+import { listen, pods, stop, useRangePeers } from '../support/rangePeers.ts';
+import { until } from '../support/until.ts';
+
+const { dirOf, open, add } = useRangePeers();
+const hostWording = /[cC]ontainers? can(not)? start|hedgerow (up|agent|install)|systemctl|sysctl/;
+
+async function hedgerow(...args: string[]) {
+  const env = { HEDGEROW_STATE: dirOf('a'), HEDGEROW_RUN: dirOf('run') };
+  const { code, out, err } = await runCommand(args, env);
+  const text = `${out}\n${err}`;
+  expect(text.split('recovery steps\n  1.')[0]).not.toMatch(hostWording);
+  return { code, text };
+}
+
+const failure = (text: string | RegExp) => ({ code: 1, text: expect.stringMatching(text) });
+
+async function expectOneCauseWhenStopped(opener: string) {
+  const cause = `The program that uses ${opener} is not running`;
+  expect(await hedgerow('status')).toEqual(failure(cause));
+  expect(await hedgerow('doctor')).toEqual(failure(`^1 problem\n.*${cause}`));
+}
+
+it('commands describe a peer that runs, is isolated and is stopped', async () => {
+  const pools = [pods, 'six=fd00:244::/48,block=64'];
+  const a = await open('a', { create: true, pools, api: true, runDir: dirOf('run') });
+  const b = await add('b', a);
+  must(await a.allocate('web'));
+  const { text: status } = await hedgerow('status');
+  expect(status).toContain('1 of 2^53 or more in use');
+  expect(status).not.toMatch(/90071992547/);
+  expect((await hedgerow('addr', 'ls')).text).toMatch(/^ *ADDRESS +NAME +POOL +BLOCK\n.* web /);
+  expect(await hedgerow('names')).toEqual(failure('does not apply'));
+
+  await stop(b, a);
+  await until('a is isolated', () => a.agent.status().state === 'isolated');
+  expect((await hedgerow('status')).text).toContain('isolated');
+  expect((await hedgerow('doctor')).text).toMatch(/b at .* is unreachable/);
+  await a.close();
+  await expectOneCauseWhenStopped('openRanges');
+}, 120_000);
+
+it('commands describe a replica that runs, has no quorum and is stopped', async () => {
+  const optionsOf = (name: string) => ({ stateDir: dirOf(name), name, listen, tuning: fastTuning });
+  const pools = ['vpn=10.213.0.0/20', 'lab=10.214.0.0/20'];
+  const a = must(
+    await openIpam({ ...optionsOf('a'), create: true, pools, api: true, runDir: dirOf('run') }),
+  );
+  const replicas = [a];
+  try {
+    for (const name of ['b', 'c'])
+      replicas.push(must(await openIpam({ ...optionsOf(name), join: must(await a.invite()) })));
+    for (const args of [['map'], ['map', '--pool', 'vpn'], ['names']])
+      expect(await hedgerow(...args)).toEqual(failure('does not apply'));
+
+    await until('all vote', () => a.agent.status().sharedNames?.voters.length === 3);
+    await Promise.all(replicas.slice(1).map((each) => each.close()));
+    await until('a has no quorum', () => a.agent.status().recovery !== undefined);
+    expect(await hedgerow('doctor')).toEqual(failure('this host cannot allocate addresses'));
+    await expect
+      .poll(async () => (await hedgerow('pool', 'ls')).text, { timeout: 60_000, interval: 500 })
+      .toContain('The counts may be out of date');
+  } finally {
+    await Promise.all(replicas.map((each) => each.close()));
+  }
+  await expectOneCauseWhenStopped('openIpam');
+}, 120_000);
