@@ -72,7 +72,12 @@ it('a repeated remove() spares the replacement, and a peer that closed after its
   expect(a.agent.forget('c')).toMatchObject(refusal);
   expect(a.agent.planRevocation('c')).toMatchObject(refusal);
   expect(await a.agent.orderLeave('c')).toMatchObject(refusal);
+  // The plan advises force for a departed peer while the reclaim of its space is slow.
+  const steps = [{ action: 'force-forget', members: [old.id], names: ['c'] }];
+  const slowPlan = vi.spyOn(a.agent, 'planRemoval');
+  slowPlan.mockReturnValueOnce({ ok: true, value: { steps } } as never);
   must(await a.remove(old.id));
+  expect(slowPlan).toHaveBeenCalled();
   expect(own(await open('new', { name: 'c' }))).toEqual(ranges);
 });
 

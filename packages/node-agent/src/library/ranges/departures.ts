@@ -59,11 +59,14 @@ async function checkRemovable(
   members: readonly string[],
   force: boolean,
 ): Promise<Result<string | undefined>> {
+  // A departed peer needs no force, although the plan advises it while the reclaim of its space is slow.
+  const current: string[] = [];
   for (const member of members) {
     const report = agent.aboutForget(member);
     if (!report.ok) return report;
-    const { isConnected, isGone } = report.value;
-    if (isConnected && !isGone) {
+    if (report.value.isGone) continue;
+    current.push(member);
+    if (report.value.isConnected) {
       // After a power cut, the connection seems open until it times out.
       if ((await agent.askNode(member)) === undefined)
         return ok('it has only just stopped answering.');
@@ -76,7 +79,7 @@ async function checkRemovable(
   const plan = agent.planRemoval({ lost: members });
   if (!plan.ok) return plan;
   const forcedStep = plan.value.steps.find(
-    (step) => step.action === 'force-forget' && step.members.some((id) => members.includes(id)),
+    (step) => step.action === 'force-forget' && step.members.some((id) => current.includes(id)),
   );
   if (force || forcedStep === undefined) return ok(undefined);
   return refuse(
