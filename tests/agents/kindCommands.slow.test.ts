@@ -56,6 +56,8 @@ it('commands describe a replica that runs, has no quorum and is stopped', async 
       replicas.push(must(await openIpam({ ...optionsOf(name), join: must(await a.invite()) })));
     for (const args of [['map'], ['map', '--pool', 'vpn'], ['names']])
       expect(await hedgerow(...args)).toEqual(failure('does not apply'));
+    expect(JSON.parse((await hedgerow('map', '--json')).text)).toMatchObject({ pools: [] });
+    expect(JSON.parse((await hedgerow('names', '--json')).text)).toEqual([]);
 
     await until('all vote', () => a.agent.status().sharedNames?.voters.length === 3);
     await Promise.all(replicas.slice(1).map((each) => each.close()));

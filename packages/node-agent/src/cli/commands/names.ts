@@ -64,7 +64,8 @@ export const namesCommand: CommandSpec = {
     const { run } = context.config;
     const status = await callAgent(run, 'GET /v1/status');
     if (!status.ok) return status;
-    if (!servesContainers(status.value))
+    // Scripts still get the empty list.
+    if (!context.config.json && !servesContainers(status.value))
       return refuse(
         'not-applicable',
         'This command does not apply to a host that serves no containers, because only containers have DNS names. Run "hedgerow addr ls" to list its allocations.',

@@ -113,7 +113,8 @@ export const mapCommand: CommandSpec = {
     const { pool } = command.opts<{ pool?: string }>();
     // An agent of 0.1.0 has a map, but no status that this command can read.
     const status = await callAgent(config.run, 'GET /v1/status');
-    if (status.ok && asksForDurableOnlyPools(status.value, pool))
+    // Scripts still get the empty map.
+    if (!config.json && status.ok && asksForDurableOnlyPools(status.value, pool))
       return refuse(
         'not-applicable',
         'The map does not apply to durable=only pools, such as those of openIpam, because no host owns a part of them. Run "hedgerow pool ls" to see how full they are.',
