@@ -168,7 +168,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('DNS', { timeou
     const original = await startDatabase(cluster, b);
     await expect.poll(lookup, patience).toEqual(original.addresses);
     const leftover = await startDatabase(cluster, c);
-    await expect.poll(status, patience).toContain('keeps its data in a volume');
+    // A host remembers its copy through a reboot only once it has seen the other one.
+    for (const { agent } of cluster.members)
+      await expect
+        .poll(async () => JSON.stringify(await agent.status()), patience)
+        .toContain('keeps its data in a volume');
 
     original.list('stopped');
     await expect.poll(status, patience).toContain('docker start shop-db-1');

@@ -17,13 +17,13 @@ const resolverFiles = ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf'];
 
 /**
  * Names the machines that this host reaches in the pool, if any. It sends probes only if Hedgerow writes this host's
- * routes, or is about to: `isForUp`.
+ * routes. `isForUp` selects the advice for a cluster that `up` has just created.
  */
 export async function cutOffWarnings(pool: Pool, isForUp: boolean): Promise<readonly string[]> {
   if (pool.routes === 'none') return [];
   const prefix = prefixOf(pool.prefix);
   const [gateway] = validAddresses([pool.gateway ?? '']);
-  const mayProbe = isForUp || (await hasOwnRoutes());
+  const mayProbe = await hasOwnRoutes();
   const machines = [
     ...nameServers()
       .filter((address) => contains(prefix, address))
