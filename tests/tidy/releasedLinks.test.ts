@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to 0.6.0 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to 0.7.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
