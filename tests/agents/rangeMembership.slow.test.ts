@@ -53,6 +53,16 @@ async function stop(peer: Ranges, ...witnesses: Ranges[]) {
   );
 }
 
+/** A donor cannot finish leaving while a peer that is off may have accepted one of its grants. */
+async function stopOnceAcknowledged(peer: Ranges, ...donors: Ranges[]) {
+  await until('all grants are acknowledged', () =>
+    [peer, ...donors].every(({ agent }) =>
+      agent.status().waiting.every(({ code }) => code !== 'acknowledgement' && code !== 'space'),
+    ),
+  );
+  await stop(peer, ...donors);
+}
+
 it('a repeated remove() spares the replacement, and a peer that closed after its first start needs no force', async () => {
   const a = await open('a', { create: true, pools, ...quickRemoval });
   const b = await add('b', a, quickRemoval);
@@ -120,7 +130,7 @@ it('with default timers, one of five peers leaves while another is off, but a se
     await add('off', a),
   ];
   const ofOff = own(off);
-  await stop(off, a, b, c, d);
+  await stopOnceAcknowledged(off, a, b, c, d);
   must(await a.leave({ signal: AbortSignal.timeout(50_000) }));
   await stop(a, b, c, d);
   must(await b.requestRange());
@@ -135,7 +145,7 @@ it('with default timers, one of five peers leaves while another is off, but a se
 
 it('a peer whose peers were all replaced says what to do, and has the current list with a new invitation', async () => {
   const a = await open('a', { create: true, pools });
-  await stop(await add('late', a), a);
+  await stopOnceAcknowledged(await add('late', a), a);
   const [c] = await Promise.all([add('c', a), add('b', a), add('d', a)]);
   must(await a.leave());
   await a.close();
