@@ -121,9 +121,10 @@ async function killInMainMix(
 export async function kill(mutant: Mutant, options: KillOptions): Promise<KillResult> {
   if (mutant.test !== undefined)
     return { mutant, seeds: 0, ...emptyResult, message: await testMutant(mutant, mutant.test) };
-  if (mutant.mainMixWith !== undefined) return killInMainMix(mutant, mutant.mainMixWith, options);
+  const { mainMixWith, situation } = mutant;
+  if (mainMixWith !== undefined && situation === undefined)
+    return killInMainMix(mutant, mainMixWith, options);
   const testing = await loadTesting(mutant);
-  const { situation } = mutant;
   if (situation !== undefined) {
     const message = situations[situation](testing);
     if (message?.includes('does not come about')) throw new Error(`${mutant.name}: ${message}`);
