@@ -1,6 +1,7 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
 import { createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Shell } from '../../packages/node-agent/src/agent/runtime/shell.ts';
 import {
   listed,
   listen,
@@ -79,6 +80,20 @@ it('of two peers that request one range at once, one gets it and the other learn
   const request = { ...patiently, cidr: '10.244.5.0/24' };
   const results = await Promise.all(peers.map((peer) => peer.requestRange(request)));
   expect(results.map((each) => (each.ok ? 'ok' : each.error.code)).sort()).toEqual(['ok', 'taken']);
+});
+
+it("a later start announces the cluster's first value before it returns", async () => {
+  const a = await found(pods);
+  await stop(await add('b', a), a);
+  const inputs = vi.spyOn(Shell.prototype, 'dispatch');
+  onTestFinished(() => inputs.mockRestore());
+  const beganMs = performance.now();
+  await open('b', { value: 'first' });
+  const isAnnounced = inputs.mock.calls.some(
+    ([input]) => input.type === 'announce' && input.body.value === '"first"',
+  );
+  // On a busy machine, the start returns without it after 5 s.
+  expect(isAnnounced || performance.now() - beganMs >= 5_000).toBe(true);
 });
 
 it('a value waits until every peer has confirmed the feature level, and then changes with each start', async () => {

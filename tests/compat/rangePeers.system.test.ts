@@ -51,6 +51,10 @@ class Host {
   own(): readonly string[] {
     return must(this.peer.own()).map(({ cidr }) => cidr);
   }
+
+  seesValue(): boolean {
+    return must(this.peer.list()).some(({ peer }) => isDeepStrictEqual(peer.value, value));
+  }
 }
 
 /** Two peers of this build, one of which founds the cluster, and one of 0.6.0. */
@@ -126,19 +130,27 @@ describe.skipIf(requires({ release }))('peers beside 0.6.0', () => {
     must(await alder.open(current));
 
     must(await cedar.open(current));
-    await until('birch publishes its value by itself', () =>
-      must(cedar.peer.list()).some(({ peer }) => isDeepStrictEqual(peer.value, value)),
-    );
+    await until('birch publishes its value by itself', () => cedar.seesValue());
   });
 
   it.each([
-    ['a value', (host: Host) => host.open(current, { value })],
-    ['large ranges', (host: Host) => host.peer.setPool(largePool)],
-  ])('use %s once all are upgraded, and then refuse 0.6.0', async (_, use) => {
+    {
+      feature: 'a value',
+      use: (host: Host) => host.open(current, { value }),
+      isSeenBy: (host: Host) => host.seesValue(),
+    },
+    {
+      feature: 'large ranges',
+      use: (host: Host) => host.peer.setPool(largePool),
+      isSeenBy: (host: Host) => host.peer.agent.status().pools.some(({ name }) => name === 'pods6'),
+    },
+  ])('use $feature once all are upgraded, and then refuse 0.6.0', async ({ use, isSeenBy }) => {
     const hosts = await mixedCluster();
     const [alder, birch, cedar] = hosts;
     must(await cedar.open(current));
     must<unknown>(await use(birch));
+    // A sponsor judges a joining peer by what it knows itself.
+    await until('all see the feature in use', () => hosts.every(isSeenBy));
     await expectWorking(hosts);
 
     const late = await Host.create('dogwood');

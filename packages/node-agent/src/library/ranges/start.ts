@@ -79,7 +79,7 @@ function reportRestore({ agent, ranges }: Peer): void {
   process.emitWarning(sentences.filter(Boolean).join(' '), { code: 'HEDGEROW_RESTORED' });
 }
 
-/** Warns if the value must wait for other peers. Otherwise a first start announces it before it has a range. */
+/** Warns if the value must wait for other peers. Otherwise announces it, on a first start before the peer has a range. */
 async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promise<Result<void>> {
   const { agent, ranges } = peer;
   if (ranges.value === undefined) return ok(undefined);
@@ -95,10 +95,15 @@ async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promis
     return ok(undefined);
   }
   const { replica } = ranges.node.env;
-  const mayContinue = (): boolean =>
-    !ranges.isNew || replica.members.get(agent.member)?.value === ranges.value;
-  const wait = { waitMs: openTimeoutMs, signal };
-  return waitFor(peer, wait, () => (mayContinue() ? ok(undefined) : undefined));
+  const waitUntilAnnounced = (waitMs: number): Promise<Result<void>> =>
+    waitFor(peer, { waitMs, signal }, () =>
+      replica.members.get(agent.member)?.value === ranges.value ? ok(undefined) : undefined,
+    );
+  if (ranges.isNew) return waitUntilAnnounced(openTimeoutMs);
+  // A later start must open without a quorum too, and announces the value once it has one.
+  if (ranges.settlement === undefined) return ok(undefined);
+  const announced = await waitUntilAnnounced(aloneDelayMs);
+  return !announced.ok && announced.error.code === 'not-ready' ? ok(undefined) : announced;
 }
 
 function warnOfMissingRanges({ ranges }: Peer, cidrs: readonly string[]): void {
