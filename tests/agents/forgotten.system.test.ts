@@ -13,6 +13,8 @@ import { requires } from '../support/requires.ts';
 import { hedgerow, hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
+type Diagnosis = { readonly findings: readonly { readonly level: string }[] };
+
 type Keepers = readonly {
   readonly member: string;
   readonly guardians?: { readonly members: readonly string[] };
@@ -124,7 +126,12 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     await forgetAndRestart();
     const running = expect.stringMatching(/agent .* still runs.*forgotten/);
     expect(await rejoin()).toMatchObject({ code: 1, stderr: running });
+    expect((await victim.cli('status')).stdout).not.toContain('0 in use');
     await agent.stop();
+    const { findings } = JSON.parse((await victim.cli('--json', 'doctor')).stdout) as Diagnosis;
+    expect(findings.filter(({ level }) => level === 'problem')).toMatchObject([
+      { code: 'forgotten', message: expect.stringContaining('hedgerow rejoin TOKEN') },
+    ]);
     const used = expect.stringMatching(/was forgotten .* still use .*c1.* Nothing was changed/);
     expect(await rejoin()).toMatchObject({ code: 1, stderr: used });
     expect((await callCni({ ...pod, verb: 'DEL', config })).ok).toBe(true);

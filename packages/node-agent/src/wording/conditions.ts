@@ -40,13 +40,19 @@ export function alarmSummary(
   return headline.slice(0, maxLength - suffix.length) + suffix;
 }
 
-/** The pools in which no container gets an address on this node: those that wait for space, and the `blocked` ones. */
+/** The pools in which no container gets an address on this node: those that wait for space, and the blocked ones. */
 export function poolsWithoutAddress(
   waiting: Status['waiting'],
-  blocked: readonly string[],
+  { pools, blockedPools = [] }: Pick<Status, 'pools' | 'blockedPools'>,
 ): readonly string[] {
-  const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
-  return [...new Set([...full.map(({ pool = '' }) => pool), ...blocked])];
+  // If one network may use none of the spare blocks, the pool's other networks still can.
+  const hasSpareBlocks = (pool: string | undefined): boolean =>
+    pools.some(({ name, free }) => name === pool && free.reserve > 0);
+  const full = waiting.filter(
+    ({ code, pool, args }) =>
+      code === 'space' && args?.['free'] === 0 && !(args['isRestricted'] && hasSpareBlocks(pool)),
+  );
+  return [...new Set([...full.map(({ pool = '' }) => pool), ...blockedPools])];
 }
 
 /** True if the node knows that it was forgotten or revoked. */

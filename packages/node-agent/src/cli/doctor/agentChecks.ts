@@ -39,6 +39,7 @@ const warningsCheckedElsewhere: ReadonlySet<string> = new Set([
 /** Checks that the agent answers and allocates, and reports its alarms and waiting entries. */
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   const status = agent.status && withoutQuarantineEffects(agent.status);
+  if (agent.removal !== undefined) return [toFinding('problem', agent.removal)];
   if (status === undefined) {
     const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
     if (agent.startCommand !== undefined)
@@ -218,13 +219,13 @@ const noNewBlockWaitCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'st
 
 /** Why new containers get no address. Empty if they do. */
 function allocationFaults(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
-  const { hasOpenBlock, waiting, blockedPools = [] } = status;
+  const { hasOpenBlock, waiting } = status;
   const hasPlan = status.recovery !== undefined;
   if (unconfirmed === true) return [faultFinding('no-allocation', 'unconfirmed', { hasPlan })];
   const args = { hasPlan, ...(!servesContainers(status) && { hasNoContainers: true }) };
   if (hasOpenBlock === false && waiting.some(({ code }) => noNewBlockWaitCodes.has(code)))
     return [faultFinding('no-allocation', 'no-block', args)];
-  return poolsWithoutAddress(waiting, blockedPools).map((pool) =>
+  return poolsWithoutAddress(waiting, status).map((pool) =>
     faultFinding('no-allocation', 'no-address', { pool, ...args }),
   );
 }

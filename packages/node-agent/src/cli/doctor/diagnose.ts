@@ -78,7 +78,8 @@ const stoppedLibraryChecks: Readonly<Record<string, Check>> = {
   nodes: () => [skippedFinding('the other checks run once that program answers')],
 };
 
-function checksFor({ status, isLibrary }: AgentFacts): Readonly<Record<string, Check>> {
+function checksFor({ status, isLibrary, removal }: AgentFacts): Readonly<Record<string, Check>> {
+  if (removal !== undefined) return removedHostChecks;
   if (status === undefined) return isLibrary ? stoppedLibraryChecks : allChecks;
   if (isRemoved(status)) return removedHostChecks;
   return servesContainers(status) ? allChecks : agentChecks;

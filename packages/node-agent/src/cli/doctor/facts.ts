@@ -1,6 +1,7 @@
 /** The input of the checks. It is plain data, so tests can describe any host. */
 
 import type { Result } from '@hedgerow/core';
+import type { Alarm } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { Notice } from '../../contract/notices.ts';
@@ -107,6 +108,8 @@ export interface AgentFacts {
   readonly startCommand?: string;
   /** True if no agent answers, and the run directory is that of a library member. */
   readonly isLibrary?: boolean;
+  /** The alarm that a start would raise, if no agent answers and this host was forgotten or revoked. */
+  readonly removal?: Alarm;
   readonly problem?: string;
 }
 

@@ -11,7 +11,6 @@ import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSysctls, readSysctl } from '../../host/machine/forwarding.ts';
 import { publishedState, realKernel, routeModeOf, scriptFile } from '../../host/network/index.ts';
 import { libraryOpenerOf } from '../../rundir/libraryMarker.ts';
-import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/paths.ts';
@@ -36,6 +35,7 @@ import {
   runDirProblem,
 } from './gatherHost.ts';
 import { gatherDnsFacts } from './gatherNames.ts';
+import { inspectState, wasSetUpByUp } from './gatherState.ts';
 import { bridgeSysctls } from './hostChecks.ts';
 import { gatherKernelDifferences, gatherMissingModules } from './kernel.ts';
 import { gatherPackets } from './packets/gather.ts';
@@ -53,11 +53,9 @@ export async function gatherFacts(
   cniDirs: CniDirectories,
   host: Host,
 ): Promise<Facts> {
-  const wasSetUpByUp =
-    config.state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
   const [node, runtimes, modules] = await Promise.all([
     gatherNodeFacts(config, cniDirs, host),
-    wasSetUpByUp ? gatherRuntimes(host, readRunDirPools(config.run)) : undefined,
+    wasSetUpByUp(config) ? gatherRuntimes(host, readRunDirPools(config.run)) : undefined,
     gatherMissingModules(config.run, host),
   ]);
   const facts = {
@@ -85,17 +83,7 @@ async function gatherNodeFacts(
 ): Promise<Facts> {
   const agent = await gatherAgentFacts(config, host);
   const pools = readRunDirPools(config.run);
-  const bootstrapAddresses: string[] = [];
-  const state = inspectDirectory(config.state, () => {
-    const opened = agent.status === undefined ? openState(config.state) : undefined;
-    if (opened?.ok === true) {
-      bootstrapAddresses.push(...opened.value.store.identity.bootstrap);
-      opened.value.store.close();
-    }
-    const checked = opened ?? checkStateDirectory(config.state);
-    // `down` leaves the directory without a member. The check of the agent says what to run then.
-    return checked.ok || checked.error.code === 'state-missing' ? undefined : checked.error.message;
-  });
+  const { state, bootstrapAddresses, removal } = inspectState(config, agent);
   const [cni, firewall, routes, overlaps, ports, dialAttempts, probes, kernel] = await Promise.all([
     gatherCni(cniDirs, pools),
     gatherFirewall(),
@@ -122,7 +110,7 @@ async function gatherNodeFacts(
       config.state === defaultStateDir &&
       existsSync(upConfigFile) &&
       ![upDoneFile, scriptFile].some(existsSync),
-    agent,
+    agent: { ...agent, ...(removal && { removal }) },
     state,
     run: inspectDirectory(config.run, () => runDirProblem(config.run)),
     pools,

@@ -308,6 +308,24 @@ test.each<[Partial<Status>, string]>([
   expect(statusText({ ...status, hasOpenBlock: true, ...change }, plain)).toContain(text);
 });
 
+test.each([
+  ['does not call a pool full', 8, false],
+  ['calls a pool full', 0, true],
+])("status %s if one network's range is full and %i blocks are spare", (_, reserve, isFull) => {
+  const args = { free: 0, isRestricted: true };
+  const waiting = [{ code: 'space', cause: 'full', pool: 'default', args, message: '' }] as const;
+  const pools = status.pools.map((pool) => ({ ...pool, free: { committed: 0, reserve } }));
+  const text = statusText({ ...status, waiting, pools }, plain);
+  expect(text.includes('Containers cannot start in pool default')).toBe(isFull);
+});
+
+test('the status of a forgotten host does not count the addresses that are in use', () => {
+  const alarms = [{ code: 'forgotten', message: 'this host was forgotten' }] as const;
+  const pools = status.pools.map((pool) => ({ ...pool, holdings: [] }));
+  expect(statusText({ ...status, pools }, plain)).toContain('0 in use');
+  expect(statusText({ ...status, pools, alarms }, plain)).not.toContain('0 in use');
+});
+
 test('status counts durable addresses in ordinary and durable=only pools', () => {
   const pools = status.pools.map((pool) => ({ ...pool, durableAddresses: 2 }));
   const sharedNames = {

@@ -63,7 +63,8 @@ export function statusText(
     ...containersText(status),
     ...healthText(status, colour, isVerbose),
     ownNodeText(status),
-    ...status.pools.map((pool) => poolText(pool, status, isVerbose)),
+    // A removed host owns nothing, so its pools would count no address although its containers still use some.
+    ...(isRemoved(status) ? [] : status.pools).map((pool) => poolText(pool, status, isVerbose)),
     ...sharedNamesText(status),
     ...offlineBlocksText(status, isVerbose),
     ...pinsText(status.pins ?? []),
@@ -83,26 +84,26 @@ function stateTone({ state, alarms, waiting }: Status): Tone {
 
 /** Says whether containers can start, for the states whose names leave that open. */
 function containersText(status: Status): readonly string[] {
-  const { state, hasOpenBlock, areBlocksExpired, waiting, blockedPools = [] } = status;
+  const { state, hasOpenBlock, areBlocksExpired, waiting } = status;
   if (!servesContainers(status)) return [];
   if (state === 'ready')
     return fullPoolsText(
       waiting.filter(({ cause }) => cause !== 'requesting'),
-      blockedPools,
+      status,
     );
   if (hasOpenBlock === undefined || (state !== 'isolated' && state !== 'joining')) return [];
   if (!hasOpenBlock || areBlocksExpired)
     return [
       'Containers cannot start: this host has no usable address. Running containers keep their addresses.',
     ];
-  const full = fullPoolsText(waiting, blockedPools);
+  const full = fullPoolsText(waiting, status);
   return full.length > 0
     ? full
     : ['Containers can start while this host has usable addresses left.'];
 }
 
-function fullPoolsText(waiting: Status['waiting'], blocked: readonly string[]): readonly string[] {
-  const full = poolsWithoutAddress(waiting, blocked);
+function fullPoolsText(waiting: Status['waiting'], status: Status): readonly string[] {
+  const full = poolsWithoutAddress(waiting, status);
   if (full.length === 0) return [];
   return [
     `Containers cannot start in pool ${formatList(full)}: this host has no free address there.`,
