@@ -53,7 +53,7 @@ async function stop(peer: Ranges, ...witnesses: Ranges[]) {
   );
 }
 
-/** A donor cannot finish leaving while a peer that is off may have accepted one of its grants. */
+/** A donor cannot finish leaving while a grant is unacknowledged, and on a busy machine close() may not wait long enough. */
 async function stopOnceAcknowledged(peer: Ranges, ...donors: Ranges[]) {
   await until('all grants are acknowledged', () =>
     [peer, ...donors].every(({ agent }) =>
@@ -141,6 +141,23 @@ it('with default timers, one of five peers leaves while another is off, but a se
   expect(own(returned)).toEqual(ofOff);
   must(await returned.requestRange());
   must(await c.leave());
+});
+
+it('a peer that closes during a request first acknowledges the grant, so that its donor can leave', async () => {
+  const a = await open('a', { create: true, pools });
+  const ownerOf = (third: number) => must(a.agent.showAddress(`10.244.${third}.9`)).owner?.name;
+  // On a busy machine, an attempt may take longer than close() waits.
+  await until('a grant is acknowledged by a closing peer', async () => {
+    const b = await add('b', a);
+    const third = [100, 101, 102, 200, 201, 202].find((each) => ownerOf(each) === 'a') ?? 0;
+    const request = b.requestRange({ cidr: `10.244.${third}.0/24` });
+    await stop(b, a);
+    expect(await request).toMatchObject(refused('stopped'));
+    return until('the block has moved', () => ownerOf(third) === 'b', 10_000);
+  });
+  await until('the donor awaits nothing', () =>
+    a.agent.status().waiting.every(({ code }) => code !== 'acknowledgement'),
+  );
 });
 
 it('a peer whose peers were all replaced says what to do, and has the current list with a new invitation', async () => {

@@ -143,6 +143,6 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
    * call to wait again.
    */
   leave(options?: { readonly signal?: AbortSignal | undefined }): Promise<IpamResult<void>>;
-  /** Stops this peer. It keeps its ranges and their allocations. */
+  /** Stops this peer, after at most 5 s for space that is on its way to it. It keeps its ranges and their allocations. */
   close(): Promise<void>;
 }

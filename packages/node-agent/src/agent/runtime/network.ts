@@ -69,6 +69,7 @@ export async function openTransport(
       },
       onDisconnected: (peer, isSilent) => {
         guests.disconnected(peer);
+        parts().ranges?.transfers.disconnected(peer);
         shell.dispatch({ type: 'disconnected', peer, isSilent });
         parts().host?.tasks.dns.disconnected();
       },
@@ -82,23 +83,27 @@ export async function openTransport(
         guests.onMessage(from, message);
         // Grants are subject to the sender's publishing limit too, because this node would publish their records.
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
-        const input = { type: 'message', from, message } as const;
-        const dispatch = (): void => {
-          // Count free addresses now. The last count may be a second old, and miss a container that has just stopped.
-          const blocks = requestedBlockUsage(message, parts());
-          shell.dispatch(blocks === undefined ? input : { ...input, blocks });
-        };
-        // Scan the host before answering a request for space, so that no block with a live address is granted.
-        const { host } = parts();
-        if (host && message.type === 'request')
-          detach(host.tasks.kernel.check(true).then(dispatch));
-        else dispatch();
+        dispatchMessage(parts(), from, message);
       },
       checkGossip: (from, update) =>
         mayPublish(from) ? shell.dispatchGossip(update, from) : 'ignore',
     },
   });
   return transport;
+}
+
+function dispatchMessage(parts: Parts, from: MemberId, message: Message): void {
+  const { host, ranges, shell } = parts;
+  ranges?.transfers.received(from, message);
+  const input = { type: 'message', from, message } as const;
+  const dispatch = (): void => {
+    // Count free addresses now. The last count may be a second old, and miss a container that has just stopped.
+    const blocks = requestedBlockUsage(message, parts);
+    shell.dispatch(blocks === undefined ? input : { ...input, blocks });
+  };
+  // Scan the host before answering a request for space, so that no block with a live address is granted.
+  if (host && message.type === 'request') detach(host.tasks.kernel.check(true).then(dispatch));
+  else dispatch();
 }
 
 function onDemandAddresses(

@@ -8,6 +8,7 @@ import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { type OpenedState, openState, type Store } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
+import { IncomingTransfers } from './incomingTransfers.ts';
 import { Allocations } from './rangeAllocations.ts';
 import type { Shell } from './shell.ts';
 import type { BlockEffect } from './tasks.ts';
@@ -59,6 +60,7 @@ export function checkStateKind(
 export class OwnRanges extends RangeKeeper {
   readonly node: Node;
   readonly allocations: Allocations;
+  readonly transfers: IncomingTransfers = new IncomingTransfers();
   /** Each is called soon after anything that may have changed a range of any peer, and when the agent stops. */
   readonly listeners: Set<() => void> = new Set();
   /** Each is called as soon as the reducer has run. */
@@ -67,6 +69,8 @@ export class OwnRanges extends RangeKeeper {
   readonly value: string | undefined;
   /** True once the program needs every member to read large ranges and values. */
   needsLevel = false;
+  /** True once the program has called `close`. */
+  isClosing = false;
   /** Why the last attempt to settle could not store its result. */
   settleFailure: Refusal | undefined;
   #isWakeQueued = false;

@@ -131,7 +131,10 @@ function createShellPorts(
   }
   return {
     ...storagePorts(parts, failedVotes),
-    send: (to, message) => transport.send(to, message),
+    send: (to, message) => {
+      parts.ranges?.transfers.sent(to, message);
+      transport.send(to, message);
+    },
     gossip: (update, since) => {
       transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
       // The update is in the database and in the replicated set by now, so its bytes can leave memory.

@@ -12,7 +12,7 @@ import { createInvitation } from '../invitation.ts';
 import { withoutUndefined } from '../withoutUndefined.ts';
 import { leaveCluster, removePeers } from './departures.ts';
 import { describeAllRanges, describeRange } from './list.ts';
-import { checkPeerOpen, type Peer, usableRanges } from './peer.ts';
+import { checkPeerOpen, closePeer, type Peer, usableRanges } from './peer.ts';
 import { selectPools } from './pools.ts';
 import { requestRanges } from './request.ts';
 import { setRangePool } from './setPool.ts';
@@ -83,7 +83,7 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
 
   function close(): Promise<void> {
     closing.abort();
-    return agent.stop();
+    return closePeer(peer);
   }
 
   return {

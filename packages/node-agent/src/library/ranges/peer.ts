@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import { RangeAttempt } from '@hedgerow/core/internal/ranges';
+import { transferTimeoutMs } from '../../agent/runtime/incomingTransfers.ts';
 import type { OwnRanges } from '../../agent/runtime/ownRanges.ts';
 import { nameOrId } from '../../support/text.ts';
 import { refuseAborted, refusePeerRemoved } from '../errors.ts';
@@ -20,7 +21,7 @@ export interface WaitOptions {
 
 /** Code: `stopped`. */
 export function checkPeerOpen({ ranges }: Peer): Result<void> {
-  if (!ranges.node.shell.isStopped) return ok(undefined);
+  if (!ranges.isClosing && !ranges.node.shell.isStopped) return ok(undefined);
   return refuse(
     'stopped',
     'This peer is closed. Call openRanges with the same `stateDir` to reopen it.',
@@ -67,6 +68,16 @@ export async function waitFor<T>(
     if (performance.now() >= deadline) return refuseNotReady(peer);
     await nextStep(peer);
   }
+}
+
+/** Stops the peer, once it has acknowledged the space that is on its way to it. */
+export async function closePeer(peer: Peer): Promise<void> {
+  const { agent, ranges } = peer;
+  ranges.isClosing = true;
+  const deadline = performance.now() + transferTimeoutMs;
+  const mustWait = (): boolean => !ranges.transfers.areComplete && !ranges.node.shell.isStopped;
+  while (mustWait() && performance.now() < deadline) await nextStep(peer);
+  return agent.stop();
 }
 
 /** Resolves once the reducer has run, or when a request must be repeated. */
