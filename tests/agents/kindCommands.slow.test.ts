@@ -44,6 +44,29 @@ it('commands describe a peer that runs, is isolated and is stopped', async () =>
   await expectOneCauseWhenStopped('openRanges');
 }, 120_000);
 
+it('commands advise remove() for a peer that is off, and call none forgotten that has left', async () => {
+  const a = await open('a', { create: true, pools: [pods], api: true, runDir: dirOf('run') });
+  const [leaver, off] = [await add('leaver', a), await add('off', a)];
+  await add('c', a);
+  await add('d', a);
+  must(await leaver.leave());
+  await until('a knows of the leave', () => must(a.agent.aboutForget(leaver.id)).isGone);
+  expect((await hedgerow('status')).text).toMatch(/leaver +left or removed, but still open/);
+  await leaver.close();
+
+  await stop(off, a);
+  for (const command of ['status', 'doctor']) {
+    const text = await until(`${command} advises a removal`, async () => {
+      const result = await hedgerow(command);
+      return result.text.includes("call remove('off')") && result.text;
+    });
+    expect(text).not.toMatch(/hedgerow forget|containers/);
+  }
+  const { text } = await hedgerow('doctor', '--state', dirOf('elsewhere'));
+  expect(text).toContain('name it with --state');
+  await until('the advice works', async () => (await a.remove('off')).ok);
+});
+
 it('commands describe a replica that runs, has no quorum and is stopped', async () => {
   const optionsOf = (name: string) => ({ stateDir: dirOf(name), name, listen, tuning: fastTuning });
   const pools = ['vpn=10.213.0.0/20', 'lab=10.214.0.0/20'];

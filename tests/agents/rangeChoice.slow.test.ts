@@ -1,7 +1,6 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
 import { createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Shell } from '../../packages/node-agent/src/agent/runtime/shell.ts';
 import {
   listed,
   listen,
@@ -11,7 +10,9 @@ import {
   refused,
   stop,
   useRangePeers,
+  withInternals,
 } from '../support/rangePeers.ts';
+import { until } from '../support/until.ts';
 
 const { dirOf, tryOpen, open, found, add, warned } = useRangePeers();
 const large6 = 'pods6=fd00:244::/48,block=64';
@@ -85,15 +86,36 @@ it('of two peers that request one range at once, one gets it and the other learn
 it("a later start announces the cluster's first value before it returns", async () => {
   const a = await found(pods);
   await stop(await add('b', a), a);
-  const inputs = vi.spyOn(Shell.prototype, 'dispatch');
-  onTestFinished(() => inputs.mockRestore());
   const beganMs = performance.now();
-  await open('b', { value: 'first' });
-  const isAnnounced = inputs.mock.calls.some(
-    ([input]) => input.type === 'announce' && input.body.value === '"first"',
-  );
+  const [b, { node }] = await withInternals(() => open('b', { value: 'first' }));
+  const isAnnounced = node.env.replica.members.get(b.id)?.value === '"first"';
   // On a busy machine, the start returns without it after 5 s.
   expect(isAnnounced || performance.now() - beganMs >= 5_000).toBe(true);
+});
+
+it('a later start confirms the feature level that a value waits for, in case the program closes at once', async () => {
+  const hasLevel = ({ node }, { id }) => node.env.replica.levels.of(id) === 7;
+  const [a, internalsOfA] = await withInternals(() => found(pods));
+  const b = await add('b', a);
+  await add('c', a);
+  await stop(await add('brief', a), a);
+  await stop(b, a);
+  await open('b', { value: 'first' });
+  await expect.poll(() => warned('HEDGEROW_VALUE')).toHaveLength(1);
+  await until('a has confirmed', () => hasLevel(internalsOfA, a));
+  // An agent reviews its level 200 ms after a change. Make that later than the rest of a slow start.
+  const realSetTimeout = setTimeout;
+  const timers = vi
+    .spyOn(globalThis, 'setTimeout')
+    .mockImplementation((run, ms, ...args) =>
+      realSetTimeout(run, ms === 200 ? 2_000 : ms, ...args),
+    );
+  onTestFinished(() => timers.mockRestore());
+  const beganMs = performance.now();
+  const [brief, internals] = await withInternals(() => open('brief'));
+  // On a busy machine, the start returns without it after 5 s.
+  expect(hasLevel(internals, brief) || performance.now() - beganMs >= 5_000).toBe(true);
+  await until('a sees the value', () => must(a.list()).some(({ peer }) => peer.value));
 });
 
 it('a value waits until every peer has confirmed the feature level, and then changes with each start', async () => {

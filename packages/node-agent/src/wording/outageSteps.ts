@@ -2,6 +2,7 @@
  * The steps to show while hosts do not answer. The agent's recovery steps propose a removal only after minutes, so
  * these render the removal plan at once.
  */
+import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
 import type { RemovalStep } from '../contract/departures.ts';
 import type { DrainedMember } from '../contract/drains.ts';
 import type { MemberReport } from '../contract/members.ts';
@@ -117,6 +118,8 @@ function removalStep(
   if (first === undefined) return undefined;
   const members = advisedRemovals.flatMap((step) => step.members);
   if (members.toSorted().join() !== ids.toSorted().join()) return undefined;
+  if (roster.status.isPeer)
+    return peerRemovalStep(roster, plainForgets.length > 0 ? 'forget' : 'force-forget');
   const commands = advisedRemovals.map((step) => commandOf(step, isKeyStored));
   const isSingleHost = ids.length === 1;
   const subject = isSingleHost ? unreachableHostsText(roster) : 'a host';
@@ -143,6 +146,18 @@ function removalStep(
     risk: `This cannot be undone. ${risk} Check on that machine, because this host may be the one that is cut off.`,
     commands,
   };
+}
+
+/** The program of a peer removes others with remove(), which frees their ranges without a hold-down. */
+function peerRemovalStep(
+  { members, unreachable }: OutageMembers,
+  action: 'forget' | 'force-forget',
+): RecoveryStatus {
+  const nameOf = (member: string): string => uniqueNameOrId(members, member);
+  return recoveryStep(
+    { action, members: unreachable.map(({ member }) => member) },
+    { kind: 'peer', nameOf, isOperator: true, holdDownMs: 0 },
+  );
 }
 
 /** A deleted Node cannot be started, and only the manager knows which Nodes exist. */

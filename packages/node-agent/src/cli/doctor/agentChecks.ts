@@ -106,6 +106,7 @@ function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Findi
 
 /** Checks the owner, mode and free space of the state and run directories. */
 export function checkDirectories({
+  agent: { status },
   config,
   state,
   run,
@@ -114,7 +115,9 @@ export function checkDirectories({
   const creators = { state: '"hedgerow up"', run: 'the agent' };
   return [
     ...(isUpUnfinished ? [faultFinding('up-unfinished', 'interrupted', {})] : []),
-    ...checkDirectory('state directory', config.state, state, creators.state),
+    ...(status !== undefined && !state.exists
+      ? [skippedFinding(`the agent's state directory is not ${config.state}: name it with --state`)]
+      : checkDirectory('state directory', config.state, state, creators.state)),
     ...checkDirectory('run directory', config.run, run, creators.run),
   ];
 }

@@ -9,7 +9,7 @@ const maxRows = 20;
 
 const stateOrder = ['gone', 'silent', 'here', 'connected', 'apart'];
 
-type PeerView = Pick<Status, 'peers' | 'member' | 'name'>;
+type PeerView = Pick<Status, 'isPeer' | 'peers' | 'member' | 'name'>;
 
 /** The members of a cluster, with how each uses its addresses as far as this node can know. */
 export function nodesText(
@@ -24,7 +24,9 @@ export function nodesText(
     const { version = '', upMs } = node.told ?? {};
     return [
       node.name || '?',
-      stateText(node, peer, colour),
+      status.isPeer && peer?.gone
+        ? 'left or removed, but still open'
+        : stateText(node, peer, colour),
       hostAddress(node.dial),
       node.zone,
       usageText(node),

@@ -1,6 +1,8 @@
 /** What a peer does between the start of its agent and the return of `openRanges`. */
 import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { rangesLevel } from '@hedgerow/core/internal/levels';
 import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/offline';
 import type { RangesOptions } from '../../contract/ranges.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
@@ -24,6 +26,8 @@ export async function prepareRanges(
   if (!isFirstStart) afterSettlement(peer, () => reportRestore(peer));
   const started = await waitUntilStarted(peer, wait);
   if (!started.ok) return started;
+  const confirmed = await confirmLevel(peer, signal);
+  if (!confirmed.ok) return confirmed;
   const published = await publishValue(peer, signal);
   if (!published.ok) return published;
   if (ranges.isNew) {
@@ -95,15 +99,33 @@ async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promis
     return ok(undefined);
   }
   const { replica } = ranges.node.env;
-  const waitUntilAnnounced = (waitMs: number): Promise<Result<void>> =>
-    waitFor(peer, { waitMs, signal }, () =>
-      replica.members.get(agent.member)?.value === ranges.value ? ok(undefined) : undefined,
-    );
-  if (ranges.isNew) return waitUntilAnnounced(openTimeoutMs);
-  // A later start must open without a quorum too, and announces the value once it has one.
-  if (ranges.settlement === undefined) return ok(undefined);
-  const announced = await waitUntilAnnounced(aloneDelayMs);
-  return !announced.ok && announced.error.code === 'not-ready' ? ok(undefined) : announced;
+  return waitUntilAnnounced(
+    peer,
+    signal,
+    () => replica.members.get(agent.member)?.value === ranges.value,
+  );
+}
+
+/** Confirms the level that another peer has asked for. A program that closes at once would otherwise never do so. */
+function confirmLevel(peer: Peer, signal: AbortSignal | undefined): Promise<Result<void>> {
+  const { members, levels } = peer.ranges.node.env.replica;
+  const hasLevel = (member: MemberId): boolean => (levels?.of(member) ?? 0) >= rangesLevel;
+  const isAskedFor = (levels?.needed ?? 0) < rangesLevel && [...members.keys()].some(hasLevel);
+  return waitUntilAnnounced(peer, signal, () => !isAskedFor || hasLevel(peer.agent.member));
+}
+
+/** A later start must open without a quorum too. It then announces once it has one. */
+async function waitUntilAnnounced(
+  peer: Peer,
+  signal: AbortSignal | undefined,
+  isAnnounced: () => boolean,
+): Promise<Result<void>> {
+  const { isNew, settlement } = peer.ranges;
+  if (!isNew && settlement === undefined) return ok(undefined);
+  const wait = { waitMs: isNew ? openTimeoutMs : aloneDelayMs, signal };
+  const announced = await waitFor(peer, wait, () => (isAnnounced() ? ok(undefined) : undefined));
+  const isOverdue = !announced.ok && announced.error.code === 'not-ready';
+  return isOverdue && !isNew ? ok(undefined) : announced;
 }
 
 function warnOfMissingRanges({ ranges }: Peer, cidrs: readonly string[]): void {
