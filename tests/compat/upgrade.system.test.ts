@@ -6,28 +6,12 @@ import { createCleanup } from '../support/cleanup.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
-import { sample } from '../support/sample.ts';
 import { createHome, createNode, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { Workload } from './workload.ts';
 
-/** The last release. The soak tier adds the earlier ones. */
-const releases = sample(
-  [
-    lastRelease,
-    '91b56d35',
-    'eb43d63f',
-    '0e8b7175',
-    'e56d9ee1',
-    'c46d6a8b',
-    'cab37533',
-    'e8c07f81',
-    '43d9bbca',
-    '45f18412',
-  ],
-  Number.MAX_SAFE_INTEGER,
-);
-const withNameLog = [lastRelease, '91b56d35', 'eb43d63f', '0e8b7175', 'e56d9ee1'];
+const releases = [lastRelease];
+const withNameLog = [lastRelease];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;

@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const cache = join(root, '.cache');
 
 /** The last release. Tests upgrade from it, and go back to it. */
-export const lastRelease = 'e1a1c71b';
+export const lastRelease = 'dad53a79';
 
 /** A release as its own `npm run build` leaves it. */
 export interface ReleaseBuild {
