@@ -65,8 +65,6 @@ const config: KnipConfig = {
         'compat/{record,recordUp,surfaceRecord}.ts',
         // Started by the tests of large imports.
         'agents/largeImport.fixture.ts',
-        // Started by deprecated.slow.test.ts.
-        'compat/examplesV010/*.ts',
         // Started by hand: each says how in its first lines.
         'model/register/deep.ts',
         // Started by startAttack.ts, as a process of its own.

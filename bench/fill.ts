@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFiles } from '../packages/cni/src/index.ts';
 import { bookPool } from '../packages/core/src/book/index.ts';
-import { attach } from '../packages/core/src/claims/index.ts';
+import { attach } from '../packages/core/src/claims/allocation/attach.ts';
 import { makeRunDirectory, type RunDirectory } from '../tests/cni/runDirectory.ts';
 
 /** A run directory with as many addresses taken as asked for, and room for more in the last blocks. */

@@ -2,7 +2,7 @@
 //   npm run bench -- --only routes [--write]
 import { spawnSync } from 'node:child_process';
 import { subscribe } from 'node:diagnostics_channel';
-import type { Ownership } from '@hedgerow/core/ownership';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
 import {
   applyState,
   clearKernel,

@@ -7,7 +7,7 @@ import v8 from 'node:v8';
 import vm from 'node:vm';
 import { formatPrefix, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { type RecordBody, recordId, type SignedRecord } from '@hedgerow/core/entries';
-import { createView, type OwnershipView } from '@hedgerow/core/ownership';
+import { createView, type OwnershipView } from '@hedgerow/core/internal/ownership';
 
 const network = `sha256:${'0'.repeat(64)}`;
 const sizes = [1_000, 10_000, 100_000];

@@ -1,7 +1,7 @@
 // `forgetAfterMs` with real agents and short timers.
 import { randomUUID } from 'node:crypto';
 import { must } from '@hedgerow/core';
-import type { Tuning } from '@hedgerow/core/cluster';
+import type { Tuning } from '@hedgerow/core/internal/cluster';
 import { type Agent, type AgentOptions, createAgent, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';

@@ -1,7 +1,7 @@
 // An idle cluster keeps sending anti-entropy hashes. Its only other messages are the heartbeats that each member sends to its guardians
 // once a minute.
 
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { expect, it, vi } from 'vitest';
 import { Sessions } from '../../packages/node-agent/src/transport/sessions.ts';
 import { createCleanup } from '../support/cleanup.ts';

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { dnsHostsPath } from '@hedgerow/core/internal/podNames';
+import { dnsHostsPath } from '@hedgerow/core/internal/claims';
 import {
   createAgent,
   initCluster,

@@ -1,5 +1,5 @@
 // What the methods of `openRanges` promise between two peers.
-import { signPins } from '@hedgerow/core/internal/offline';
+import { signPins } from '@hedgerow/core/internal/membership';
 import { must } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import { createCleanup } from '../support/cleanup.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
 import { shuffled } from '../support/shuffled.ts';

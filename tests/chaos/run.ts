@@ -2,7 +2,7 @@
 // how the processes interleave, so a failure may need several runs to repeat.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import { untilGuardedByAllOthers } from '../support/hostCluster.ts';
 import type { Needs } from '../support/requires.ts';
 import { shuffled } from '../support/shuffled.ts';

@@ -1,7 +1,7 @@
 // Containers start and stop in bursts on every machine that is on, whether or not its agent runs.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import type { Cluster } from './cluster.ts';
 import type { Machine } from './machine.ts';
 import { busyPools, type Pool } from './pools.ts';

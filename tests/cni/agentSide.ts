@@ -5,7 +5,12 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFiles } from '@hedgerow/cni';
 import { ok } from '@hedgerow/core';
-import { listAttachments, listEntries, type RunPlace, runPlace } from '@hedgerow/core/claims';
+import {
+  listAttachments,
+  listEntries,
+  type RunPlace,
+  runPlace,
+} from '@hedgerow/core/internal/claims';
 import {
   createRunDirectory,
   type RunDirectory,

@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { nodeFiles } from '@hedgerow/cni';
 import type { Address } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { attach } from '@hedgerow/core/claims';
+import { bookPool } from '@hedgerow/core/internal/book';
+import { attach } from '@hedgerow/core/internal/claims';
 import type { PublishedPool, RunDirectory } from './runDirectory.ts';
 
 /** Attaches a container to the network `pods` and returns its address of each pool. */

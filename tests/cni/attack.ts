@@ -13,7 +13,7 @@ import {
   ownerOf,
   removeDrained,
   sweep,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { attachInProcess } from './attachInProcess.ts';
 import { callSync, type PluginCall, type PluginResult } from './callPlugin.ts';
 import { ids, type NodeEvent } from './nodeEvent.ts';

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { layoutVersion } from '@hedgerow/core/claims';
+import { layoutVersion } from '@hedgerow/core/internal/claims';
 import { afterEach, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { plugin } from './callPlugin.ts';

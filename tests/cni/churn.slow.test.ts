@@ -3,7 +3,13 @@
 
 import { nodeFiles } from '@hedgerow/cni';
 import { formatAddress, prefixOf } from '@hedgerow/core/address';
-import { drainBlock, listEntries, ownerOf, removeDrained, sweep } from '@hedgerow/core/claims';
+import {
+  drainBlock,
+  listEntries,
+  ownerOf,
+  removeDrained,
+  sweep,
+} from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { addressesOf, type PluginResult, plugin, start } from './callPlugin.ts';

@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { nodeFiles } from '@hedgerow/cni';
 import { prefixOf } from '@hedgerow/core/address';
-import { layoutVersion, writeOwners } from '@hedgerow/core/claims';
+import { layoutVersion, writeOwners } from '@hedgerow/core/internal/claims';
 import { afterEach, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { envOf, plugin } from './callPlugin.ts';

@@ -2,7 +2,7 @@
 
 import { nodeFiles } from '@hedgerow/cni';
 import { formatAddress } from '@hedgerow/core/address';
-import { listEntries, ownerOf } from '@hedgerow/core/claims';
+import { listEntries, ownerOf } from '@hedgerow/core/internal/claims';
 import { addressesOf, type PluginResult } from './callPlugin.ts';
 import type { NodeEvent } from './nodeEvent.ts';
 import type { RunDirectory } from './runDirectory.ts';

@@ -14,7 +14,7 @@ import {
   type RunPlace,
   runPlace,
   writeAgentFile,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 
 /** One pool with the blocks that are open. */
 export interface PublishedPool {

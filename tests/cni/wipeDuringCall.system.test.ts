@@ -4,7 +4,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFiles } from '@hedgerow/cni';
-import { runPlace } from '@hedgerow/core/claims';
+import { runPlace } from '@hedgerow/core/internal/claims';
 import { afterAll, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';

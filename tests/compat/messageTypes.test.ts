@@ -12,7 +12,7 @@ import { requires } from '../support/requires.ts';
 const source = 'packages/core/src/cluster/contract/messages.ts';
 
 // Only the choice of types is under test, so the messages need no content.
-vi.mock('@hedgerow/core/codec', () => ({
+vi.mock('@hedgerow/core/internal/codec', () => ({
   encodeMessage: () => new Uint8Array(),
   decodeMessage: undefined,
 }));

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
-import { layoutVersion } from '@hedgerow/core/claims';
+import { layoutVersion } from '@hedgerow/core/internal/claims';
 import { afterEach, describe, expect, it } from 'vitest';
 import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
 import { createCleanup } from '../support/cleanup.ts';

@@ -42,9 +42,7 @@ it.each(['cluster/reducer', 'unlisted'])('@hedgerow/core/%s cannot be imported',
 it.each(['core', 'node-agent', 'cni'])(
   'dist/ of %s has only what an entry point reaches',
   (name) => {
-    const unlisted = [...programs, 'packages/core/src/internal/*.ts'].map((path) =>
-      join(root, path),
-    );
+    const unlisted = [...programs, 'packages/core/src/*/index.ts'].map((path) => join(root, path));
     const reached = reachedFrom([...publicEntries().values(), ...globSync(unlisted)]);
     const files = compiled(name);
     expect(files).toContain(join(root, 'packages', name, 'src/index.ts'));

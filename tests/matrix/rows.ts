@@ -1,6 +1,6 @@
 // Draws the rows of the matrix, so that every pair of firewall, underlay and runtime occurs.
 
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import { type FirewallName, firewalls } from '../packages/firewalls.ts';
 import { shuffled } from '../support/shuffled.ts';
 import { type BreakageName, breakages } from './breakages.ts';

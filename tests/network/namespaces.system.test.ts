@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { type RunPlace, runPlace } from '@hedgerow/core/claims';
+import { type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { netnsPathByLiveAddress } from '../../packages/node-agent/src/host/leaks/liveAddresses.ts';
 import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/namespaces.ts';

@@ -65,7 +65,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test.each([
   ['@hedgerow/core', 'ok'],
-  ['@hedgerow/core/claims', 'attach'],
+  ['@hedgerow/core/internal/claims', 'attach'],
   ['@hedgerow/core/testing', 'check'],
   ['@hedgerow/core/testing/arbitraries', 'script'],
   ['@hedgerow/cni', 'main'],

@@ -11,8 +11,8 @@ import {
   signMember,
   signRecord,
 } from '@hedgerow/core/entries';
-import { decodeGenesis, genesisRecords } from '@hedgerow/core/membership';
-import { yjsEncoding } from '@hedgerow/core/replica';
+import { decodeGenesis, genesisRecords } from '@hedgerow/core/internal/membership';
+import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { openState } from '../../packages/node-agent/src/store/index.ts';

@@ -1,7 +1,7 @@
 // Replicas with default timers, each in its own network namespace. Every running replica takes random calls.
 
 import { join } from 'node:path';
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import type { Cleanup } from '../support/cleanup.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { createLan, type Host } from '../support/namespaces.ts';

@@ -3,7 +3,7 @@
 import { cpSync, globSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';

@@ -1,5 +1,5 @@
 // The crypto that the bundle has in place of its dependencies' own.
-import { sha256Bytes } from '@hedgerow/core/crypto';
+import { sha256Bytes } from '@hedgerow/core/internal/crypto';
 import { expect, it } from 'vitest';
 import { sha256 } from '../../scripts/build/nativeCrypto.mjs';
 

@@ -1,7 +1,7 @@
 // No dead ends (L5): an operator who follows the recovery steps of `status` restores service.
 import { readFileSync } from 'node:fs';
+import { remediesOf } from '@hedgerow/core/internal/cluster';
 import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
-import { remediesOf } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';

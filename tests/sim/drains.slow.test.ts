@@ -1,5 +1,5 @@
 // Drains beside other features, with default timers.
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { managerOf } from '../../packages/node-agent/src/testing/drains/manager.ts';

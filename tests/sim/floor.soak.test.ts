@@ -1,5 +1,5 @@
 // With checkpoints, the registers and the memory of nodes that outlive many others stay bounded.
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import { isRetired } from '@hedgerow/core/internal/replica';
 import { allCheckers, allFaultEvents, bury, Cluster, type SimNode } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 

@@ -1,6 +1,6 @@
 // Scripted cases in which guardians are killed, are wiped, leave, or all fail at once. Random runs reach them only by chance.
-import { alarmsOf, type NodeState } from '@hedgerow/core/cluster';
-import { firstEstate } from '@hedgerow/core/estate';
+import { alarmsOf, type NodeState } from '@hedgerow/core/internal/cluster';
+import { firstEstate } from '@hedgerow/core/internal/estate';
 import { allCheckers, Cluster } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { minute, nodeAt, tuning } from './mutants/helpers.ts';

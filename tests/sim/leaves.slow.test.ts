@@ -1,6 +1,5 @@
 // A leave ends, or says what ends it.
-import { waitingOf } from '@hedgerow/core/cluster';
-import { remediesOf } from '@hedgerow/core/internal/recovery';
+import { remediesOf, waitingOf } from '@hedgerow/core/internal/cluster';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { checkAfterAdvice, kill } from './mutants/deadEnds.ts';

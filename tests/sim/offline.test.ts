@@ -1,5 +1,5 @@
 // Offline blocks: machines reboot while they are cut off.
-import { waitingOf } from '@hedgerow/core/cluster';
+import { waitingOf } from '@hedgerow/core/internal/cluster';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';

@@ -1,6 +1,6 @@
 // For every cause of quarantine: before the agent reports it, each block outside the decided estate is closed, and the alarm counts the
 // addresses in use.
-import { type Alarm, alarmsOf, type NodeState } from '@hedgerow/core/cluster';
+import { type Alarm, alarmsOf, type NodeState } from '@hedgerow/core/internal/cluster';
 import { tellForget } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { type QuarantineCause, quarantineCauses } from './quarantine/causes.ts';

@@ -1,7 +1,7 @@
 // The cost of a register does not grow with the cluster, nor the size of a write with the register's history.
-import type { Message, NodeState } from '@hedgerow/core/cluster';
-import { encodeMessage, maxFrameBytes } from '@hedgerow/core/codec';
-import { mostTraded } from '@hedgerow/core/estate';
+import type { Message, NodeState } from '@hedgerow/core/internal/cluster';
+import { encodeMessage, maxFrameBytes } from '@hedgerow/core/internal/codec';
+import { mostTraded } from '@hedgerow/core/internal/estate';
 import { Cluster, type SimNode } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { registerBytes } from '../../bench/registerBytes.ts';

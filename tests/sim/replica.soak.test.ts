@@ -1,5 +1,5 @@
 // Runs each script with the real Yjs replica and its validation, and with the simulator's plain set. Both must agree.
-import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
+import { createYjsReplica, yjsEncoding } from '@hedgerow/core/internal/replica';
 import {
   type ClusterOptions,
   type Faults,

@@ -1,7 +1,7 @@
 // The simulator's model of a run directory and the real one (the plugin's claims and the agent's block keeper) report the same events for
 // every block, also when the database is rolled back or the directory is wiped.
 
-import { firstEstate } from '@hedgerow/core/estate';
+import { firstEstate } from '@hedgerow/core/internal/estate';
 import type { Disk, RunDir } from '@hedgerow/core/testing';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

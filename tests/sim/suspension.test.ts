@@ -1,5 +1,5 @@
 // A machine is suspended for a long time, as a VM can be, is forgotten meanwhile, and resumes.
-import { areBlocksConfirmed } from '@hedgerow/core/cluster';
+import { areBlocksConfirmed } from '@hedgerow/core/internal/cluster';
 import { Cluster, type SimNode, tellForget } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 

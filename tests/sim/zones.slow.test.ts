@@ -1,5 +1,5 @@
 // Pools by zone beside other features. Nodes with odd numbers are in the pool's zone; the founder is not.
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import * as testing from '@hedgerow/core/testing';
 import { type Cluster, type ClusterOptions, tellForget } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';

@@ -2,7 +2,7 @@
 
 import { must } from '@hedgerow/core';
 import { addressAt, formatAddress, prefixOf, sizeNumber } from '@hedgerow/core/address';
-import type { Tuning } from '@hedgerow/core/cluster';
+import type { Tuning } from '@hedgerow/core/internal/cluster';
 import { type Agent, type AgentOptions, joinCluster } from '@hedgerow/node-agent';
 import type { Cleanup } from './cleanup.ts';
 import { fastTuning, foundAndStart, quickOptions, serializedView, start } from './embedded.ts';

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
-import type { Tuning } from '@hedgerow/core/cluster';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import type { Tuning } from '@hedgerow/core/internal/cluster';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import {
   type Agent,
   type AgentOptions,

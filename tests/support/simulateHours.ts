@@ -4,7 +4,7 @@
 import { lstatSync, lutimesSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeFiles } from '@hedgerow/cni';
-import { readAgentFile, writeAgentFile } from '@hedgerow/core/claims';
+import { readAgentFile, writeAgentFile } from '@hedgerow/core/internal/claims';
 
 /** The node is on a private host, and its agent is dead: it would write the time as it is. */
 export function simulateHours(hours: number, runDir: string): void {

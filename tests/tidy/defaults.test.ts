@@ -1,7 +1,7 @@
 // The defaults and limits in the manual are those of the code. When a constant changes, the failure names the pages to correct.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { defaultTuning as tuning } from '@hedgerow/core/cluster';
+import { defaultTuning as tuning } from '@hedgerow/core/internal/cluster';
 import { describe, expect, it } from 'vitest';
 import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
 import { allOptions, defaultText } from '../../packages/node-agent/src/cli/config/index.ts';

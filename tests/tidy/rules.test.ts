@@ -53,7 +53,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
     ],
     good: [
       core("import { a } from '../y/index.ts'; import { z } from 'zod';"),
-      { 'packages/cni/src/a.ts': "import { a } from '@hedgerow/core/claims';" },
+      { 'packages/cni/src/a.ts': "import { a } from '@hedgerow/core/internal/claims';" },
       { 'packages/node-agent/src/b/a.ts': "import { a } from '@hedgerow/core'; import '../c.ts';" },
     ],
   },

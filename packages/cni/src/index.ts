@@ -5,7 +5,7 @@
  */
 export { type CniError, errorCode } from './contract/errors.ts';
 export { supportedVersions } from './contract/versions.ts';
-export { type MinimalPort, main } from './deprecated.ts';
+export { main } from './main.ts';
 export { nodeFiles } from './node/files.ts';
 export { nodePort } from './node/port.ts';
 export type { Port, PortTicket } from './port.ts';

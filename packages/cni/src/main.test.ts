@@ -1,4 +1,4 @@
-import { layoutVersion } from '@hedgerow/core/claims';
+import { layoutVersion } from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf } from './testPort.ts';
 

@@ -1,6 +1,6 @@
 /** One call of the plugin: reads the request, runs its verb, prints one answer, gives the exit status. */
 import { ok } from '@hedgerow/core';
-import { startAgentAdvice } from '@hedgerow/core/internal/allocation';
+import { startAgentAdvice } from '@hedgerow/core/internal/claims';
 import { buildErrorAnswer, buildVersionAnswer } from './contract/answer.ts';
 import { chainedResult } from './contract/chain.ts';
 import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';

@@ -1,4 +1,4 @@
-import type { Host } from '@hedgerow/core/claims';
+import type { Host } from '@hedgerow/core/internal/claims';
 
 /** The file by which the agent counts and wakes a waiting ADD. */
 export interface PortTicket {

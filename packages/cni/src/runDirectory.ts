@@ -1,6 +1,6 @@
 /** Converts the run directory's refusals to CNI errors. */
 import type { Result } from '@hedgerow/core';
-import { type FileErrorCode, type HostRefusal, ioProblem } from '@hedgerow/core/claims';
+import { type FileErrorCode, type HostRefusal, ioProblem } from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError, type errorCode } from './contract/errors.ts';
 
 type CniCodesByRefusal = Readonly<Record<HostRefusal['code'], keyof typeof errorCode>>;

@@ -4,15 +4,15 @@ import {
   type AgentFile,
   createMemoryFiles,
   type MemoryFiles,
+  maxAppendFileBytes,
   openPlace,
   publishBlock,
   publishPool,
   type RunPlace,
   runPlace,
   writeAgentFile,
-} from '@hedgerow/core/claims';
-import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
-import type { Pool } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { main } from './main.ts';
 import type { Port } from './port.ts';
 

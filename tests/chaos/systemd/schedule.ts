@@ -1,6 +1,6 @@
 // Draws everything that a seed decides before the run starts, so that timing cannot change it and a failure can print it.
 
-import { Random } from '@hedgerow/core/testing/chance';
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import { pick, shuffled } from '../../support/shuffled.ts';
 
 export const runtimes = ['docker', 'podman'] as const;

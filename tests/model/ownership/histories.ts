@@ -10,7 +10,6 @@ import {
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
-import { fakeSigner } from '@hedgerow/core/crypto';
 import {
   type RecordBody,
   type RecordKind,
@@ -18,7 +17,8 @@ import {
   type SignedRecord,
   signRecord,
 } from '@hedgerow/core/entries';
-import type { ViewOptions } from '@hedgerow/core/ownership';
+import { fakeSigner } from '@hedgerow/core/internal/crypto';
+import type { ViewOptions } from '@hedgerow/core/internal/ownership';
 import fc from 'fast-check';
 import { NaiveView } from './naiveView.ts';
 

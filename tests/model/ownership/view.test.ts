@@ -5,7 +5,7 @@ import {
   type Dispute,
   type Ownership,
   type OwnershipView,
-} from '@hedgerow/core/ownership';
+} from '@hedgerow/core/internal/ownership';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bases, options, owners, shuffledHistories } from './histories.ts';

@@ -1,6 +1,6 @@
 // The models' Byzantine member. It forges answers, proposes values that it never read, and signs two cells under one
 // ballot. A signature is one byte that says whether it is valid; no member can sign for another.
-import type { Guardian, GuardianSet } from '@hedgerow/core/estate';
+import type { Guardian, GuardianSet } from '@hedgerow/core/internal/estate';
 import {
   type Answer,
   type Ask,
@@ -8,7 +8,7 @@ import {
   mayPropose,
   type Reading,
   seedBallot,
-} from '@hedgerow/core/register';
+} from '@hedgerow/core/internal/register';
 import type { Model, ModelAcceptor, ModelMessage, ModelProposer, Reaction } from './model.ts';
 import { forgedSignature, type Letter, toyRules, validSignature } from './toy.ts';
 

@@ -1,6 +1,6 @@
 // What must be true of what proposers are told: one history, no stale answer, nothing lost, nothing twice,
 // and nothing that was said not to have happened.
-import type { ProposerOutcome } from '@hedgerow/core/register';
+import type { ProposerOutcome } from '@hedgerow/core/internal/register';
 import type { Model, ModelProposer } from './model.ts';
 import { isSameHistory } from './toy.ts';
 

@@ -1,5 +1,5 @@
 // The register code that a model runs: the real one, or a copy with a fault patched in.
-import * as real from '@hedgerow/core/register';
+import * as real from '@hedgerow/core/internal/register';
 
 /** What a model needs of the register folder. */
 export type RegisterCode = Pick<

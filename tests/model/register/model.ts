@@ -4,7 +4,7 @@
 // Parts are immutable and numbered; what one part does with one input is worked out once and remembered,
 // so that exploring is arithmetic on numbers.
 
-import type { GuardianSet } from '@hedgerow/core/estate';
+import type { GuardianSet } from '@hedgerow/core/internal/estate';
 import type {
   AcceptorRecord,
   Answer,
@@ -13,7 +13,7 @@ import type {
   ProposerOutcome,
   ProposerState,
   ProposerStep,
-} from '@hedgerow/core/register';
+} from '@hedgerow/core/internal/register';
 import { canonicalize, StringInterner } from './canonical.ts';
 import type { RegisterCode } from './code.ts';
 import { type Letter, toyRules } from './toy.ts';

@@ -2,7 +2,7 @@
 //
 // `x` owns the register and writes a, then b; `h` is an heir and writes H. Ballots of `h` come before those
 // of `x` at equal counters.
-import type { GuardianSet } from '@hedgerow/core/estate';
+import type { GuardianSet } from '@hedgerow/core/internal/estate';
 import { forgedProposals } from './byzantine.ts';
 import { realCode } from './code.ts';
 import type { Actor, Model } from './model.ts';

@@ -1,5 +1,5 @@
 // What each part does with each input, worked out once by the real code and remembered as numbers.
-import type { Goal, ProposerOutcome } from '@hedgerow/core/register';
+import type { Goal, ProposerOutcome } from '@hedgerow/core/internal/register';
 import { falseAnswers, isUnauthorized, withEquivocation } from './byzantine.ts';
 import {
   beginGoal,

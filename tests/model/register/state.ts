@@ -1,5 +1,5 @@
 // What a state is made of, and what in it can never matter again.
-import { type Ask, compareBallots } from '@hedgerow/core/register';
+import { type Ask, compareBallots } from '@hedgerow/core/internal/register';
 import type { Model, ModelAcceptor, ModelProposer } from './model.ts';
 import type { Letter } from './toy.ts';
 

@@ -1,6 +1,6 @@
 // Toy values for the register: a text that each write appends one letter to, so that a history can be read
 // off the value, and two values belong to one history exactly when one is the beginning of the other.
-import type { Cell, Rules } from '@hedgerow/core/register';
+import type { Cell, Rules } from '@hedgerow/core/internal/register';
 
 export interface Letter {
   readonly letter: string;

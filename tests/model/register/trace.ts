@@ -1,5 +1,5 @@
 // Steps of a trace in words.
-import type { Ballot, Goal, ProposerOutcome } from '@hedgerow/core/register';
+import type { Ballot, Goal, ProposerOutcome } from '@hedgerow/core/internal/register';
 import type { ModelMessage } from './model.ts';
 import type { Letter } from './toy.ts';
 

@@ -3,10 +3,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import { encodeMessage } from '@hedgerow/core/codec';
 import { decodeEntry, entryId, type SignedEntry } from '@hedgerow/core/entries';
-import { yjsEncoding } from '@hedgerow/core/replica';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { encodeMessage } from '@hedgerow/core/internal/codec';
+import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import {
   createKey,
   keyFromSeed,

@@ -1,7 +1,7 @@
 // Attackers that want what a living member owns.
 
 import { signGiveUp, signRegister } from '@hedgerow/core/entries';
-import { encodeOverride, signOverride } from '@hedgerow/core/register';
+import { encodeOverride, signOverride } from '@hedgerow/core/internal/register';
 import type { Attack } from './attack.ts';
 import { attackEachTarget, firstLogUpdate, floodStream, messageFrame } from './rogueNode.ts';
 

@@ -1,7 +1,7 @@
 // Attackers that send updates of the replicated set which no correct member would send.
 
 import { randomInt } from 'node:crypto';
-import { yjsEncoding } from '@hedgerow/core/replica';
+import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import { gossipTopic } from '../../../packages/node-agent/src/transport/protocols.ts';
 import type { Attack } from './attack.ts';
 import { attackEachTarget, floodStream, messageFrame } from './rogueNode.ts';

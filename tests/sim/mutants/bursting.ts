@@ -1,6 +1,6 @@
 // Bursts of containers on one node.
-import type { Message } from '@hedgerow/core/cluster';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 

@@ -1,5 +1,5 @@
 // Situations of a node that cannot compute a checkpoint, or is offered a false one. Each returns what is wrong, or nothing.
-import { fakeSigner } from '@hedgerow/core/crypto';
+import { fakeSigner } from '@hedgerow/core/internal/crypto';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { signAdmission } from '../../../packages/core/src/entries/index.ts';
 import { networkIdOf } from '../../../packages/core/src/membership/genesis.ts';

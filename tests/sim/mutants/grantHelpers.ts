@@ -1,6 +1,6 @@
 // What situations around single grants are made of.
-import type { Message } from '@hedgerow/core/cluster';
-import type { Estate } from '@hedgerow/core/estate';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import type { Estate } from '@hedgerow/core/internal/estate';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { wait } from './helpers.ts';
 

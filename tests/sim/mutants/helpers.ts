@@ -1,6 +1,6 @@
 // What situations for mutants are made of.
 
-import { internalState } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/cluster';
 import type * as testing from '@hedgerow/core/testing';
 import type { Cluster, ClusterOptions, SimNode, World } from '@hedgerow/core/testing';
 

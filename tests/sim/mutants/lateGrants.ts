@@ -1,7 +1,7 @@
 // Situations for mutants of the floor. A recipient drops the counter of a donor that still runs, as a wrong checkpoint would have it
 // do, and one of that donor's grants turns up again.
-import type { Change } from '@hedgerow/core/estate';
-import { featureLevel } from '@hedgerow/core/internal/levels';
+import type { Change } from '@hedgerow/core/internal/estate';
+import { featureLevel } from '@hedgerow/core/internal/membership';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import {
   checkSingleHolder,

@@ -1,5 +1,5 @@
 // Situations in which one particular input is lost or false, while connections stay up. Each returns what is wrong, or nothing.
-import type { Input } from '@hedgerow/core/cluster';
+import type { Input } from '@hedgerow/core/internal/cluster';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 import { countReconfigurations, guardiansOf, kill } from './replacing.ts';

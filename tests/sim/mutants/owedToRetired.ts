@@ -1,6 +1,7 @@
 // Situations in which a running donor still has a grant in its outbox when the recipient is retired, and its register deleted.
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
-import { remediesOf } from '@hedgerow/core/internal/recovery';
+
+import { remediesOf } from '@hedgerow/core/internal/cluster';
+import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { advanceGenerations, checkpointCluster } from './checkpointHelpers.ts';
 import {

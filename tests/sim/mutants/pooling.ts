@@ -1,5 +1,5 @@
 // Situations for mutants around pools that authorities add, change and grow.
-import type { Properties } from '@hedgerow/core/pool';
+import type { Properties } from '@hedgerow/core/internal/pool';
 import type { SimNode } from '@hedgerow/core/testing';
 import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 

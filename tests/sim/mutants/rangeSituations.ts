@@ -1,6 +1,7 @@
 // Situations among peers of `openRanges`. Each says what is wrong, or nothing.
+
+import { Random } from '@hedgerow/core/internal/testing/chance';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { Random } from '@hedgerow/core/testing/chance';
 import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** 16 blocks, so that the programs use them up. */

@@ -1,6 +1,6 @@
 // Situations in which a container requests one address, and must get it or learn why not.
-import { featureLevel } from '@hedgerow/core/internal/levels';
-import type { Pool } from '@hedgerow/core/pool';
+import { featureLevel } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
 import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
 

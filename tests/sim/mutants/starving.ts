@@ -1,6 +1,6 @@
 // Small pools: situations in which a container must get an address, or learn why it cannot.
 import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
 import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 

@@ -1,5 +1,5 @@
 // Scripted runs of the name log, for what random runs rarely reach or do not check.
-import { maxFrameBytes } from '@hedgerow/core/codec';
+import { maxFrameBytes } from '@hedgerow/core/internal/codec';
 import { maxRequestsPerBatch } from '@hedgerow/core/internal/nameLog';
 import { describe, expect, it } from 'vitest';
 import { cluster } from './cluster.ts';

@@ -1,5 +1,5 @@
 // Scripted runs with values, for the limits that random runs do not reach.
-import { maxFrameBytes } from '@hedgerow/core/codec';
+import { maxFrameBytes } from '@hedgerow/core/internal/codec';
 import {
   maxRequestsPerBatch,
   maxValueBytes,

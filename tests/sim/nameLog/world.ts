@@ -1,5 +1,5 @@
 // Replicas of the name log in virtual time, with a network and a membership list that each node learns late.
-import { type BookPool, bookPool } from '@hedgerow/core/book';
+import { type BookPool, bookPool } from '@hedgerow/core/internal/book';
 import type { NameCommand, NameLogOutput, NameOutcome } from '@hedgerow/core/internal/nameLog';
 import { defaultSizeLimits, type SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Pool } from '../../../packages/core/src/pool/types.ts';

@@ -1,5 +1,5 @@
 // Every way into quarantine, brought about while the agent is down (`down`: it starts afterwards) or runs.
-import type { Alarm } from '@hedgerow/core/cluster';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import type { SimNode } from '@hedgerow/core/testing';
 import type { World } from './world.ts';
 

@@ -1,5 +1,5 @@
 // Counts of what the checkpoints of a run did.
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Cluster } from '@hedgerow/core/testing';
 
 /** What happened in a finished run, by name. The counts of several runs can be added up. */

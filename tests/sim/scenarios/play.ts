@@ -8,7 +8,7 @@
 //   show                                                       what each node has, and its alarms
 //   settled                                                    asks every checker about the settled cluster
 
-import { phaseOf, type Waiting, waitingOf } from '@hedgerow/core/cluster';
+import { phaseOf, type Waiting, waitingOf } from '@hedgerow/core/internal/cluster';
 import {
   allCheckers,
   allFaultEvents,

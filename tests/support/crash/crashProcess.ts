@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { must } from '@hedgerow/core';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { initCluster } from '@hedgerow/node-agent';
 import { build, stop } from 'esbuild';
 import {

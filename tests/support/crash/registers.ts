@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { addressAt, formatAddress, overlaps, prefixOf, sizeNumber } from '@hedgerow/core/address';
-import type { Estate } from '@hedgerow/core/estate';
+import type { Estate } from '@hedgerow/core/internal/estate';
 
 /** The estate in the register. The database must be free. */
 export function readEstate(stateDir: string): Estate {

@@ -9,7 +9,6 @@ export const indexPresence: Rule = {
     const paths = new Set(sources.map((file) => file.path));
     const folders = new Set(sources.map((file) => posix.dirname(file.path)));
     return [...folders]
-      .filter((folder) => folder !== 'packages/core/src/internal')
       .filter((folder) => !folder.startsWith('packages/core/src/claims/'))
       .filter((folder) => !paths.has(`${folder}/index.ts`))
       .map((folder) => `${folder}/index.ts:1: is missing`);

@@ -1,5 +1,5 @@
 /** Reads the `aliases` capability, in which Podman passes a container's further names for each network. */
-import type { AttachContext } from '@hedgerow/core/claims';
+import type { AttachContext } from '@hedgerow/core/internal/claims';
 import { isObject, type JsonObject } from './fields.ts';
 
 /** Returns the aliases on this network. It skips malformed ones, because a name must not keep a container from starting. */

@@ -1,5 +1,5 @@
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
-import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
+import type { HeldAddress, OpenPool } from '@hedgerow/core/internal/claims';
 import { describe, expect, test } from 'vitest';
 import {
   type AllocatedAddress,

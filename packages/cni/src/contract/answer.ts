@@ -1,8 +1,8 @@
 /** Builds the JSON that the plugin prints, in the format of the CNI version that the runtime requested. */
 import { contains, formatAddress } from '@hedgerow/core/address';
-import { ipEntry } from '@hedgerow/core/book';
-import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
-import { shorten } from '@hedgerow/core/internal/noSpace';
+import { ipEntry } from '@hedgerow/core/internal/book';
+import type { HeldAddress, OpenPool } from '@hedgerow/core/internal/claims';
+import { shorten } from '@hedgerow/core/internal/claims';
 import { type CniError, errorCode } from './errors.ts';
 import { gatewayForPool, type PoolChain, routesForPool } from './fallbacks.ts';
 import type { JsonObject } from './fields.ts';

@@ -3,8 +3,8 @@
  * keys are ignored.
  */
 import { ok } from '@hedgerow/core';
-import type { AttachContext } from '@hedgerow/core/claims';
-import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
+import type { AttachContext } from '@hedgerow/core/internal/claims';
+import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { type JsonObject, readObject, readText } from './fields.ts';

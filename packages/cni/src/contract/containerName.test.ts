@@ -1,4 +1,4 @@
-import { stickyNameOf } from '@hedgerow/core/internal/podNames';
+import { stickyNameOf } from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 
 const vm42 = 'a'.repeat(42);

@@ -18,8 +18,6 @@ export const errorCode = {
   unsafeRunDirectory: 101,
   /** The run directory was written by another version. */
   otherLayout: 102,
-  /** @deprecated Use `otherLayout`. */
-  newerLayout: 102,
   /** A requested address cannot be allocated. */
   requestRefused: 103,
   /** CHECK: the allocated addresses differ from the previous result. */

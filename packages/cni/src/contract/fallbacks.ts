@@ -12,8 +12,8 @@ import {
   overlaps,
   parseAddress,
 } from '@hedgerow/core/address';
-import { gatewayOf } from '@hedgerow/core/book';
-import type { OpenPool } from '@hedgerow/core/claims';
+import { gatewayOf } from '@hedgerow/core/internal/book';
+import type { OpenPool } from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from './errors.ts';
 import type { JsonObject } from './fields.ts';
 import type { IpamConfig, Route } from './ipam.ts';

@@ -10,7 +10,7 @@ import {
   checkIfname,
   checkNetworkName,
   defaultRunDir,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { badField, isObject, type JsonObject, readObject, readText } from './fields.ts';

@@ -2,8 +2,8 @@
 import { ok } from '@hedgerow/core';
 import type { Address, Prefix } from '@hedgerow/core/address';
 import { mergePrefixes, parseAddress, parsePrefix } from '@hedgerow/core/address';
-import { parseExcluded } from '@hedgerow/core/book';
-import { defaultWaitMs } from '@hedgerow/core/claims';
+import { parseExcluded } from '@hedgerow/core/internal/book';
+import { defaultWaitMs } from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import { readCniArgs } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';

@@ -1,5 +1,5 @@
 /** Reads the host's network configuration files. Runtimes pass the content of one, but not its path. */
-import type { Files } from '@hedgerow/core/claims';
+import type { Files } from '@hedgerow/core/internal/claims';
 import { type JsonObject, parseObject } from './fields.ts';
 
 const confDir = '/etc/cni/net.d';

@@ -1,7 +1,7 @@
 /** Refuses a network whose `ipam.type` was changed while host-local still had containers in it. */
 import { ok } from '@hedgerow/core';
 import { contains, parseAddress } from '@hedgerow/core/address';
-import type { Files } from '@hedgerow/core/claims';
+import type { Files } from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from './errors.ts';
 import { isObject, type JsonObject } from './fields.ts';
 import type { RangeSets } from './ranges.ts';

@@ -4,7 +4,7 @@
  * that declare the capability.
  */
 import { ok } from '@hedgerow/core';
-import { isPoolName } from '@hedgerow/core/claims';
+import { isPoolName } from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import { readPodName } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';

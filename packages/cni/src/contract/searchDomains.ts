@@ -1,5 +1,5 @@
 /** Builds the DNS search list of a container that resolves the names of other containers. */
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import { readPodName } from './cniArgs.ts';
 import { isObject, type JsonObject } from './fields.ts';

@@ -11,7 +11,7 @@ import {
   parseAddress,
   subtract,
 } from '@hedgerow/core/address';
-import { parseRequested } from '@hedgerow/core/book';
+import { parseRequested } from '@hedgerow/core/internal/book';
 import type { CniResult } from './errors.ts';
 import { badField, isObject, type JsonObject } from './fields.ts';
 

@@ -1,6 +1,6 @@
 /** Test helpers for the parsers of a CNI request. */
 import type { Result } from '@hedgerow/core';
-import { createMemoryFiles } from '@hedgerow/core/claims';
+import { createMemoryFiles } from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import type { CniError } from './errors.ts';
 

@@ -1,6 +1,5 @@
 /** Does what the DNS names of a Podman container need: its search list, and the labels that tell its Compose project. */
-import { defaultRunDir } from '@hedgerow/core/claims';
-import { dnsProbePath, podmanLabelsPath } from '@hedgerow/core/internal/podNames';
+import { defaultRunDir, dnsProbePath, podmanLabelsPath } from '@hedgerow/core/internal/claims';
 import { searchList } from '../contract/searchDomains.ts';
 import type { Connection } from './input.ts';
 import type { DriverPort } from './port.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createMemoryFiles, type Files } from '@hedgerow/core/claims';
+import { createMemoryFiles, type Files } from '@hedgerow/core/internal/claims';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nodeFiles } from './files.ts';

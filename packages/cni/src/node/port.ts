@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
-import { appendBounded } from '@hedgerow/core/internal/addNotes';
+import { appendBounded } from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 import { nodeFiles } from './files.ts';
 

@@ -4,8 +4,8 @@
  * no such guard, because the allocation code calls it only on symlinks.
  */
 import * as os from 'quickjs:os';
-import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
-import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
+import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/internal/claims';
+import { maxAppendFileBytes } from '@hedgerow/core/internal/claims';
 
 /** Linux errno names by number, which are the same on all supported architectures. */
 const errnoNames: Readonly<Record<number, FileErrorCode>> = {

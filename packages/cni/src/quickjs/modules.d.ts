@@ -6,7 +6,7 @@ declare const system: {
   /** Returns a file's metadata without following a symlink, or a positive errno. */
   lstat(
     path: string,
-  ): (import('@hedgerow/core/claims').FileStat & { readonly size: number }) | number;
+  ): (import('@hedgerow/core/internal/claims').FileStat & { readonly size: number }) | number;
   /** Returns at most `maxBytes` of a file, or a positive errno. */
   readText(path: string, maxBytes: number): string | number;
   /** Returns 32 random hex digits. */

@@ -1,7 +1,7 @@
 /** Implements `Port`, the plugin's interface to the operating system, on QuickJS, for the static executable. */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
-import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
+import { maxAppendFileBytes } from '@hedgerow/core/internal/claims';
 import type { Port, PortTicket } from '../port.ts';
 import { quickjsFiles } from './files.ts';
 

@@ -3,7 +3,7 @@
  * use, so this puts them into the executable's snapshot. The port is a fake that never touches the machine and stores
  * nothing.
  */
-import { layoutVersion } from '@hedgerow/core/claims';
+import { layoutVersion } from '@hedgerow/core/internal/claims';
 import { main } from '../main.ts';
 import type { Port } from '../port.ts';
 

@@ -1,5 +1,5 @@
-import { publishPool } from '@hedgerow/core/claims';
-import type { Pool } from '@hedgerow/core/pool';
+import { publishPool } from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, test } from 'vitest';
 import { createTestNode } from '../testPort.ts';
 import { add, del, ips, ipv4Block, ipv6Block } from './testVerbs.ts';

@@ -1,7 +1,7 @@
 /** ADD allocates one address from each pool, or none at all. It refuses an attachment that already has addresses. */
 import { ok } from '@hedgerow/core';
 import { contains, enclosingPrefix, type Prefix } from '@hedgerow/core/address';
-import { checkRequested } from '@hedgerow/core/book';
+import { checkRequested } from '@hedgerow/core/internal/book';
 import {
   type AgentFile,
   type AttachContext,
@@ -9,19 +9,22 @@ import {
   type AttachRefusal,
   addNoteText,
   addsPath,
+  announceName,
+  announceTimeoutMs,
+  attach,
   checkPlain,
+  chooseInZone,
   type HeldAddress,
   isRunning,
+  nameKey,
   type OpenPool,
   type PoolWish,
   type RunPlace,
   takeBack,
   wayToAttachment,
   wayToBlocks,
-} from '@hedgerow/core/claims';
-import { attach } from '@hedgerow/core/internal/allocation';
-import { announceName, announceTimeoutMs, nameKey } from '@hedgerow/core/internal/nameFiles';
-import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+  zoneAdvice,
+} from '@hedgerow/core/internal/claims';
 import { readAliases } from '../contract/aliases.ts';
 import { type AllocatedAddress, buildAddResult } from '../contract/answer.ts';
 import { readContainerNames } from '../contract/cniArgs.ts';

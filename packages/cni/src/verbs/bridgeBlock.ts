@@ -3,7 +3,7 @@
  * gateway, so an ADD that moved on to another block would fail even after the first had room again.
  */
 import { covers, type Prefix, sizeOf, subtract } from '@hedgerow/core/address';
-import type { OpenPool } from '@hedgerow/core/claims';
+import type { OpenPool } from '@hedgerow/core/internal/claims';
 import type { Request } from './request.ts';
 
 /** Room for 8,192 routes. */

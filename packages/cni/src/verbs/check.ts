@@ -4,14 +4,14 @@
  */
 import { ok } from '@hedgerow/core';
 import { type Address, contains, formatAddress } from '@hedgerow/core/address';
-import { parseRequested } from '@hedgerow/core/book';
+import { parseRequested } from '@hedgerow/core/internal/book';
 import {
   claimsOf,
   type HeldAddress,
   heldBy,
   type OpenPool,
   openPoolNames,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { listAddresses } from '../contract/answer.ts';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { badField, isObject, type JsonObject } from '../contract/fields.ts';

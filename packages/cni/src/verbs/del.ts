@@ -10,7 +10,7 @@ import {
   detach,
   holdsNothing,
   wayToAttachment,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { type CniError, type CniResult, errorCode } from '../contract/errors.ts';
 import { readAttachment, readRunDir } from '../contract/input.ts';
 import { ioError, toCniResult } from '../runDirectory.ts';

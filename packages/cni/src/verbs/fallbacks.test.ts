@@ -1,9 +1,8 @@
 // Gateway, routes and main plugin of a network with fallbacks. The pool `lan` has the router 192.0.2.14.
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import { publishBlock, publishPool } from '@hedgerow/core/claims';
-import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { exclusionsHash, publishBlock, publishPool } from '@hedgerow/core/internal/claims';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, type TestNode } from '../testPort.ts';
 import { add, ips, ipv4Block, ipv6Block } from './testVerbs.ts';

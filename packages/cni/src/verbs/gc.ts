@@ -11,7 +11,7 @@ import {
   collectGarbage,
   networkPath,
   readAgent,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import { badField, isObject, type JsonObject } from '../contract/fields.ts';
 import { readNetwork } from '../contract/input.ts';

@@ -1,8 +1,12 @@
 // The ADD of a VM's pod, with the test in the agent's place.
 import { must } from '@hedgerow/core';
-import { publishPool } from '@hedgerow/core/claims';
-import { readVmQueries, writeStickyNames, writeVmReport } from '@hedgerow/core/internal/nameFiles';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import {
+  publishPool,
+  readVmQueries,
+  writeStickyNames,
+  writeVmReport,
+} from '@hedgerow/core/internal/claims';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
 import { config } from './testVerbs.ts';

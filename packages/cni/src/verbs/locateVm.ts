@@ -5,21 +5,20 @@
 import {
   type AgentFile,
   type AttachContext,
+  agentSocketPath,
   isRunning,
-  type OpenPool,
-} from '@hedgerow/core/claims';
-import {
   isStickyAcrossNodes,
   nameKey,
   namesChangedPath,
+  type OpenPool,
   readStickyNames,
   readVmReport,
   removeVmQuery,
   type VmLocation,
   type VmReport,
+  wasJustStarted,
   writeVmQuery,
-} from '@hedgerow/core/internal/nameFiles';
-import { agentSocketPath, wasJustStarted } from '@hedgerow/core/internal/noSpace';
+} from '@hedgerow/core/internal/claims';
 import type { Port } from '../port.ts';
 
 /** How long an ADD waits for the agent's report on a VM, which usually arrives within 2 s. */

@@ -5,7 +5,7 @@
  * containers' routers. A host drops the traffic to a routed pool's other addresses, which would cut it off from a LAN.
  */
 import { covers, formatAddress, formatPrefix, overlaps } from '@hedgerow/core/address';
-import type { OpenPool } from '@hedgerow/core/claims';
+import type { OpenPool } from '@hedgerow/core/internal/claims';
 import { formatSpan } from '@hedgerow/core/internal/spans';
 import type { JsonObject } from '../contract/fields.ts';
 import type { IpamConfig } from '../contract/ipam.ts';

@@ -1,5 +1,5 @@
 import { prefixOf } from '@hedgerow/core/address';
-import { drainBlock, layoutVersion } from '@hedgerow/core/claims';
+import { drainBlock, layoutVersion } from '@hedgerow/core/internal/claims';
 import { describe, expect, test } from 'vitest';
 import { type Answer, createTestNode, envOf, type TestNode } from '../testPort.ts';
 

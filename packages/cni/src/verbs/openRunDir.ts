@@ -4,17 +4,16 @@ import type { Prefix } from '@hedgerow/core/address';
 import {
   type AgentFile,
   findPlace,
+  hasNewerLayout,
   isRunning,
+  libraryMarkerPath,
   type RunPlace,
   readAgent,
-} from '@hedgerow/core/claims';
-import {
-  libraryMarkerPath,
   startAgentAdvice,
+  startWaitMs,
   usableBlocksOf,
-} from '@hedgerow/core/internal/allocation';
-import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
-import { startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
+  wasJustStarted,
+} from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError, type errorCode } from '../contract/errors.ts';
 import { readRunDir } from '../contract/input.ts';
 import { toCniResult } from '../runDirectory.ts';

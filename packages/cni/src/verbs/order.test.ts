@@ -1,9 +1,15 @@
 // The order of core's `claims/allocation/choose.ts`, through the plugin. The test writes the agent's files in its place.
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
-import { publishBlock, publishPool, readWanted, sweep } from '@hedgerow/core/claims';
-import { nameKey, writeStickyNames } from '@hedgerow/core/internal/nameFiles';
-import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import {
+  nameKey,
+  publishBlock,
+  publishPool,
+  readWanted,
+  sweep,
+  writeStickyNames,
+} from '@hedgerow/core/internal/claims';
+import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { describe, expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
 import { config, del, ips } from './testVerbs.ts';

@@ -1,7 +1,7 @@
 // Pools by namespace and by the pod's annotation, names in messages, and names that keep their addresses.
 
-import { publishPool } from '@hedgerow/core/claims';
-import type { Pool } from '@hedgerow/core/pool';
+import { publishPool } from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, test } from 'vitest';
 import { type Answer, createTestNode, envOf, type TestNode } from '../testPort.ts';
 import { config, ips, ipv4Block, ipv6Block } from './testVerbs.ts';

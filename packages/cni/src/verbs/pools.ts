@@ -4,7 +4,7 @@ import {
   type OpenPool,
   type RunPlace,
   readPools as readOpenPools,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { PoolChoice } from '../contract/podPools.ts';
 import type { Port } from '../port.ts';

@@ -1,4 +1,4 @@
-import { publishPool } from '@hedgerow/core/claims';
+import { publishPool } from '@hedgerow/core/internal/claims';
 import { describe, expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
 import { add, config, ips, ipv4Block, ipv6Block } from './testVerbs.ts';

@@ -5,9 +5,13 @@
  */
 import { ok } from '@hedgerow/core';
 import { formatAddress, formatPrefix, subtract } from '@hedgerow/core/address';
-import { gatewayOf } from '@hedgerow/core/book';
-import { type OpenPool, openPoolNames } from '@hedgerow/core/claims';
-import { readPool, startAgentAdvice } from '@hedgerow/core/internal/allocation';
+import { gatewayOf } from '@hedgerow/core/internal/book';
+import {
+  type OpenPool,
+  openPoolNames,
+  readPool,
+  startAgentAdvice,
+} from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';

@@ -6,13 +6,14 @@ import {
   claimsOf,
   heldAlready,
   heldBy,
+  noSpaceMessage,
+  noSpaceNotes,
   type PoolWish,
   podOf,
   type RunPlace,
   rebootAdvice,
   whyNoSpace,
-} from '@hedgerow/core/claims';
-import { noSpaceMessage, noSpaceNotes } from '@hedgerow/core/internal/noSpace';
+} from '@hedgerow/core/internal/claims';
 import { type CniError, cniError } from '../contract/errors.ts';
 import type { Port } from '../port.ts';
 

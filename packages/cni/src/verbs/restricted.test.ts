@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
-import { publishPool } from '@hedgerow/core/claims';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { publishPool } from '@hedgerow/core/internal/claims';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf, type TestNode } from '../testPort.ts';
 import { add, config, del, ips, ipv4Block } from './testVerbs.ts';

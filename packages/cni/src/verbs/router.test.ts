@@ -1,5 +1,5 @@
-import { publishPool } from '@hedgerow/core/claims';
-import type { Pool } from '@hedgerow/core/pool';
+import { publishPool } from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { createTestNode } from '../testPort.ts';
 import { add, ips, ipv4Block } from './testVerbs.ts';

@@ -9,8 +9,8 @@ import {
   overlaps,
   type Prefix,
 } from '@hedgerow/core/address';
-import { gatewayOf } from '@hedgerow/core/book';
-import { type OpenPool, type RunPlace, takenBy } from '@hedgerow/core/claims';
+import { gatewayOf } from '@hedgerow/core/internal/book';
+import { type OpenPool, type RunPlace, takenBy } from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { JsonObject } from '../contract/fields.ts';
 import type { IpamConfig } from '../contract/ipam.ts';

@@ -1,4 +1,4 @@
-import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
+import { exclusionsHash } from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import { createTestNode, type TestNode } from '../testPort.ts';
 import { add, config } from './testVerbs.ts';

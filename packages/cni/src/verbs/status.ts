@@ -6,20 +6,22 @@
 import { ok } from '@hedgerow/core';
 import {
   type AgentFile,
+  allocatesNothing,
   attachmentsPath,
   blockUsage,
   checkPlain,
+  chooseInZone,
   isAllExcluded,
+  isFull,
   type OpenPool,
   poolsPath,
   type RunPlace,
   tryWriting,
   unmarkedText,
   unwritableText,
-} from '@hedgerow/core/claims';
-import { isFull } from '@hedgerow/core/internal/allocation';
-import { allocatesNothing, withoutFence } from '@hedgerow/core/internal/fencedPool';
-import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+  withoutFence,
+  zoneAdvice,
+} from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { buildPoolChains, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField, coerceBoolean, type JsonObject, readObject } from '../contract/fields.ts';

@@ -1,5 +1,5 @@
 import { prefixOf } from '@hedgerow/core/address';
-import { drainBlock } from '@hedgerow/core/claims';
+import { drainBlock } from '@hedgerow/core/internal/claims';
 import { describe, expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
 import { add, config, del, ips, ipv4Block, ipv6Block } from './testVerbs.ts';

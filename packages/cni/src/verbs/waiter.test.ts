@@ -1,7 +1,12 @@
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import { type AgentFile, areaPath, type PoolWish, readAgent } from '@hedgerow/core/claims';
-import { wakeupTicketsPath } from '@hedgerow/core/internal/noSpace';
+import {
+  type AgentFile,
+  areaPath,
+  type PoolWish,
+  readAgent,
+  wakeupTicketsPath,
+} from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import type { Port } from '../port.ts';
 import { createTestNode } from '../testPort.ts';

@@ -3,19 +3,17 @@
  */
 import {
   type AgentFile,
+  agentSocketPath,
   areaPath,
+  BlockRequester,
   isRunning,
   type PoolWish,
   type RunPlace,
   readAgent,
   type Shortage,
-} from '@hedgerow/core/claims';
-import {
-  agentSocketPath,
-  BlockRequester,
   WaitBudget,
   wakeupTicketsPath,
-} from '@hedgerow/core/internal/noSpace';
+} from '@hedgerow/core/internal/claims';
 import type { Port, PortTicket } from '../port.ts';
 
 const firstPauseMs = 2;

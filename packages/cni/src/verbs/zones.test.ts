@@ -1,9 +1,8 @@
 // One network for all zones. Every pool has an open block, so only its zone keeps the plugin from it.
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import { publishBlock, publishPool } from '@hedgerow/core/claims';
-import { poolInZone } from '@hedgerow/core/internal/zones';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { poolInZone, publishBlock, publishPool } from '@hedgerow/core/internal/claims';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf, type TestNode } from '../testPort.ts';
 import { add, config, del, ips, ipv4Block, ipv6Block } from './testVerbs.ts';

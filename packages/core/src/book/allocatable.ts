@@ -1,8 +1,8 @@
 // Counts the addresses that a pool can allocate, automatically or on request, without iterating over them. The count
 // agrees with `reservedReason`.
 import { bitsOf, overlaps } from '../address/index.ts';
-import { countSpans, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
+import { countSpans, type Span, spanOf, withoutSpans } from '../spans/spans.ts';
 import { blockOf, reservedRoles } from './subnet.ts';
 import type { BookPool } from './types.ts';
 

@@ -8,11 +8,11 @@ import {
   splitInto,
   subtract,
 } from '../address/index.ts';
-import { formatSpan, inSpans } from '../address/spans.ts';
 import { formatPoolFile, maxPoolFileBytes, parsePoolFile } from '../claims/layout/poolFile.ts';
 import { parsePoolSpec } from '../pool/poolSpec.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
+import { formatSpan, inSpans } from '../spans/spans.ts';
 import { autoAllocatableSpans, usableBlocks } from './automatic.ts';
 import { bookPool, candidates, checkRequested, usableCount } from './index.ts';
 import type { BookPool } from './types.ts';

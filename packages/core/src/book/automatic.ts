@@ -3,9 +3,9 @@
 // one by one.
 
 import { bitsOf, enclosingPrefix, formatAddress, mergePrefixes } from '../address/index.ts';
-import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
+import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../spans/spans.ts';
 import { bookPool, isInRangeOrStaticArea, reservedRoles } from './subnet.ts';
 import type { BookPool } from './types.ts';
 

@@ -3,8 +3,8 @@
 // once.
 
 import { compareAddress, contains, covers, overlaps, sizeNumber } from '../address/index.ts';
-import { countSpans, inSpans } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
+import { countSpans, inSpans } from '../spans/spans.ts';
 import { autoAllocatableSpans } from './automatic.ts';
 import { isInRangeOrStaticArea, reservedRoles } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';

@@ -2,6 +2,9 @@
  * Address selection: the next address in a block, reserved addresses, and the shape of a result.
  * @module
  */
+
+export { countAllocatable } from './allocatable.ts';
+export { autoAllocatableSpans, rangeWarnings, usableBlocks } from './automatic.ts';
 export {
   candidates,
   defaultRestMs,

@@ -9,10 +9,10 @@ import {
   parseAddress,
   quote,
 } from '../address/index.ts';
-import { formatSpan, parseSpan, prefixesOf } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
+import { formatSpan, parseSpan, prefixesOf } from '../spans/spans.ts';
 import { reservedReason } from './candidates.ts';
 import { blockOf } from './subnet.ts';
 import type { BookPool, Place, ReservedReason } from './types.ts';

@@ -11,10 +11,10 @@ import {
   prefixOf,
   sizeNumber,
 } from '../address/index.ts';
-import { inSpans, parseSpan, type Span } from '../address/spans.ts';
 import type { Address, AddressText, Cidr, Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
+import { inSpans, parseSpan, type Span } from '../spans/spans.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
 const parsedPoolCache = new WeakMap<Pool, BookPool>();

@@ -1,5 +1,5 @@
-import type { Span } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
+import type { Span } from '../spans/spans.ts';
 
 /** A pool in the parsed form that address selection uses. `bookPool` creates it. */
 export interface BookPool {

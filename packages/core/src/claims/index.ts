@@ -3,7 +3,28 @@
  * @module
  */
 export { defaultRestMs } from '../book/index.ts';
-export { forget, freeAside, putBack, putBackAll, setAside } from './agent/hiddenClaims.ts';
+export {
+  addressOf,
+  buildBinding,
+  clearPreparedBlock,
+  dropClaims,
+  durableId,
+  ensureClaim,
+  locateBinding,
+  prepareClaim,
+  readClaim,
+} from './agent/durableClaims.ts';
+export {
+  forget,
+  freeAside,
+  putBack,
+  putBackAll,
+  restoreHiddenSteps,
+  setAside,
+} from './agent/hiddenClaims.ts';
+export { convertLayout1 } from './agent/layout1.ts';
+export type { ObservedBinding } from './agent/observedNames.ts';
+export { listObservedNames } from './agent/observedNames.ts';
 export {
   type Drained,
   drainBlock,
@@ -14,33 +35,53 @@ export {
   removeDrained,
   undrainBlock,
 } from './agent/publish.ts';
-export { type AttachContext, heldBy } from './allocation/attach.ts';
+export { type AttachContext, attach, heldBy } from './allocation/attach.ts';
+export { requestChain } from './allocation/choose.ts';
 export { defaultWaitMs } from './allocation/claimInPool.ts';
 export { type Collected, collectGarbage } from './allocation/collect.ts';
-export { openPoolNames, readPools } from './allocation/openPools.ts';
-export { checkPlain, findPlace, holdsNothing, readAgent } from './allocation/openRunDir.ts';
+export type { BlockStock } from './allocation/freeAddresses.ts';
+export { countFreeByBlock, countFreeForRequest } from './allocation/freeAddresses.ts';
+export type { HandoverRole } from './allocation/handover.ts';
+export {
+  readHandoverOffer,
+  setHandoverOffer,
+  takeHandoverRequest,
+  vmInterfaceId,
+} from './allocation/handover.ts';
+export { openPoolNames, readPool, readPools } from './allocation/openPools.ts';
+export {
+  checkPlain,
+  findPlace,
+  hasNewerLayout,
+  holdsNothing,
+  readAgent,
+  readLayoutVersion,
+} from './allocation/openRunDir.ts';
 export { type AttachRefusal, heldAlready, type Shortage } from './allocation/refused.ts';
-export { keptLeft } from './allocation/stickyLinks.ts';
+export { announceName, announceTimeoutMs, namesChangedPath } from './allocation/stickyClaim.ts';
+export { keptLeft, nameKey } from './allocation/stickyLinks.ts';
+export { isVmLauncher, stickyNameOf, withoutTaskId } from './allocation/stickyNames.ts';
 export { type Swept, sweep, sweepSteps } from './allocation/sweep.ts';
 export { detach, takeBack, undoClaim } from './allocation/undo.ts';
-export { isAllExcluded, rebootAdvice, whyNoSpace } from './allocation/whyNoSpace.ts';
-export { giverOf, takenBy, whyNotGiven } from './allocation/whyUnavailable.ts';
+export type { VmLocation } from './allocation/vmAddresses.ts';
+export type { SearchPause } from './allocation/waitBudget.ts';
+export { WaitBudget } from './allocation/waitBudget.ts';
 export {
-  addressName,
-  attach,
-  type ClaimAttachContext,
-  collectAfterMs,
-  isFull,
-  isHeld,
-  maxOwnersBytes,
-  ownerHint,
-  parseAddressName,
-  parseAgentFile,
-  writeAgentFile,
-} from './deprecated.ts';
+  agentSocketPath,
+  allocatesNothing,
+  excludeFewerAdvice,
+  isAllExcluded,
+  noSpaceMessage,
+  noSpaceNotes,
+  rebootAdvice,
+  whyNoSpace,
+} from './allocation/whyNoSpace.ts';
+export { giverOf, takenBy, whyNotGiven } from './allocation/whyUnavailable.ts';
+export { chooseInZone, outsideZoneText, zoneAdvice } from './allocation/zones.ts';
+export { appendBounded } from './appendBounded.ts';
 export { filesOver } from './fsAdapter.ts';
-export { namesIn } from './layout/access.ts';
-export { removeAttachment } from './layout/addOutcome.ts';
+export { namesIn, readLinkTarget } from './layout/access.ts';
+export { readAnsweredMarker, removeAttachment } from './layout/addOutcome.ts';
 export {
   type Attachment,
   attachmentName,
@@ -49,6 +90,7 @@ export {
   checkContainerId,
   checkIfname,
   checkNetworkName,
+  durableNetwork,
   networkPath,
   onlyInterface,
   ownerText,
@@ -65,8 +107,11 @@ export {
   unmarkedBlocks,
   unmarkedText,
 } from './layout/blockMarkers.ts';
+export { allocationLine, changesPath } from './layout/changes.ts';
 export { restLeft } from './layout/cooldown.ts';
+export { dnsDomain, dnsHostsPath, dnsProbePath, podmanLabelsPath } from './layout/dns.ts';
 export type { HeldAddress } from './layout/entry.ts';
+export { blockAreas } from './layout/entry.ts';
 export {
   claimsOf,
   hasNoRecord,
@@ -92,6 +137,7 @@ export {
   isPoolName,
   layoutVersion,
   notesPath,
+  parseAddressName,
   parseBlockName,
   poolFilePath,
   poolPath,
@@ -101,18 +147,31 @@ export {
   wantedPath,
   wayToBlocks,
 } from './layout/paths.ts';
-export { calledText, podOf } from './layout/podName.ts';
+export { aliasesOf, calledText, podOf } from './layout/podName.ts';
 export {
   type FileRefusal,
+  formatPoolFile,
   listPools,
   maxPoolFileBytes,
   type OpenPool,
   type PoolFile,
   parsePoolFile,
+  poolInZone,
+  withoutFence,
 } from './layout/poolFile.ts';
+export {
+  formatReuseOrder,
+  previousAddressPath,
+  probeNetwork,
+  readPreviousAddress,
+  rememberHolder,
+  reuseOrderPath,
+  splitKeys,
+  unnamedHolderKey,
+} from './layout/previous.ts';
 export { type ClaimRecord, type NamespaceSight, parseRecord } from './layout/record.ts';
 export { areRecordsComplete, completeRecords, giveUpRecords } from './layout/records.ts';
-export { blockUsage, type PublishedBlock } from './layout/usage.ts';
+export { blockUsage, isFull, type PublishedBlock } from './layout/usage.ts';
 export { tryWriting, unwritableText } from './layout/writeCheck.ts';
 export {
   createMemoryFiles,
@@ -120,12 +179,25 @@ export {
   type MemoryFiles,
   type MemoryFilesOptions,
 } from './memoryFiles.ts';
-export { type AddNote, addNoteText, parseAddNotes } from './messages/addTiming.ts';
-export { type AgentFile, readAgentFile } from './messages/agentFile.ts';
-export { checkHeard, isRunning } from './messages/agentLiveness.ts';
+export {
+  type AddNote,
+  addNoteText,
+  maxAppendFileBytes,
+  parseAddNotes,
+} from './messages/addTiming.ts';
+export { type AgentFile, readAgentFile, shorten, writeAgentFile } from './messages/agentFile.ts';
+export {
+  checkHeard,
+  isRunning,
+  libraryMarkerPath,
+  startAgentAdvice,
+  usableBlocksOf,
+} from './messages/agentLiveness.ts';
+export type { ListedBlockRequest } from './messages/blockRequests.ts';
 export {
   askForBlock,
   clearWanted,
+  exclusionsHash,
   newBlockMs,
   type PoolWish,
   readWanted,
@@ -133,5 +205,17 @@ export {
   type SpaceWish,
 } from './messages/blockRequests.ts';
 export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
+export { isStickyAcrossNodes, readStickyNames, writeStickyNames } from './messages/namesFile.ts';
 export { type OwnerHint, writeOwners } from './messages/owners.ts';
+export { startWaitMs, wasJustStarted } from './messages/starting.ts';
+export type { TicketName, WakeupTicket } from './messages/tickets.ts';
+export { BlockRequester, parseTicketName, wakeupTicketsPath } from './messages/tickets.ts';
+export type { VmReport } from './messages/vmLookups.ts';
+export {
+  readVmQueries,
+  readVmReport,
+  removeVmQuery,
+  writeVmQuery,
+  writeVmReport,
+} from './messages/vmLookups.ts';
 export type { FileError, FileErrorCode, FileStat, Files } from './types.ts';

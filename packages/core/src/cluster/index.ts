@@ -2,6 +2,22 @@
  * The reducer: `step` takes an input of a node and returns its effects.
  * @module
  */
+
+export {
+  blocksWithRoom,
+  departedPins,
+  hasSelfDeparted,
+  holdDownLeftMs,
+  isHoldDownExtended,
+  isPinnedInHoldDown,
+  isServingAddresses,
+  isStaticBlock,
+  isWithdrawingForLeave,
+  isWritingDurable,
+  mayChangeDurable,
+  prefixesToProbeFirst,
+} from './blocks/index.ts';
+export { checkpointStatus, isCheckpointRefused } from './checkpoints/index.ts';
 export type {
   Alarm,
   BlockUsage,
@@ -16,31 +32,82 @@ export type {
   NameBinding,
   OfflineMarks,
   Phase,
+  Piece,
   RefusalReason,
   Tuning,
   Waiting,
 } from './contract/index.ts';
-export { redialMs, seemsAlive, turnedAway } from './members/index.ts';
+export { defaultTuning, maxHoldings } from './contract/index.ts';
+export { isQuotaWaived } from './exchange/index.ts';
+export { isFencePending, migrationState } from './fences/index.ts';
+export { knownDurableCount } from './guarding/index.ts';
+export { drainEndsNameLogVote } from './leaving/index.ts';
+export {
+  awaitsOperator,
+  canInheritDurableAddresses,
+  currentMembers,
+  hasSynchronized,
+  isCordoned,
+  isDraining,
+  redialMs,
+  seemsAlive,
+  turnedAway,
+} from './members/index.ts';
+export {
+  bindingsOf,
+  isClusterSticky,
+  nameListsOf,
+  stickyBindingAt,
+  vmReportsOf,
+} from './names/index.ts';
+export { formerOwnersOfHoldDowns } from './recovery/index.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,
-  defaultTuning,
-  estateOf,
   freeOf,
-  isSettled,
+  holdingsToProbe,
+  minSilenceMs,
   phaseOf,
+  planRemoval,
+  previewForget,
+  remediesOf,
   type StepResult,
   shownHoldings,
   step,
+  unattendedSteps,
+  waitingForHoldDowns,
   waitingOf,
 } from './reducer/index.ts';
-export { type Guardians, guardiansOf } from './register/index.ts';
+export {
+  type Guardians,
+  guardiansOf,
+  hasConfirmedQuorum,
+  isIsolated,
+  isUnconfirmedCopy,
+  membersAwaitedToConfirmCopy,
+  minMembersForGuardians,
+  storesRegisterAlone,
+} from './register/index.ts';
+export { GossipBatches } from './replication/index.ts';
 export {
   createNode,
+  estateOf,
+  internalState,
+  isClone,
   isLargeCluster,
   type NodeOptions,
   type NodeState,
   stillUsed,
   watermarksOf,
 } from './state/index.ts';
-export { usageEveryMs } from './supply/index.ts';
+export {
+  isServingOffline,
+  lacksPeersToConfirm,
+  maxAutoOfflineBlocks,
+  membersBlockingPins,
+  offlineBlocksOf,
+  offlineValidity,
+  pinnedBlocksOf,
+  usageEveryMs,
+  wantedOfflineBlockCount,
+} from './supply/index.ts';

@@ -4,7 +4,6 @@
  */
 export {
   maxFrameBytes,
-  /** @deprecated `encodeMessage` and `decodeMessage` enforce this limit. */
   maxPayloadBytes,
 } from './fields.ts';
 export {
@@ -14,9 +13,5 @@ export {
   type MessageFault,
   TooLongError,
 } from './message.ts';
-export {
-  maxSyncIds,
-  /** @deprecated `decodeMessage` enforces this limit. */
-  maxTextLength,
-} from './shapes.ts';
+export { bindingsShape, maxSyncIds, maxTextLength } from './shapes.ts';
 export { checkAcceptorRecord, checkVersioned } from './stored.ts';

@@ -13,6 +13,7 @@ export {
   signRuling,
 } from './clusterEntry.ts';
 export { maxAuthorities } from './clusterShape.ts';
+export { maxDrainMembers } from './drainOrder.ts';
 export { decodeEntry, encodeEntry, maxEntryBytes, strictCbor } from './entryCodec.ts';
 export { checkEntry, maxAnnounced, maxCertificateBytes, maxPredecessors } from './entryShape.ts';
 export { hostPrefixes, maxHostAddresses, maxHostPrefixes } from './hostPrefixes.ts';
@@ -41,7 +42,7 @@ export {
   signLeaveOrder,
   signOrder,
 } from './order.ts';
-export { addedRoots, additionIn } from './poolAddition.ts';
+export { addedPrefixes, addedRoots, additionIn } from './poolAddition.ts';
 export { maxVersion } from './shapeFields.ts';
 export type {
   AdditionBody,

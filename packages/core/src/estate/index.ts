@@ -3,11 +3,30 @@
  * @module
  */
 
-export { maxPredecessors } from '../deprecated.ts';
 export { isShut } from './census.ts';
 export { applyChange } from './change.ts';
-export type { Census, Change, ChangeRefusal, Recovery } from './changes.ts';
+export type {
+  Census,
+  Change,
+  ChangeRefusal,
+  DurableBinding,
+  DurableChange,
+  Recovery,
+} from './changes.ts';
 export { coalesceBodies } from './coalesce.ts';
+export {
+  applyDurableChange,
+  bindingsOf,
+  durableAddressCount,
+  durableKey,
+  escapeName,
+  estateWeight,
+  isReleaseConfirmed,
+  maxDurableAddresses,
+  maxEstateWeightForNames,
+  nameHashOf,
+  namesOf,
+} from './durable.ts';
 export { acknowledgedCounter, firstEstate } from './estate.ts';
 export { floorFor, isBelowFloor, lastGeneration, stamp } from './floor.ts';
 export {

@@ -3,18 +3,6 @@
  * @module
  */
 
-export {
-  checkPool,
-  checkPools,
-  type MemberBody,
-  type MemberId,
-  maxGenesisBytes,
-  type NetworkId,
-  type Pool,
-  type PoolRefusal,
-  parsePoolSpec,
-  poolWarnings,
-} from '../deprecated.ts';
 export { Admissions, provesAdmission, type Standing, type TrustRoots } from './admissions.ts';
 export {
   checkGenesis,
@@ -26,6 +14,22 @@ export {
   networkIdOf,
   soleFounder,
 } from './genesis.ts';
+export {
+  checkpointLevel,
+  durableAddressLevel,
+  encryptionLevel,
+  featureLevel,
+  highestLevel,
+  levelOfEntry,
+  levelOfPool,
+  nameValueLevel,
+  poolGrowthLevel,
+  rangesLevel,
+} from './levels.ts';
+export type { NameHolder } from './memberNames.ts';
+export { lostMemberNamed, resolveMemberName } from './memberNames.ts';
+export { signPins } from './pins.ts';
 export type { PoolsByName } from './pools.ts';
+export { Pools } from './pools.ts';
 export { Rulings, type WaitingRuling } from './resolutions.ts';
 export type { Founder, Genesis } from './types.ts';

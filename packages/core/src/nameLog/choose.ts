@@ -1,11 +1,11 @@
 /** Automatic address selection: unused addresses round-robin, and then the address that was released longest ago. */
 import { formatAddress, parseAddress } from '../address/index.ts';
-import { inSpans, type Span } from '../address/spans.ts';
 import type { Address, AddressText, Prefix } from '../address/types.ts';
 import { autoAllocatableSpans } from '../book/automatic.ts';
 import { blockOf, reservedRoles } from '../book/subnet.ts';
 import type { BookPool } from '../book/types.ts';
 import { must } from '../result.ts';
+import { inSpans, type Span } from '../spans/spans.ts';
 import type { Draft } from './draft.ts';
 
 const spansOfPools = new WeakMap<BookPool, readonly Span[]>();

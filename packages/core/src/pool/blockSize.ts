@@ -1,7 +1,7 @@
 /** Chooses the block size of a new pool whose definition has no `block=`. */
 import { bitsOf, prefixOf } from '../address/index.ts';
-import { countSpans, parseSpan, type Span, withoutSpans } from '../address/spans.ts';
 import { must } from '../result.ts';
+import { countSpans, parseSpan, type Span, withoutSpans } from '../spans/spans.ts';
 import type { Pool } from './types.ts';
 
 /** A block of a large pool has 2^6 addresses. */

@@ -8,9 +8,9 @@ import {
   prefixOf,
   quote,
 } from '../address/index.ts';
-import { parseSpan, prefixesOf } from '../address/spans.ts';
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
+import { parseSpan, prefixesOf } from '../spans/spans.ts';
 import { autoBlockLength, largeBlockLength } from './blockSize.ts';
 import {
   type BlockPurpose,

@@ -3,6 +3,8 @@
  * that keep the form and the order in which they were written: `FIRST-LAST`, a prefix or one address.
  */
 import { formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';
+import { wrongTypeMessage } from '../options.ts';
+import { must, ok, type Result, refuse } from '../result.ts';
 import {
   formatSpan,
   parseSpan,
@@ -11,9 +13,7 @@ import {
   spansOverlap,
   splitList,
   withoutSpans,
-} from '../address/spans.ts';
-import { wrongTypeMessage } from '../options.ts';
-import { must, ok, type Result, refuse } from '../result.ts';
+} from '../spans/spans.ts';
 
 /** Most items in `range`, and in `static`. The plugin reads them at every ADD. */
 export const maxRanges = 32;

@@ -1,7 +1,7 @@
 /** The `KEY=VALUE` settings of a pool, as typed after its prefix or after `pool set`. */
 import { quote } from '../address/index.ts';
-import { splitList } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
+import { splitList } from '../spans/spans.ts';
 import { maxExcludedPrefixes } from './exclusions.ts';
 import { maxRanges } from './ranges.ts';
 import { poolProperties, refuseInvalid, type SettingSyntax } from './table.ts';

@@ -1,7 +1,7 @@
 /** The zones of a pool. They decide which nodes ask for its space, and never how space moves. */
 import { quote } from '../address/index.ts';
-import { splitList } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
+import { splitList } from '../spans/spans.ts';
 import type { Pool } from './types.ts';
 
 type Zones = readonly string[];

@@ -1,11 +1,11 @@
 /** Checks what a program requests against the pools, and says in which pools or blocks a request may look. */
 import { covers, formatPrefix, overlaps, parsePrefix, prefixOf } from '../address/index.ts';
-import { spanOf, withoutSpans } from '../address/spans.ts';
 import { bookPool } from '../book/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
 import type { Pool } from '../pool/types.ts';
 import { servesZone } from '../pool/zones.ts';
 import { ok, type Result, refuse } from '../result.ts';
+import { spanOf, withoutSpans } from '../spans/spans.ts';
 import type { RangeWant } from './request.ts';
 
 /**

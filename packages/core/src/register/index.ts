@@ -3,7 +3,6 @@
  * @module
  */
 
-export type { Held } from '../deprecated.ts';
 export {
   type AcceptorEffect,
   type AcceptorInput,

@@ -3,17 +3,13 @@
  * @module
  */
 
-export {
-  defaultDiffBytes,
-  maxUpdateBytes,
-  maxUpdateEntries,
-  maxVectorBytes,
-} from '../deprecated.ts';
 export type { ReadAgain } from './bodies.ts';
 export { type Encoding, type Published, plainEncoding, yjsEncoding } from './byzantine.ts';
+export { adoptCheckpoint, computeBaseAt, currentCut, isRetired } from './checkpoints.ts';
 export { clientIdOf } from './envelope.ts';
 export { createLedger, type Ledger, type LedgerOptions } from './ledger.ts';
 export { isFull } from './limits.ts';
+export { readV010Members } from './membersV010.ts';
 export {
   createEntryCheck,
   createPlainReplica,

@@ -69,12 +69,9 @@ export {
 } from './events/index.ts';
 export { bury, SimNode } from './machine/index.ts';
 export {
-  allDeeds,
   type Checked,
   type CheckOptions,
   check,
-  type Deed,
-  type DeedScript,
   followAdvice,
   type Outcome,
   type Preset,
@@ -82,7 +79,6 @@ export {
   type Shrunk,
   shrink,
   simulate,
-  survivableDeeds,
   ViolationError,
 } from './run/index.ts';
 export type { Clock } from './time/index.ts';

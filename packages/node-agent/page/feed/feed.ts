@@ -1,7 +1,7 @@
 /** The agent's event stream. Each connection begins with the whole history, so a reconnection misses nothing. */
 
 import { covers, enclosingPrefix, formatPrefix, prefixOf } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { History } from '../../src/api/map/history.ts';
 import {
   type Change,

@@ -1,5 +1,5 @@
 /** The hosts as the first view shows them. Pure. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
 import { probeNetwork, shortContainerId, tunnelNetwork } from '../../src/support/holderNames.ts';

@@ -1,5 +1,5 @@
 /** The first view: the hosts, their containers, and which hosts reach each other. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { missingMemberText } from '../../src/contract/clusterTexts.ts';

@@ -1,5 +1,5 @@
 /** Which hosts reach each other: a table for a small cluster, and one square per host for a large one. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Host, isDown } from './hosts.ts';
 
 interface Props {

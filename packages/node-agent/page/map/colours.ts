@@ -2,7 +2,7 @@
  * Assigns colours to members. Up to 24 members all get different colours, and up to 12 get colours that are far apart. The result
  * depends only on the set of members, so all nodes show the same colours. Pure.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** The palette has two rounds of this many hues. Neighbouring hues differ in lightness, which helps with colour blindness. */
 const hues = 12;

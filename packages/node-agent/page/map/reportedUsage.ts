@@ -1,6 +1,6 @@
 /** Lays out the block usage that other members report, in map units. Pure. */
 import { prefixOf, sizeNumber } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { PoolUse } from '../../src/contract/status.ts';
 import { rectOf } from './hilbert.ts';
 import type { Block, Scene } from './scene.ts';

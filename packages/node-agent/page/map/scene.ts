@@ -7,7 +7,7 @@ import {
   prefixOf,
   splitInto,
 } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Snapshot, splitKey } from '../../src/api/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
 

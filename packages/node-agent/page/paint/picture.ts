@@ -1,5 +1,5 @@
 /** What the painter is given. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { BlockAddress } from '../../src/contract/addresses.ts';
 import type { Frame, Size, Transform } from '../map/camera.ts';
 import type { Colours } from '../map/colours.ts';

@@ -1,6 +1,6 @@
 /** The details panel for the selection: a prefix on the map, or a member. */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { areasAt, usedAddressCount } from '../map/scene.ts';
 import { nameOf } from '../text/names.ts';

@@ -1,5 +1,5 @@
 /** The table of members: their status, their guardians, and their share of the pool. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { useMemo } from 'preact/hooks';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Scene, sharesOf, usedAddressCount } from '../map/scene.ts';

@@ -1,5 +1,5 @@
 /** The notices panel. In order: alarms, unreachable hosts, other conditions, their effects, and the recovery steps. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { adviceFor, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { plural } from '../../src/support/text.ts';

@@ -1,5 +1,5 @@
 /** The colour of a member, as on the map. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Context, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import { type Colours, colourOf } from '../map/colours.ts';

@@ -1,6 +1,6 @@
 /** Finds what the user searches for: an address, a prefix, a member, or a container. Pure. */
 import { contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { matchesName, withPrefixLength } from '../../src/support/addresses.ts';

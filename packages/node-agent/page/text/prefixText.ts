@@ -1,6 +1,6 @@
 /** Says in one line what a place of the map is. Pure. */
 import { bitsOf, covers, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { areasAt, type Block, type Scene } from '../map/scene.ts';
 import { nameOf } from './names.ts';

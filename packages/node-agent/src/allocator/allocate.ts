@@ -7,37 +7,38 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Address, Prefix } from '@hedgerow/core/address';
-import { checkRequested, parseExcluded } from '@hedgerow/core/book';
+import { checkRequested, parseExcluded } from '@hedgerow/core/internal/book';
 import {
   type Attachment,
   type AttachRefusal,
+  agentSocketPath,
+  announceName,
+  announceTimeoutMs,
   attach,
   checkPlain,
+  chooseInZone,
   defaultWaitMs,
   isRunning,
   listAttachment,
+  nameKey,
+  noSpaceMessage,
+  noSpaceNotes,
   type OpenPool,
   type PoolWish,
   type RunPlace,
   readAgent,
   readPools,
   rebootAdvice,
+  requestChain,
+  type SearchPause,
+  usableBlocksOf,
+  WaitBudget,
   wayToAttachment,
   wayToBlocks,
   whyNoSpace,
-} from '@hedgerow/core/claims';
-import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
-import { announceName, announceTimeoutMs, nameKey } from '@hedgerow/core/internal/nameFiles';
-import {
-  addAddressesAdvice,
-  agentSocketPath,
-  noSpaceMessage,
-  noSpaceNotes,
-  requestChain,
-  type SearchPause,
-  WaitBudget,
-} from '@hedgerow/core/internal/noSpace';
-import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+  zoneAdvice,
+} from '@hedgerow/core/internal/claims';
+import { addAddressesAdvice } from '@hedgerow/core/internal/diagnostics';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
 import { nameToLabel } from '../support/holderNames.ts';
 import { isSocketListening } from '../support/sockets.ts';

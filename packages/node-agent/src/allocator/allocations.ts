@@ -10,19 +10,21 @@ import {
   formatPrefix,
   parseAddress,
 } from '@hedgerow/core/address';
-import { blockOf, checkRequested, gatewayOf } from '@hedgerow/core/book';
+import { blockOf, checkRequested, gatewayOf } from '@hedgerow/core/internal/book';
 import {
   type Attachment,
   checkPlain,
   detach,
   type FileErrorCode,
   giverOf,
+  hasNewerLayout,
   holderAt,
   type ListedAttachment,
   listAttachment,
   listAttachments,
   type OpenPool,
   openPoolNames,
+  outsideZoneText,
   type RunPlace,
   readAgent,
   readPools,
@@ -31,9 +33,8 @@ import {
   undoClaim,
   wayToAttachment,
   whyNotGiven,
-} from '@hedgerow/core/claims';
-import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
-import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
+  zoneAdvice,
+} from '@hedgerow/core/internal/claims';
 import type {
   AllocationRefusal,
   Allocator,

@@ -1,7 +1,7 @@
 /** The allocator, which serves one network name in a machine's run directory. */
 import { checkOptions, ok, type Refusal, type Result } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
-import { blockOf } from '@hedgerow/core/book';
+import { blockOf } from '@hedgerow/core/internal/book';
 import {
   askForBlock,
   blockState,
@@ -10,7 +10,7 @@ import {
   type PoolWish,
   type RunPlace,
   renewWishMs,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
 import { warnOfUnknownOptions } from '../support/unknownOptions.ts';

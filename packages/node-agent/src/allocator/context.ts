@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { geteuid } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { ipEntry } from '@hedgerow/core/book';
+import { ipEntry } from '@hedgerow/core/internal/book';
 import {
   type Attachment,
   checkAttachment,
@@ -19,8 +19,8 @@ import {
   onlyInterface,
   type RunPlace,
   refuseHost,
-} from '@hedgerow/core/claims';
-import { withoutFence } from '@hedgerow/core/internal/fencedPool';
+  withoutFence,
+} from '@hedgerow/core/internal/claims';
 import type { Allocation, AllocationRefusal, AttachmentId } from '../contract/allocator.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { readBootId, readUptimeSeconds } from '../rundir/prepareRoot.ts';

@@ -1,10 +1,10 @@
 /** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
-import { nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
+  nameKey,
   previousAddressPath,
   readPreviousAddress,
   rememberHolder,
-} from '@hedgerow/core/internal/previous';
+} from '@hedgerow/core/internal/claims';
 import { locateRequestedAddress } from './allocations.ts';
 import { type AllocatorContext, nodeHost, openRunDir } from './context.ts';
 

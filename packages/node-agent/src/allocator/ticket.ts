@@ -4,8 +4,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { type FSWatcher, statSync, watch, writeFileSync } from 'node:fs';
-import type { Files } from '@hedgerow/core/claims';
-import { BlockRequester, type WakeupTicket } from '@hedgerow/core/internal/noSpace';
+import type { Files } from '@hedgerow/core/internal/claims';
+import { BlockRequester, type WakeupTicket } from '@hedgerow/core/internal/claims';
 
 /** A ticket on which a program sleeps without blocking its event loop. */
 export interface WatchedTicket extends WakeupTicket {

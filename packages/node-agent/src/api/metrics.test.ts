@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
-import type { AddNote } from '@hedgerow/core/claims';
 import type { SignedRecord } from '@hedgerow/core/entries';
+import type { AddNote } from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import type { Status } from '../contract/status.ts';

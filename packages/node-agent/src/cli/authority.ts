@@ -1,8 +1,8 @@
 /** Signing as an authority. Only commands read the authority key; the agent, which faces the network, never has it. */
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Signer } from '@hedgerow/core/crypto';
 import type { AdmissionBody, Order, SignedAdmission, SignedEntry } from '@hedgerow/core/entries';
+import type { Signer } from '@hedgerow/core/internal/crypto';
 import type { Command } from 'commander';
 import { callAgent, type WithBase64Signature } from '../api/index.ts';
 import type { AgentKey } from '../identity/keys/index.ts';

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { findRemoteMachines } from '../host/lan/index.ts';
 import { hasOwnRoutes } from '../host/network/index.ts';
 import { validAddresses } from '../support/addresses.ts';

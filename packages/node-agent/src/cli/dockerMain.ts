@@ -2,7 +2,7 @@
  * The executable behind `hedgerow docker`, a small bundle with only the driver. It cannot parse options, so it loads
  * the full `hedgerow` program if the user may have set any.
  */
-import { defaultRunDir } from '@hedgerow/core/claims';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import {
   defaultCheckIntervalMs,
   defaultEngineSocket,

@@ -5,8 +5,14 @@
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
-import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
-import type { Pool } from '@hedgerow/core/pool';
+import {
+  listAttachments,
+  ownerText,
+  podOf,
+  readAgentFile,
+  runPlace,
+} from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
 import { machineNamespaces, namespaceState, scanAddresses } from '../host/leaks/index.ts';
 import { decodeToken } from '../identity/token/index.ts';

@@ -1,6 +1,6 @@
 /** The token that `init` prints: made from the state on disk, because no agent runs yet. */
 import type { Result } from '@hedgerow/core';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { createInvitation, makeToken } from '../agent/operations/tokens.ts';
 import { tokenDialAddresses } from '../host/machine/announcement.ts';
 import { type TokenWish, tokenText } from '../identity/token/index.ts';

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
-import { lostMemberNamed } from '@hedgerow/core/internal/recovery';
+import { lostMemberNamed } from '@hedgerow/core/internal/membership';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';

@@ -1,6 +1,6 @@
 /** Improves the message about an agent that does not answer, from what `status` and `doctor` can see on the host. */
 import type { Refusal } from '@hedgerow/core';
-import { defaultRunDir } from '@hedgerow/core/claims';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { Config } from './config/index.ts';
 import { defaultStateDir } from './config/paths.ts';
 import type { Host } from './system/host.ts';

@@ -1,11 +1,11 @@
 /** Warnings about new pools: too small for the cluster, with blocks that are too large, or overlapping a network of this host. */
 
 import { bitsOf, sizeNumber } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
+import { autoAllocatableSpans, bookPool, usableBlocks } from '@hedgerow/core/internal/book';
+import { maxAutoOfflineBlocks } from '@hedgerow/core/internal/cluster';
 import { loneBootSizes, warningText } from '@hedgerow/core/internal/diagnostics';
-import { maxAutoOfflineBlocks } from '@hedgerow/core/internal/offline';
-import { autoAllocatableSpans, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { countSpans } from '@hedgerow/core/internal/spans';
 import { familyOf } from '../support/addresses.ts';
 import { plural } from '../support/text.ts';
 import { smallPoolSize } from './text/scattered.ts';

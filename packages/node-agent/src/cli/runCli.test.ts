@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { durationText, parseDuration } from '@hedgerow/core/pool';
+import { durationText, parseDuration } from '@hedgerow/core/internal/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { decodeToken } from '../identity/token/index.ts';
 import { version } from '../support/version.ts';

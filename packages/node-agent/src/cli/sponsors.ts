@@ -1,7 +1,7 @@
 /** Checks that the cluster has a sponsor to admit nodes, before a command creates a token or lets a member leave. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';

@@ -2,7 +2,7 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AddressWish, Allocation, AllocationRefusal } from './allocator.ts';
 
 /** An address allocated on this node. `hedgerow addr ls --json` prints a list of these. */

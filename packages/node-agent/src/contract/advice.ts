@@ -1,5 +1,5 @@
 // Messages that both the agent and the command line give.
-import { silentHeartbeats } from '@hedgerow/core/internal/defaults';
+import { silentHeartbeats } from '@hedgerow/core/internal/register';
 
 /** Explains why `forgetAfterMs` is not a valid `forgetAfterMs`. Undefined if it is valid or not set. */
 export function forgetAfterProblem(

@@ -1,10 +1,10 @@
 /** The library interface of the agent: its options, events and methods. */
 
 import type { Result } from '@hedgerow/core';
-import type { Alarm, ClusterEvent, Tuning } from '@hedgerow/core/cluster';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { MemberBody, SignedRecord } from '@hedgerow/core/entries';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Alarm, ClusterEvent, Tuning } from '@hedgerow/core/internal/cluster';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressMethods } from './addresses.ts';
 import type { CheckpointMethods } from './checkpoints.ts';
 import type { ClusterViewMethods } from './clusterView.ts';

@@ -1,7 +1,7 @@
 /** The interface through which programs allocate addresses, with its requests and results. */
 import type { Refusal, Result } from '@hedgerow/core';
-import type { RequestRefusal } from '@hedgerow/core/book';
-import type { AttachRefusal, HostRefusal } from '@hedgerow/core/claims';
+import type { RequestRefusal } from '@hedgerow/core/internal/book';
+import type { AttachRefusal, HostRefusal } from '@hedgerow/core/internal/claims';
 
 /**
  * The holder of an address: any string of 1 to 256 bytes of UTF-8, or an interface of a container. A string that is not a valid

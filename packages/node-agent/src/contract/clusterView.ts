@@ -1,6 +1,6 @@
 /** The reports and methods that ask other members about their addresses. Replies are only for display. */
 import type { Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AddressDetail, AddressReport } from './addresses.ts';
 import type { NamedMember } from './members.ts';
 

@@ -1,6 +1,6 @@
 /** The reports and methods for drains. */
 import type { Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { NamedMember } from './members.ts';
 
 /** The argument of `Agent.orderDrains`. The lists are complete, and have full member ids. */

@@ -1,6 +1,6 @@
 /** The interface of `openIpam`: one replica of an allocator whose names belong to the cluster. */
 import type { Refusal, Result } from '@hedgerow/core';
-import type { Tuning } from '@hedgerow/core/cluster';
+import type { Tuning } from '@hedgerow/core/internal/cluster';
 import type { Agent, AgentOptions } from './agent.ts';
 import type { Allocation } from './allocator.ts';
 import type {

@@ -2,8 +2,9 @@
  * The entries of the event log for operators. The log, `hedgerow events`, the local API and programs all get the same
  * entries.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+
 import type { RecordId } from '@hedgerow/core/entries';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** The stable code of an event, for programs. */
 export type EntryCode =

@@ -2,7 +2,6 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type {
   AdmissionBody,
   AuthoritiesBody,
@@ -11,6 +10,7 @@ import type {
   Role,
   RulingBody,
 } from '@hedgerow/core/entries';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** A member of the cluster. */
 export interface MemberReport {

@@ -2,7 +2,7 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** `POST /v1/migrations`: one step in the migration of a pool. Every step may be repeated. */
 export type MigrationStep = { readonly pool: string } & (

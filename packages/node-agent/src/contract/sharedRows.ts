@@ -1,5 +1,5 @@
 /** Presents a name of a `durable=only` pool in the form that lists use for containers. */
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+import { durableNetwork } from '@hedgerow/core/internal/claims';
 import { withPrefixLength } from '../support/addresses.ts';
 import { nameToLabel } from '../support/holderNames.ts';
 import type { AddressReport } from './addresses.ts';

@@ -3,10 +3,10 @@
  * only ever added.
  */
 import type { Cidr } from '@hedgerow/core/address';
-import type { AddNote } from '@hedgerow/core/claims';
-import type { Alarm, Phase, Waiting } from '@hedgerow/core/cluster';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import type { Use } from '@hedgerow/core/estate';
+import type { AddNote } from '@hedgerow/core/internal/claims';
+import type { Alarm, Phase, Waiting } from '@hedgerow/core/internal/cluster';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { Use } from '@hedgerow/core/internal/estate';
 import type { CheckpointReport } from './checkpoints.ts';
 import type { DrainReport } from './drains.ts';
 import type { JournalEntry } from './journal.ts';

@@ -1,8 +1,8 @@
 /** The reports and methods for tokens. */
 
 import type { Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** The options of a join token. */
 export interface TokenWish {

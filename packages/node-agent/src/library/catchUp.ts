@@ -3,7 +3,7 @@
  * have been replaced. Its own ranges never depend on this wait.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { internalState } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/cluster';
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';

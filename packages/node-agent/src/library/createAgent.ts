@@ -1,7 +1,7 @@
 /** Starts an embedded agent together with the servers that its options ask for. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultRunDir } from '@hedgerow/core/claims';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { startAgent } from '../agent/createAgent.ts';
 import { createEventBuffer } from '../agent/runtime/eventBuffer.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';

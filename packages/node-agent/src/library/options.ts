@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { checkStrictOptions } from '../agent/operations/guard.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
 import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';

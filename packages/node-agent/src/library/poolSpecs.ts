@@ -1,10 +1,14 @@
 /** Reads the pool definitions that a program passes, and compares them with the pools of its cluster. */
 import { isDeepStrictEqual } from 'node:util';
 import { must, ok, type Result } from '@hedgerow/core';
-import { parseNewPools } from '@hedgerow/core/internal/newPools';
-import { fixedKeys, specifiesBlockLength, splitSettings } from '@hedgerow/core/internal/pool';
-import { decodeGenesis } from '@hedgerow/core/membership';
-import type { Pool } from '@hedgerow/core/pool';
+import { decodeGenesis } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import {
+  fixedKeys,
+  parseNewPools,
+  specifiesBlockLength,
+  splitSettings,
+} from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { PoolReport } from '../contract/pools.ts';
 import { withPublicCode } from './errors.ts';

@@ -1,7 +1,7 @@
 /** Removes a replica by whichever of `leave` and `forget` applies, and waits for the outcome. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { lostMemberNamed, resolveMemberName } from '@hedgerow/core/internal/recovery';
+import { lostMemberNamed, resolveMemberName } from '@hedgerow/core/internal/membership';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';

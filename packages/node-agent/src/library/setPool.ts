@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
-import type { Signer } from '@hedgerow/core/crypto';
 import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
+import type { Signer } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../identity/keys/index.ts';

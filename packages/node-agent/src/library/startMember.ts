@@ -1,7 +1,7 @@
 /** Starts the agent of a replica whose state directory has a member. */
 
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import { decodeGenesis } from '@hedgerow/core/membership';
+import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import { readMembershipEnd } from '../agent/runtime/memberEnd.ts';
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';

@@ -3,7 +3,7 @@
  * one that is lost without guardians can only be removed by force.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { minMembersForGuardians } from '@hedgerow/core/internal/recovery';
+import { minMembersForGuardians } from '@hedgerow/core/internal/cluster';
 import type { Agent } from '../contract/agent.ts';
 import type { MemberReport } from '../contract/members.ts';
 

@@ -4,11 +4,11 @@ import {
   type AddNote,
   addNoteText,
   addsPath,
+  appendBounded,
   parseAddNotes,
   type RunPlace,
   runPlace,
-} from '@hedgerow/core/claims';
-import { appendBounded } from '@hedgerow/core/internal/addNotes';
+} from '@hedgerow/core/internal/claims';
 import { readBootId } from './prepareRoot.ts';
 
 /**

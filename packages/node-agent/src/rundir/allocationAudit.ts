@@ -1,15 +1,16 @@
 /** Compares the allocation log with the run directory, to find the changes that no program queued. */
 import {
+  allocationLine,
+  durableNetwork,
   holderAt,
   namesIn,
+  parseAddressName,
   podOf,
   poolsPath,
   type RunPlace,
+  readAnsweredMarker,
   recordPath,
-} from '@hedgerow/core/claims';
-import { allocationLine } from '@hedgerow/core/internal/addNotes';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { parseAddressName, readAnsweredMarker } from '@hedgerow/core/internal/scans';
+} from '@hedgerow/core/internal/claims';
 import type { Steps } from '../support/turns.ts';
 import type { AllocationLog } from './allocationLog.ts';
 import type { AddressInBlock } from './holder.ts';

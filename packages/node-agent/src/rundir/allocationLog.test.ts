@@ -1,8 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { prefixOf } from '@hedgerow/core/address';
-import { blockPath } from '@hedgerow/core/claims';
-import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
+import { blockPath, maxAppendFileBytes } from '@hedgerow/core/internal/claims';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { silentLog } from '../contract/log.ts';
 import { runAllSteps } from '../support/turns.ts';

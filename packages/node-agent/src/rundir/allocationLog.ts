@@ -4,10 +4,13 @@
  */
 import * as fs from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
-import type { RunPlace } from '@hedgerow/core/claims';
-import { changesPath, maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { parseAddressName } from '@hedgerow/core/internal/scans';
+import type { RunPlace } from '@hedgerow/core/internal/claims';
+import {
+  changesPath,
+  durableNetwork,
+  maxAppendFileBytes,
+  parseAddressName,
+} from '@hedgerow/core/internal/claims';
 import type { Log } from '../contract/log.ts';
 import type { Steps } from '../support/turns.ts';
 

@@ -31,7 +31,7 @@ import {
   notesPath,
   parseBlockName,
   type RunPlace,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 
 /**
  * The part of the store that keeps notes. Every write survives a crash of the agent. It also survives a power loss,

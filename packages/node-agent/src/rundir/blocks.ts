@@ -12,6 +12,7 @@
  *   seen empty. A restart may then begin again. A block of which only a note or a marker remains was wiped.
  */
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
+import type { HandoverRole } from '@hedgerow/core/internal/claims';
 import {
   type Area,
   blockName,
@@ -27,9 +28,8 @@ import {
   type RunPlace,
   removeDrained,
   unmarkBlock,
-} from '@hedgerow/core/claims';
-import type { Input } from '@hedgerow/core/cluster';
-import type { HandoverRole } from '@hedgerow/core/internal/nameFiles';
+} from '@hedgerow/core/internal/claims';
+import type { Input } from '@hedgerow/core/internal/cluster';
 import type { BlockJournal, BlockPhase } from './blockJournal.ts';
 
 /** One block of one pool. */

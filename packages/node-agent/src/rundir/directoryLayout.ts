@@ -9,6 +9,7 @@ import {
   attachmentsPath,
   type FileError,
   type Files,
+  type ListedBlockRequest,
   listPools,
   maxPoolFileBytes,
   openPlace,
@@ -16,10 +17,10 @@ import {
   poolFilePath,
   publishPool,
   type RunPlace,
+  wakeupTicketsPath,
   wantedPath,
-} from '@hedgerow/core/claims';
-import { type ListedBlockRequest, wakeupTicketsPath } from '@hedgerow/core/internal/noSpace';
-import type { Pool } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { BlockContext } from './blocks.ts';
 import { prepareRoot } from './prepareRoot.ts';
 import { type RequestWatch, watchBlockRequests } from './requestWatch.ts';

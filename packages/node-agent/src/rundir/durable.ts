@@ -11,14 +11,24 @@
  */
 import { ok, type Result } from '@hedgerow/core';
 import {
+  addressOf,
+  clearPreparedBlock,
+  dropClaims,
+  durableId,
+  durableNetwork,
+  ensureClaim,
   type FileError,
   holderAt,
+  locateBinding,
   namesIn,
   networkPath,
   onlyInterface,
-} from '@hedgerow/core/claims';
-import type { Input, NodeState } from '@hedgerow/core/cluster';
-import type { Estate, Holding } from '@hedgerow/core/estate';
+  prepareClaim,
+  readClaim,
+} from '@hedgerow/core/internal/claims';
+import type { Input, NodeState } from '@hedgerow/core/internal/cluster';
+import { isWritingDurable, mayChangeDurable } from '@hedgerow/core/internal/cluster';
+import type { Estate, Holding } from '@hedgerow/core/internal/estate';
 import {
   applyDurableChange,
   bindingsOf,
@@ -27,23 +37,10 @@ import {
   durableKey,
   escapeName,
   estateWeight,
-  isWritingDurable,
   maxEstateWeightForNames,
-  mayChangeDurable,
   nameHashOf,
   namesOf,
-} from '@hedgerow/core/internal/durable';
-import {
-  addressOf,
-  clearPreparedBlock,
-  dropClaims,
-  durableId,
-  durableNetwork,
-  ensureClaim,
-  locateBinding,
-  prepareClaim,
-  readClaim,
-} from '@hedgerow/core/internal/durableClaims';
+} from '@hedgerow/core/internal/estate';
 import type { AddressReport } from '../contract/addresses.ts';
 import { checkHolderName, labelToName, nameToLabel } from '../support/holderNames.ts';
 import { stepsPerTurn } from '../support/turns.ts';

@@ -1,13 +1,14 @@
 /** The run directory's part in the handover of a VM's address. See core's `claims/allocation/handover.ts`. */
 import { prefixOf } from '@hedgerow/core/address';
-import { holderAt, podOf } from '@hedgerow/core/claims';
 import {
+  holderAt,
+  podOf,
   readHandoverOffer,
   setHandoverOffer,
+  stickyNameOf,
   takeHandoverRequest,
   vmInterfaceId,
-} from '@hedgerow/core/internal/nameFiles';
-import { stickyNameOf } from '@hedgerow/core/internal/podNames';
+} from '@hedgerow/core/internal/claims';
 import {
   advanceClose,
   type BlockContext,

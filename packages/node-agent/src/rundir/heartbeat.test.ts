@@ -1,4 +1,4 @@
-import { checkHeard, createMemoryFiles, readAgentFile } from '@hedgerow/core/claims';
+import { checkHeard, createMemoryFiles, readAgentFile } from '@hedgerow/core/internal/claims';
 import { expect, test, vi } from 'vitest';
 import { createHeartbeat, type HeartbeatIdentity } from './heartbeat.ts';
 

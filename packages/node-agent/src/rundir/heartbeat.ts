@@ -15,7 +15,7 @@ import {
   runPlace,
   tryWriting,
   writeAgentFile,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 
 /** The agent's current state, as plugins need it. */
 export interface Readiness {

@@ -5,6 +5,7 @@ import { type Address, formatAddress, formatPrefix, type Prefix } from '@hedgero
 import {
   type Attachment,
   calledText,
+  durableNetwork,
   type Files,
   holderAt,
   listAttachment,
@@ -13,8 +14,7 @@ import {
   recordPath,
   removeAttachment,
   undoClaim,
-} from '@hedgerow/core/claims';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+} from '@hedgerow/core/internal/claims';
 import type { AddressHolder, ReleaseReport } from '../contract/addresses.ts';
 import { type Namespaces, namespaceState, readObservation } from '../host/leaks/index.ts';
 import type { DurableAddresses } from './durable.ts';

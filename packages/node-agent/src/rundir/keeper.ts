@@ -1,8 +1,8 @@
 /** Drives each block to its last requested state, retrying at each poll until it gets there. */
 import { ok, type Result } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import { blockUsage, undrainBlock } from '@hedgerow/core/claims';
-import type { BlockUsage, Input } from '@hedgerow/core/cluster';
+import { blockUsage, undrainBlock } from '@hedgerow/core/internal/claims';
+import type { BlockUsage, Input } from '@hedgerow/core/internal/cluster';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import {
   advanceClose,

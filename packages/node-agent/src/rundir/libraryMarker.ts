@@ -1,6 +1,5 @@
 /** Recognises the run directory of a library member that serves no containers. */
-import { readAgentFile } from '@hedgerow/core/claims';
-import { libraryMarkerPath } from '@hedgerow/core/internal/allocation';
+import { libraryMarkerPath, readAgentFile } from '@hedgerow/core/internal/claims';
 import { nodeFiles } from './nodeFiles.ts';
 
 /** The function that opened the member of `runDir`. Undefined if no member has marked it, or an agent has run there. */

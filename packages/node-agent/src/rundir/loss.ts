@@ -26,7 +26,7 @@ import {
   ownerText,
   parseBlockName,
   unmarkedBlocks,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import type { LossReport, LostBlock } from '../contract/addresses.ts';
 import type { AddressScan, Namespaces } from '../host/leaks/index.ts';
 import { hostPrefix } from '../support/addresses.ts';

@@ -1,7 +1,6 @@
 /** Implements the file operations of the run directory with Node's `fs` module. */
 import fs from 'node:fs';
-import { type Files, filesOver } from '@hedgerow/core/claims';
-import { appendBounded } from '@hedgerow/core/internal/addNotes';
+import { appendBounded, type Files, filesOver } from '@hedgerow/core/internal/claims';
 
 /** The file operations of the run directory, implemented on Node. They never throw. */
 export const nodeFiles: Files = {

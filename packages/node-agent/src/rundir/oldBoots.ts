@@ -3,7 +3,7 @@
  * are void. It removes nothing unless the last agent there was this member.
  */
 import { rm } from 'node:fs/promises';
-import { type Files, readAgentFile, runPlace } from '@hedgerow/core/claims';
+import { type Files, readAgentFile, runPlace } from '@hedgerow/core/internal/claims';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 
 const oldBootPrefix = 'old-';

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Files } from '@hedgerow/core/claims';
+import type { Files } from '@hedgerow/core/internal/claims';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeFiles } from './nodeFiles.ts';
 import { prepareRoot, readBootId } from './prepareRoot.ts';

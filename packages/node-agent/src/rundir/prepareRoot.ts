@@ -7,7 +7,7 @@ import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import { env } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Files } from '@hedgerow/core/claims';
+import type { Files } from '@hedgerow/core/internal/claims';
 import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Makes the root (0755) if it is missing, and checks it. Refusals: `run-directory`. */

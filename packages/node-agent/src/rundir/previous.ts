@@ -6,22 +6,20 @@ import { type Cidr, enclosingPrefix, formatPrefix, prefixOf, sizeOf } from '@hed
 import {
   type Attachment,
   type Files,
+  formatReuseOrder,
   holderAt,
   namesIn,
   onlyInterface,
-  type RunPlace,
-} from '@hedgerow/core/claims';
-import {
-  formatReuseOrder,
+  parseAddressName,
   previousAddressPath,
+  type RunPlace,
   readLinkTarget,
   readPreviousAddress,
   reuseOrderPath,
   splitKeys,
   unnamedHolderKey,
-} from '@hedgerow/core/internal/previous';
-import { parseAddressName } from '@hedgerow/core/internal/scans';
-import type { Pool } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
 import type { Steps } from '../support/turns.ts';
 import type { NoteStore } from './blockJournal.ts';

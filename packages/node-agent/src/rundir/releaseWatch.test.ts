@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { prefixOf } from '@hedgerow/core/address';
-import { blockPath, type RunPlace, runPlace } from '@hedgerow/core/claims';
+import { blockPath, type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { watchReleases } from './releaseWatch.ts';
 

@@ -1,8 +1,8 @@
 /** Uses inotify to notice at once that a container with a sticky address has ended. Polling takes up to a second. */
 import { type FSWatcher, watch } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
-import { blockPath, type RunPlace } from '@hedgerow/core/claims';
-import type { ObservedBinding } from '@hedgerow/core/internal/nameFiles';
+import type { ObservedBinding } from '@hedgerow/core/internal/claims';
+import { blockPath, type RunPlace } from '@hedgerow/core/internal/claims';
 
 /** Returns a function that watches the block of each sticky name in use, and stops watching all other blocks. */
 export function watchReleases(

@@ -3,15 +3,15 @@
  * limits or the file system, it polls ten times a second.
  */
 import { type FSWatcher, watch } from 'node:fs';
+import type { ListedBlockRequest } from '@hedgerow/core/internal/claims';
 import {
   clearWanted,
   type Files,
+  namesChangedPath,
   type RunPlace,
   readWanted,
   wantedPath,
-} from '@hedgerow/core/claims';
-import { namesChangedPath } from '@hedgerow/core/internal/nameFiles';
-import type { ListedBlockRequest } from '@hedgerow/core/internal/noSpace';
+} from '@hedgerow/core/internal/claims';
 import { oncePerTurn } from '../support/turns.ts';
 
 /** Watches the run directory for the plugins' requests for space. */

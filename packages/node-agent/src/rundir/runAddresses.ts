@@ -13,19 +13,20 @@ import {
   type Area,
   type Attachment,
   areaPath,
+  blockAreas,
   blockPath,
+  durableNetwork,
   type Files,
   holderAt,
   namesIn,
   type OwnerHint,
+  parseAddressName,
   parseBlockName,
   podOf,
   poolsPath,
   type RunPlace,
   writeOwners,
-} from '@hedgerow/core/claims';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { blockAreas, parseAddressName } from '@hedgerow/core/internal/scans';
+} from '@hedgerow/core/internal/claims';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import { type DockerNames, endpointKey, readDockerNames } from '../host/dns/dockerFile.ts';
 import type { ClaimLister, Namespaces } from '../host/leaks/index.ts';

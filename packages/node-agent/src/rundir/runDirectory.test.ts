@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { askForBlock, readAgentFile, runPlace } from '@hedgerow/core/claims';
+import { askForBlock, readAgentFile, runPlace } from '@hedgerow/core/internal/claims';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeFiles } from './nodeFiles.ts';

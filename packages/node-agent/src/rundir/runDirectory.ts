@@ -4,17 +4,18 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
+import { defaultRestMs } from '@hedgerow/core/internal/book';
 import {
   areRecordsComplete,
-  defaultRestMs,
+  type BlockStock,
+  countFreeByBlock,
   type Files,
   runPlace,
   unwritableText,
-} from '@hedgerow/core/claims';
-import { type BlockUsage, type Input, usageEveryMs } from '@hedgerow/core/cluster';
+} from '@hedgerow/core/internal/claims';
+import { type BlockUsage, type Input, usageEveryMs } from '@hedgerow/core/internal/cluster';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
-import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpace';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { GcReport } from '../contract/addresses.ts';
 import { machineNamespaces, type Namespaces, scanAddresses } from '../host/leaks/index.ts';
 import { detach } from '../support/bugs.ts';

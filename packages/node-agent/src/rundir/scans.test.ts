@@ -1,5 +1,10 @@
 import { covers, prefixOf } from '@hedgerow/core/address';
-import { drainBlock, listAttachments, setAside, undrainBlock } from '@hedgerow/core/claims';
+import {
+  drainBlock,
+  listAttachments,
+  setAside,
+  undrainBlock,
+} from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import { createClaimLister } from '../host/leaks/index.ts';
 import { TestMachine } from '../host/leaks/testMachine.ts';

@@ -2,8 +2,13 @@
  * Sweeps the run directory and looks for leaks: when the agent starts, once a minute, and on request. The work runs in
  * slices.
  */
-import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/core/claims';
-import { restoreHiddenSteps } from '@hedgerow/core/internal/scans';
+import {
+  type Files,
+  type RunPlace,
+  restoreHiddenSteps,
+  type Swept,
+  sweepSteps,
+} from '@hedgerow/core/internal/claims';
 import type { GcReport } from '../contract/addresses.ts';
 import {
   type ClaimLister,

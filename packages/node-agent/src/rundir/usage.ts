@@ -7,8 +7,8 @@ import {
   type FileErrorCode,
   listPools,
   poolPath,
-} from '@hedgerow/core/claims';
-import type { BlockUsage } from '@hedgerow/core/cluster';
+} from '@hedgerow/core/internal/claims';
+import type { BlockUsage } from '@hedgerow/core/internal/cluster';
 import type { BlockContext } from './blocks.ts';
 import { keyOf } from './requests.ts';
 

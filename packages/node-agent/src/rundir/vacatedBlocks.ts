@@ -5,10 +5,11 @@
  * Guarantee: such a block is closed, so no container can get the addresses that then look free.
  */
 import { prefixOf } from '@hedgerow/core/address';
-import { blockState } from '@hedgerow/core/claims';
-import type { NodeState } from '@hedgerow/core/cluster';
-import type { Holding } from '@hedgerow/core/estate';
-import { type DurableBinding, isWithdrawingForLeave } from '@hedgerow/core/internal/durable';
+import { blockState } from '@hedgerow/core/internal/claims';
+import type { NodeState } from '@hedgerow/core/internal/cluster';
+import { isWithdrawingForLeave } from '@hedgerow/core/internal/cluster';
+import type { Holding } from '@hedgerow/core/internal/estate';
+import { type DurableBinding } from '@hedgerow/core/internal/estate';
 import type { BlockContext, BlockRef } from './blocks.ts';
 
 /**

@@ -3,8 +3,14 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixOf } from '@hedgerow/core/address';
-import { openPlace, publishBlock, publishPool, type RunPlace } from '@hedgerow/core/claims';
-import { exclusionsHash, wakeupTicketsPath } from '@hedgerow/core/internal/noSpace';
+import {
+  exclusionsHash,
+  openPlace,
+  publishBlock,
+  publishPool,
+  type RunPlace,
+  wakeupTicketsPath,
+} from '@hedgerow/core/internal/claims';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeFiles as files } from './nodeFiles.ts';
 import { WaitingAdds } from './waiters.ts';

@@ -5,7 +5,7 @@
  */
 import { closeSync, constants, fstatSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
-import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/claims';
+import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/internal/claims';
 import {
   countFreeForRequest,
   exclusionsHash,
@@ -13,7 +13,7 @@ import {
   parseTicketName,
   type TicketName,
   wakeupTicketsPath,
-} from '@hedgerow/core/internal/noSpace';
+} from '@hedgerow/core/internal/claims';
 import { takeWaitingVm } from './handover.ts';
 
 /** What `WaitingAdds` needs. */

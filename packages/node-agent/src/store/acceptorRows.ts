@@ -2,9 +2,9 @@
 // based on a row, so its promised ballot never decreases, and it is deleted only once its epoch has ended permanently.
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
-import { checkAcceptorRecord } from '@hedgerow/core/codec';
-import type { Estate } from '@hedgerow/core/estate';
-import { type AcceptorRecord, type Ballot, compareBallots } from '@hedgerow/core/register';
+import { checkAcceptorRecord } from '@hedgerow/core/internal/codec';
+import type { Estate } from '@hedgerow/core/internal/estate';
+import { type AcceptorRecord, type Ballot, compareBallots } from '@hedgerow/core/internal/register';
 import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
 import { decodeRegister, encodeRegister } from './registerRow.ts';
 import type { Store } from './types.ts';

@@ -1,6 +1,6 @@
 /** The note that says which starts belong to clones, and whether this state directory is one. */
 import { ok, type Result } from '@hedgerow/core';
-import type { CloneRecord } from '@hedgerow/core/cluster';
+import type { CloneRecord } from '@hedgerow/core/internal/cluster';
 import type { Store } from './types.ts';
 
 const clonesNoteName = 'clones';

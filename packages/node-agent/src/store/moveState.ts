@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { loadKey } from '../identity/keys/index.ts';
 import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';

@@ -4,10 +4,10 @@
 import { createHash } from 'node:crypto';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { checkVersioned } from '@hedgerow/core/codec';
-import type { MemberId } from '@hedgerow/core/crypto';
-import type { Estate } from '@hedgerow/core/estate';
-import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
+import { checkVersioned } from '@hedgerow/core/internal/codec';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Estate } from '@hedgerow/core/internal/estate';
+import type { AcceptorRecord, Versioned } from '@hedgerow/core/internal/register';
 import { type StorageResult, storageRefusal, tryStorage } from './database.ts';
 
 /** One member's row in the table of registers. */

@@ -1,7 +1,7 @@
 // The database schema. `PRAGMA user_version` is its version, and `application_id` marks the file as Hedgerow's.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
-import { encryptionLevel, rangesLevel } from '@hedgerow/core/internal/levels';
+import { encryptionLevel, rangesLevel } from '@hedgerow/core/internal/membership';
 import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
 import { checksumSqlByTable } from './rowChecksums.ts';
 

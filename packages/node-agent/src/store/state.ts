@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/index.ts';
 import { removeDrafts, removeDurably, renameDurably, renamedPathOf } from '../support/disk.ts';
 import { listDirectory } from '../support/files.ts';

@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Versioned } from '@hedgerow/core/register';
+import type { Versioned } from '@hedgerow/core/internal/register';
 import { createAcceptorMethods } from './acceptorRows.ts';
 import { BackgroundWriter } from './backgroundWriter.ts';
 import {

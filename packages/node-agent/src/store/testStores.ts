@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, type Result } from '@hedgerow/core';
-import type { Versioned } from '@hedgerow/core/register';
+import type { Versioned } from '@hedgerow/core/internal/register';
 import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
 import { type NewStoreContents, openStore, type Store } from './index.ts';
 import type { StoreOptions } from './store.ts';

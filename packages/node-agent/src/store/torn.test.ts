@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
-import type { Versioned } from '@hedgerow/core/register';
+import type { Versioned } from '@hedgerow/core/internal/register';
 import { Random } from '@hedgerow/core/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { keyFromSeed } from '../identity/keys/index.ts';

@@ -1,6 +1,6 @@
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import type { Estate } from '@hedgerow/core/estate';
-import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { Estate } from '@hedgerow/core/internal/estate';
+import type { AcceptorRecord, Versioned } from '@hedgerow/core/internal/register';
 import type { StorageResult } from './database.ts';
 
 /** The values that are fixed when a store is created. */

@@ -4,7 +4,7 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 /** The network under which the agent allocates the addresses of its tunnel device. */
 export const tunnelNetwork = 'hedgerow-tunnel';
 
-export { probeNetwork } from '@hedgerow/core/internal/previous';
+export { probeNetwork } from '@hedgerow/core/internal/claims';
 
 const maxBytes = 256;
 

@@ -1,5 +1,5 @@
 /** Counts the file operations of a scan, and acts between its slices. */
-import type { Files } from '@hedgerow/core/claims';
+import type { Files } from '@hedgerow/core/internal/claims';
 
 /** What a scan cost. */
 export interface Cost {

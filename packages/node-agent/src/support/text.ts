@@ -1,5 +1,5 @@
 // Formats counts, ids, durations and shell words for messages, and makes text safe for a terminal.
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** Formats a count with its noun: `1 block`, `2 blocks`. */
 export function plural(count: number, noun: string): string {

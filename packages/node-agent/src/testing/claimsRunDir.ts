@@ -3,19 +3,26 @@
 
 import { must, ok, refuse } from '@hedgerow/core';
 import { bitsOf, type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
+import { bookPool } from '@hedgerow/core/internal/book';
 import {
   type Attachment,
   attach,
+  type BlockStock,
+  buildBinding,
   claimsOf,
+  countFreeByBlock,
   createMemoryFiles,
   detach,
+  durableId,
+  durableNetwork,
   type FileError,
   type FileStat,
   type Files,
   heldBy,
+  listObservedNames,
   type MemoryFiles,
   maxPoolFileBytes,
+  nameKey,
   type OpenPool,
   onlyInterface,
   openPlace,
@@ -24,31 +31,25 @@ import {
   poolPath,
   publishPool,
   type RunPlace,
-  runPlace,
-  sweep,
-} from '@hedgerow/core/claims';
-import type { BlockUsage } from '@hedgerow/core/cluster';
-import {
-  canInheritDurableAddresses,
-  type DurableBinding,
-  hasSelfDeparted,
-} from '@hedgerow/core/internal/durable';
-import { buildBinding, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import {
-  listObservedNames,
-  nameKey,
   readVmQueries,
   readVmReport,
   removeVmQuery,
+  runPlace,
+  sweep,
   type VmReport,
   writeStickyNames,
   writeVmQuery,
   writeVmReport,
-} from '@hedgerow/core/internal/nameFiles';
-import { isClusterSticky } from '@hedgerow/core/internal/names';
-import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpace';
-import type { PoolsByName } from '@hedgerow/core/membership';
-import type { Pool } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/claims';
+import type { BlockUsage } from '@hedgerow/core/internal/cluster';
+import {
+  canInheritDurableAddresses,
+  hasSelfDeparted,
+  isClusterSticky,
+} from '@hedgerow/core/internal/cluster';
+import { type DurableBinding } from '@hedgerow/core/internal/estate';
+import type { PoolsByName } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
 import { type NoteStore, readBlockJournal } from '../rundir/blockJournal.ts';
 import type { BlockContext } from '../rundir/blocks.ts';

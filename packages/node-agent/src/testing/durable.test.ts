@@ -1,10 +1,10 @@
 // Durable allocations under scripted and random faults. The mutants in tests/sim/mutants/durable.ts name these tests.
 
-import { fakeSigner } from '@hedgerow/core/crypto';
 import { recordId, signRecord } from '@hedgerow/core/entries';
-import { durableAddressCount } from '@hedgerow/core/internal/durable';
-import { answersOf, durableKept } from '@hedgerow/core/internal/durableTesting';
-import { featureLevel } from '@hedgerow/core/internal/levels';
+import { fakeSigner } from '@hedgerow/core/internal/crypto';
+import { durableAddressCount } from '@hedgerow/core/internal/estate';
+import { featureLevel } from '@hedgerow/core/internal/membership';
+import { answersOf, durableKept } from '@hedgerow/core/internal/testing/checkers';
 import {
   allCheckers,
   Cluster,

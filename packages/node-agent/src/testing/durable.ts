@@ -1,15 +1,15 @@
 /** Runs the agent's durable allocations on simulated nodes, and reports the answers to the checker `durableKept`. */
 
+import { durableId } from '@hedgerow/core/internal/claims';
+import { canInheritDurableAddresses, mayChangeDurable } from '@hedgerow/core/internal/cluster';
 import {
-  canInheritDurableAddresses,
   type DurableBinding,
   durableAddressCount,
   durableKey,
-  mayChangeDurable,
-} from '@hedgerow/core/internal/durable';
-import { durableId } from '@hedgerow/core/internal/durableClaims';
-import { durableEvents, noteAnswer, noteRelease } from '@hedgerow/core/internal/durableTesting';
-import { durableAddressLevel } from '@hedgerow/core/internal/levels';
+} from '@hedgerow/core/internal/estate';
+import { durableAddressLevel } from '@hedgerow/core/internal/membership';
+import { noteAnswer, noteRelease } from '@hedgerow/core/internal/testing/checkers';
+import { durableEvents } from '@hedgerow/core/internal/testing/events';
 import {
   type Action,
   action,

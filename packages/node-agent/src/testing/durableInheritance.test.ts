@@ -1,9 +1,9 @@
 // Durable addresses pass to an heir under scripted faults. The mutants in tests/sim/mutants/durable.ts name these tests.
 
-import { durableAddressCount, durableKey, namesOf } from '@hedgerow/core/internal/durable';
-import { durableId } from '@hedgerow/core/internal/durableClaims';
-import { answersOf } from '@hedgerow/core/internal/durableTesting';
-import { featureLevel } from '@hedgerow/core/internal/levels';
+import { durableId } from '@hedgerow/core/internal/claims';
+import { durableAddressCount, durableKey, namesOf } from '@hedgerow/core/internal/estate';
+import { featureLevel } from '@hedgerow/core/internal/membership';
+import { answersOf } from '@hedgerow/core/internal/testing/checkers';
 import {
   action,
   allCheckers,

@@ -1,5 +1,5 @@
 /** `--forget-after` on simulated nodes: the agent's own policy orders `forget`, and a node without a quorum stops allocating. */
-import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/recovery';
+import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/cluster';
 import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
 import {
   type ForgetWatchState,

@@ -2,10 +2,10 @@
  * The simulator's main preset. Default features are always on, and other features and faults are drawn independently.
  */
 
-import type { Tuning } from '@hedgerow/core/cluster';
-import { featureLevel, rangesLevel } from '@hedgerow/core/internal/levels';
-import type { Pool } from '@hedgerow/core/pool';
-import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
+import type { Tuning } from '@hedgerow/core/internal/cluster';
+import { featureLevel, rangesLevel } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { createYjsReplica, yjsEncoding } from '@hedgerow/core/internal/replica';
 import {
   type Action,
   action,

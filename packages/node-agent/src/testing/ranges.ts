@@ -1,5 +1,5 @@
 /** The seeds of the main mix whose nodes are peers of `openRanges`. */
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { type ClusterOptions, Random } from '@hedgerow/core/testing';
 
 const seedShare = 0.15;

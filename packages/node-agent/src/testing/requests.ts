@@ -1,7 +1,7 @@
 /** Containers that request a fixed address, in the main mix. */
-import { checkRequested } from '@hedgerow/core/book';
-import type { PoolWish } from '@hedgerow/core/claims';
-import { containerHoldings } from '@hedgerow/core/internal/durableTesting';
+import { checkRequested } from '@hedgerow/core/internal/book';
+import type { PoolWish } from '@hedgerow/core/internal/claims';
+import { containerHoldings } from '@hedgerow/core/internal/testing/events';
 import {
   type Action,
   type FaultEvent,

@@ -1,7 +1,7 @@
 // A busy agent keeps its connections.
 import { setImmediate as immediate } from 'node:timers/promises';
-import type { Message } from '@hedgerow/core/cluster';
-import { encodeMessage, maxFrameBytes } from '@hedgerow/core/codec';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { encodeMessage, maxFrameBytes } from '@hedgerow/core/internal/codec';
 import { lpStream, multiaddrConnectionPair, streamPair } from '@libp2p/utils';
 import { expect, test, vi } from 'vitest';
 import { diskSyncTimes } from '../support/timings.ts';

@@ -3,7 +3,7 @@
 // A frame's first byte says whether the rest is deflated (RFC 1951). A preset dictionary of common strings halves even
 // a short message, or the first on a connection. Both sides must use the same dictionary.
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import { encode } from 'cborg';
 
 const [plainTag, deflatedTag] = [0, 1];

@@ -4,7 +4,7 @@
  * Guarantees that a peer that opens connections and stays silent cannot lock others out. Slow handshakes are aborted to
  * make room for new ones, starting with the host that has the most pending. An honest handshake takes milliseconds.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { ConnectionGater, MultiaddrConnection, PeerId } from '@libp2p/interface';
 import type { MembershipCheck } from './membershipCheck.ts';
 import type { TransportLimits } from './types.ts';

@@ -1,5 +1,5 @@
-import type { Message } from '@hedgerow/core/cluster';
-import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { decodeMessage, encodeMessage } from '@hedgerow/core/internal/codec';
 import { afterEach, expect, it } from 'vitest';
 import {
   type DirectProtocolVersion,

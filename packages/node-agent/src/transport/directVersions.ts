@@ -1,9 +1,9 @@
 // The versions of the direct protocol. Each stream has one, the newest that both agents speak, and every message on it is
 // written and read by that version. A cluster upgrades node by node, so the last released version stays beside a new one.
 import { ok } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
-import type { Change } from '@hedgerow/core/estate';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { decodeMessage, encodeMessage } from '@hedgerow/core/internal/codec';
+import type { Change } from '@hedgerow/core/internal/estate';
 import { withCause, withoutCause } from './legacyRefusals.ts';
 
 /** How one version puts the reducer's messages on the wire. */

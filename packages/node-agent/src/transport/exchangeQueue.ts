@@ -1,6 +1,6 @@
 // Queues short exchanges so that they stay within the limits of the member that answers. That member resets a stream
 // beyond its limits, which the requester could not tell from a failure.
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { detach } from '../support/bugs.ts';
 
 /** The limits that a member applies to one peer on one protocol. Released agents enforce them, so they cannot grow. */

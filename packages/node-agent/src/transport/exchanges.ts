@@ -1,5 +1,5 @@
 // Sends queries and one-way notices to members. Each waits in its protocol's queue, and then uses one stream.
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';

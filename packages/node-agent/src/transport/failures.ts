@@ -1,7 +1,7 @@
 // Translates network errors into messages that say what they mean and what to do. libp2p's own errors name low-level
 // symptoms, and may be nested.
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { adviceTexts, type Reader } from '../wording/advice.ts';
 import { maxRoundTripMs } from './protocols.ts';
 import type { DialFault } from './types.ts';

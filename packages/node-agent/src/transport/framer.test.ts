@@ -1,4 +1,4 @@
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { describe, expect, it, vi } from 'vitest';
 import { Compressor } from './compression.ts';
 import { directProtocolVersions } from './directVersions.ts';

@@ -2,7 +2,7 @@
 //
 // A node often sends one message to several peers in a row, such as a write to its guardians. A peer can also request
 // the same large answer again and again, which is then compressed only once.
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import type { Compressor } from './compression.ts';
 import type { DirectProtocolVersion } from './directVersions.ts';
 

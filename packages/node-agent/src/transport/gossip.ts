@@ -4,8 +4,8 @@
 // (StrictNoSign). The hash of its content identifies a message, whichever member sends it. A message is forwarded only
 // after the validator has accepted it.
 import { createHash } from 'node:crypto';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { GossipBatches } from '@hedgerow/core/internal/gossip';
+import { GossipBatches } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   type GossipSub,
   type GossipSubComponents,

@@ -1,5 +1,5 @@
-import type { Message } from '@hedgerow/core/cluster';
-import { encodeMessage } from '@hedgerow/core/codec';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { encodeMessage } from '@hedgerow/core/internal/codec';
 import { lpStream, streamPair } from '@libp2p/utils';
 import { expect, it } from 'vitest';
 import { Compressor } from './compression.ts';

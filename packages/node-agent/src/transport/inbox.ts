@@ -3,9 +3,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import { maxFrameBytes } from '@hedgerow/core/codec';
-import { utf8 } from '@hedgerow/core/crypto';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { maxFrameBytes } from '@hedgerow/core/internal/codec';
+import { utf8 } from '@hedgerow/core/internal/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 import { diskSyncTimes } from '../support/timings.ts';

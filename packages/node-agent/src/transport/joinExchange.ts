@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';

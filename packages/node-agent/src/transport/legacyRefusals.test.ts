@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import { encodeMessage } from '@hedgerow/core/codec';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { encodeMessage } from '@hedgerow/core/internal/codec';
 import { expect, it } from 'vitest';
 import { directProtocolVersions, version9, version10, version11 } from './directVersions.ts';
 

@@ -2,7 +2,7 @@
  * Up to version 11 of the direct protocol, a guardian's refusal of a `forget` is text without a cause, and agents recognize an objection
  * by its first words. This module translates in both directions, so that today's messages can be reworded freely.
  */
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 
 /**
  * Releases 0.1.2 to 0.2.0 recognize the cause of a refused `forget` by these first words of its text. Do not change

@@ -1,8 +1,8 @@
 // Implements the transport from a libp2p node, the sessions with peers, gossip, and the redialing of lost connections.
 
 import { ok, type Refusal, type Result } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
 import { callReportingBugs, detach, reportBug } from '../support/bugs.ts';

@@ -2,7 +2,7 @@
 // connect before either has learned of the other's admission, and `hello` carries the proof.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
 import { timeoutFactor } from './adaptiveTimeout.ts';

@@ -1,7 +1,7 @@
 // Parses the multiaddrs that this node dials, with the member that each should lead to.
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { isMemberId } from '../identity/keys/index.ts';
 import { memberIdOf, parseAgentAddress } from './agentAddress.ts';

@@ -1,7 +1,7 @@
 // Carries the frames of `durable=only` pools between members, over one stream in each direction. These streams are
 // separate from the reducer's, so that a burst of allocations delays no heartbeat. Frames may be lost; the sender repeats them.
-import { maxFrameBytes } from '@hedgerow/core/codec';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { maxFrameBytes } from '@hedgerow/core/internal/codec';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';

@@ -1,6 +1,6 @@
 // What a non-member may do on a connection, and how the node responds.
 import { must } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
   bytes,

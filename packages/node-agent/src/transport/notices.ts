@@ -1,6 +1,6 @@
 // One-way notices between members, apart from the reducer's messages: one frame on its own stream, and no answer.
 
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { callReportingBugs } from '../support/bugs.ts';

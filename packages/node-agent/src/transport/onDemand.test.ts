@@ -1,4 +1,4 @@
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { expect, it } from 'vitest';
 import { PendingMessages } from './onDemand.ts';
 

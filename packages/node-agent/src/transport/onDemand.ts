@@ -3,8 +3,8 @@
  * closes when idle.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Message } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Libp2p } from 'libp2p';
 import { detach } from '../support/bugs.ts';
 import { addressesOf } from './multiaddrs.ts';

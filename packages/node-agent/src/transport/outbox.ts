@@ -1,7 +1,7 @@
 // The send queue for one peer. Frames leave in order over one stream, as fast as the peer reads them. Frames beyond the
 // size limit are dropped; the reducer resends what matters.
 
-import { maxFrameBytes } from '@hedgerow/core/codec';
+import { maxFrameBytes } from '@hedgerow/core/internal/codec';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 

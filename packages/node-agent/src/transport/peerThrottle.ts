@@ -2,7 +2,7 @@
  * Throttles each peer by the CPU time and the number of syncs that its messages cost, so that a busy peer leaves room for
  * the others. Time spent waiting for this node's disk or scheduler is not the peer's doing, and is not charged.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { diskSyncTimes } from '../support/timings.ts';
 
 /** Running totals of this process. */

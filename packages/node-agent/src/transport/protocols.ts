@@ -1,5 +1,5 @@
 // Protocol names. They include the cluster id, so members of different clusters never negotiate a protocol.
-import type { NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import { directProtocolVersions } from './directVersions.ts';
 
 /** How many hex digits of the cluster id appear in protocol names. Every signature covers the whole id. */

@@ -3,8 +3,8 @@
 // one member of each pair dials first.
 
 import type { Refusal } from '@hedgerow/core';
-import { redialMs } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { redialMs } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { RateLimiter } from '@libp2p/utils';
 import { detach } from '../support/bugs.ts';
 import { timeoutFactor } from './adaptiveTimeout.ts';

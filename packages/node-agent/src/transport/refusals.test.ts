@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
-import { encodeMessage } from '@hedgerow/core/codec';
+import { encodeMessage } from '@hedgerow/core/internal/codec';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, describe, expect, it } from 'vitest';
 import { gossipService } from './gossip.ts';

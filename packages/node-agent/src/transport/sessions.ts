@@ -2,9 +2,9 @@
 // stream. Every message of the peer is delivered between `onConnected` and `onDisconnected`.
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import { TooLongError } from '@hedgerow/core/codec';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import { TooLongError } from '@hedgerow/core/internal/codec';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';

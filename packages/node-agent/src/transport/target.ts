@@ -1,6 +1,6 @@
 // The redialer's state for one address or member.
 import type { Refusal, Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { DialFault } from './types.ts';
 
 /** The outcome of a dial: the member that answered, or the fault. */

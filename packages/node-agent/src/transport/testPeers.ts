@@ -1,7 +1,7 @@
 /** Transports that record their events, for tests. */
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
 import {
   createTransport,

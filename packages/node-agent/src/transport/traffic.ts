@@ -1,5 +1,5 @@
 /** Counts sent and received messages, and records each peer's last activity. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { GossipVerdict, TransportStats } from './types.ts';
 
 /** Counts the messages, bytes and gossiped updates of one transport. */

@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type GossipVerdict, maxGossipBytes } from './index.ts';
 import { bytes, closeAll, connect, resend, startPeer, until } from './testPeers.ts';

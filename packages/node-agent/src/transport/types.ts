@@ -1,6 +1,6 @@
 import type { Refusal, Result } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/cluster';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { AgentKey } from '../identity/keys/index.ts';
 import type { Reader } from '../wording/advice.ts';
 import type { DirectProtocolVersions } from './directVersions.ts';

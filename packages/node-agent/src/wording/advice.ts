@@ -1,5 +1,5 @@
 /** The next steps that the agent's own messages advise: commands for an operator, and calls for the program of a library member. */
-import { explainReserved } from '@hedgerow/core/book';
+import { explainReserved } from '@hedgerow/core/internal/book';
 import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
 
 interface AdviceTexts {

@@ -1,7 +1,8 @@
 /** Decides whether the holders of one address are a duplicate, and which of them to stop. Agents and the manager share this rule. */
-import type { Alarm } from '@hedgerow/core/cluster';
+
+import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/claims';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { alarm, type WarningArguments } from '@hedgerow/core/internal/diagnostics';
-import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import type { Duplicate, DuplicateHolder } from '../contract/clusterView.ts';
 import type { Status } from '../contract/status.ts';
 import { printable } from '../support/text.ts';

@@ -1,9 +1,9 @@
 /** Says which overlap of a pool with a host's networks takes the traffic of containers. */
 import { covers, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
+import { bookPool } from '@hedgerow/core/internal/book';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
-import { spanOf, spansOverlap, withoutSpans } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { spanOf, spansOverlap, withoutSpans } from '@hedgerow/core/internal/spans';
 
 const leftoverRemedy =
   'If another pod network left it, remove that network and reboot this node, as in "Replace flannel or Calico" in docs/how-to/kubernetes.md';

@@ -1,11 +1,11 @@
 /** Explains why an ADD found no free address. Runs only after the search has failed. */
 
 import { overlaps, sizeOf, subtract } from '../../address/index.ts';
-import { prefixesOf } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
 import { autoAllocatableSpans, withheldSpans } from '../../book/automatic.ts';
 import { isPoolRestricted } from '../../book/candidates.ts';
 import { blockOf, reservedReason } from '../../book/index.ts';
+import { prefixesOf } from '../../spans/spans.ts';
 import { unmarkedBlocks, unmarkedText } from '../layout/blockMarkers.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import { type OpenPool, withoutFence } from '../layout/poolFile.ts';

@@ -16,7 +16,6 @@ import {
   quote,
 } from '../../address/index.ts';
 import { coarsenPrefixes } from '../../address/sets.ts';
-import { parseSpan, prefixesOf, type Span } from '../../address/spans.ts';
 import { withheldSpans } from '../../book/automatic.ts';
 import { isPoolRestricted } from '../../book/candidates.ts';
 import { bookPool } from '../../book/subnet.ts';
@@ -25,6 +24,7 @@ import { memoized } from '../../memoized.ts';
 import { isIntegerBetween, maxCooldownMs, maxStickyMs } from '../../pool/bounds.ts';
 import type { Pool } from '../../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';
+import { parseSpan, prefixesOf, type Span } from '../../spans/spans.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 import { isPoolName, layoutVersion, poolsPath, type RunPlace } from './paths.ts';
 

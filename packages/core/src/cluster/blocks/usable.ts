@@ -3,13 +3,13 @@
  * is opened only for a requested address, and does not count towards a member's share.
  */
 import { covers, prefixOf, sizeOf, subtract } from '../../address/index.ts';
-import { countSpans } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
 import { autoAllocatableSpans, usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
+import { countSpans } from '../../spans/spans.ts';
 
 type PoolSharesByMember = ReadonlyMap<MemberId, bigint>;
 

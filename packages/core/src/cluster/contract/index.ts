@@ -23,7 +23,13 @@ export {
   type ReportedPoolAddition,
   type SurveyAnswer,
 } from './messages.ts';
-export { checkpointTuning, completeTuning, defaultTuning, type Tuning } from './tuning.ts';
+export {
+  checkpointTuning,
+  completeTuning,
+  defaultTuning,
+  maxOfflineBlocks,
+  type Tuning,
+} from './tuning.ts';
 export type {
   Alarm,
   BlockStock,

@@ -5,7 +5,6 @@
  * Never: decide anything itself.
  */
 
-export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { previewForget } from './forgetPreview.ts';
 export { dispatchEvent } from './internalEvents.ts';
 export { remediesOf } from './remedies.ts';

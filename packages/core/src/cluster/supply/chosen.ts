@@ -5,11 +5,11 @@
  * properties. See docs/explanation/protocol/ranges.md.
  */
 import { enclosingPrefix, formatPrefix, mergePrefixes, prefixOf } from '../../address/index.ts';
-import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
 import { withheldSpans } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
+import { prefixesOf } from '../../spans/spans.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import {
   type BlockPhase,

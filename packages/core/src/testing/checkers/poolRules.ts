@@ -1,9 +1,9 @@
 // Checks that allocations obey the properties of their pool.
 
 import { covers, parseAddress, prefixOf } from '../../address/index.ts';
-import { inSpans, parseSpan } from '../../address/spans.ts';
 import type { Pool } from '../../pool/types.ts';
 import { must } from '../../result.ts';
+import { inSpans, parseSpan } from '../../spans/spans.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { isSecondPodOfVm } from './handedOver.ts';
 

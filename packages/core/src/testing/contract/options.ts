@@ -54,8 +54,6 @@ export interface ClusterOptions {
   readonly checkers?: () => readonly Checker[];
   /** The events that occur at random. Default: `allFaultEvents`. */
   readonly faultEvents?: readonly FaultEvent[];
-  /** @deprecated Use `faultEvents`. */
-  readonly deeds?: readonly FaultEvent[];
   /** Creates each node's replica. Default: the plain replica, which encodes nothing. */
   readonly replica?: (parts: ReplicaParts) => Replica;
   /**

@@ -7,8 +7,6 @@ export interface Action {
   readonly atMs: number;
   /** Name of the fault event. */
   readonly name: string;
-  /** @deprecated Use `name`. The scripts that `simulate` and `shrink` return have both. */
-  readonly deed?: string;
   /** The arguments for the event's `play`. Each event defines their meaning. */
   readonly args: readonly number[];
 }

@@ -7,10 +7,10 @@ import {
   parseAddress,
   prefixOf,
 } from '../../address/index.ts';
-import { formatSpan, parseSpan, spanOf } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { Pool, Properties } from '../../pool/types.ts';
 import { must } from '../../result.ts';
+import { formatSpan, parseSpan, spanOf } from '../../spans/spans.ts';
 import { type Chance, type FaultEvent, liesIn, type World } from '../contract/index.ts';
 import { defineFault, eventDeclaration } from './define.ts';
 import { nodeAt, rateOf } from './pick.ts';

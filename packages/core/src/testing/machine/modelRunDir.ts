@@ -1,12 +1,12 @@
 /** A model of the run directory, with the states and outcomes of the real one. Each operation is atomic. */
 import { formatAddress, formatPrefix, prefixOf, subtract } from '../../address/index.ts';
-import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
 import { withheldSpans } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import { reservedRoles } from '../../book/subnet.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
+import { prefixesOf } from '../../spans/spans.ts';
 import {
   type BlockRange,
   liesIn,

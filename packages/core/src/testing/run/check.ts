@@ -153,10 +153,7 @@ function withDefaults(overrides: RunOptions, defaults: ClusterOptions): RunOptio
   const { spare: _, fillsPools: __, ...withoutPools } = defaults;
   const options = { ...(overrides.pools === undefined ? defaults : withoutPools), ...overrides };
   if (defaults.faultEvents === undefined) return options;
-  const mergedFaultEvents = [
-    ...defaults.faultEvents,
-    ...(overrides.faultEvents ?? overrides.deeds ?? []),
-  ];
+  const mergedFaultEvents = [...defaults.faultEvents, ...(overrides.faultEvents ?? [])];
   return {
     ...options,
     faultEvents: [...new Map(mergedFaultEvents.map((each) => [each.name, each])).values()],

@@ -5,7 +5,6 @@
  * Never: let a run depend on anything but its script and its options.
  */
 export { type Checked, type CheckOptions, check, type Preset } from './check.ts';
-export { allDeeds, type Deed, type DeedScript, survivableDeeds } from './deprecated.ts';
 export { followAdvice } from './operator.ts';
 export { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 export { type Outcome, simulate } from './simulate.ts';

@@ -9,7 +9,7 @@
  * a time limit through `shouldContinue`.
  */
 import type { Action, NetFault, RunOptions, Script, Violation } from '../contract/index.ts';
-import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
+import { faultEventsOf } from './faultEvents.ts';
 import {
   type ExplicitScript,
   type FailurePredicate,
@@ -59,7 +59,7 @@ const sampledInvariants: ReadonlySet<string> = new Set(['S6', 'S7']);
  * run. Returns undefined if that script does not fail, which indicates a bug in the simulator.
  */
 export function shrink(
-  given: Script | DeedScript,
+  explicitScript: Script,
   options: RunOptions = {},
   {
     maxRuns = defaultMaxRuns,
@@ -68,7 +68,6 @@ export function shrink(
     shouldContinue,
   }: ShrinkLimits = {},
 ): Shrunk | undefined {
-  const explicitScript = withActionNames(given);
   if (!isExplicitScript(explicitScript)) return undefined;
   let runs = 0;
   let steps = 0;
@@ -101,7 +100,7 @@ export function shrink(
   const script = numbers
     ? simplifyScript(shrinkNumbers(shortScript, faultEvents, fails), fails)
     : shortScript;
-  return { script: withDeedNames(script), violation, events: eventsOf(script).length, runs };
+  return { script, violation, events: eventsOf(script).length, runs };
 }
 
 function minimizeEvents(explicitScript: ExplicitScript, fails: FailurePredicate): ExplicitScript {

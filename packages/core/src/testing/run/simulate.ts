@@ -17,8 +17,8 @@ import type {
 import { containerHoldings, waitForAddress } from '../events/index.ts';
 import { confirmDisk, workloadEvents } from '../events/internal.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
-import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { strictViolation } from './excuses.ts';
+import { faultEventsOf } from './faultEvents.ts';
 import { followAdvice } from './operator.ts';
 import { startStuckCopiesAlone } from './overrideCopies.ts';
 
@@ -56,7 +56,7 @@ interface RecordedEvents {
 
 /** Runs a script until the final invariant has been checked, or until the first violation. */
 export function simulate(
-  given: Script | DeedScript,
+  script: Script,
   givenOptions: RunOptions & {
     /** Reports a failure that a documented limit excused as the run's violation, as in `check`. */
     readonly strict?: boolean;
@@ -65,7 +65,6 @@ export function simulate(
   const { strict = false, ...options } = givenOptions;
   if (typeof strict !== 'boolean')
     throw new Error(`strict must be true or false, not ${JSON.stringify(strict)}`);
-  const script = withActionNames(given);
   const cluster = runScript(script, options, undefined);
   return {
     violation: cluster.violation ?? (strict ? strictViolation(cluster) : undefined),
@@ -73,7 +72,7 @@ export function simulate(
     steps: cluster.steps,
     simulatedMs: cluster.nowMs,
     get listed() {
-      return withDeedNames(toExplicitScript(script, options));
+      return toExplicitScript(script, options);
     },
     cluster,
   };

@@ -2,7 +2,7 @@
 import { allCheckers } from '../checkers/index.ts';
 import type { RunOptions, Script, Violation } from '../contract/index.ts';
 import { actionText } from '../events/index.ts';
-import { faultEventsOf } from './deprecated.ts';
+import { faultEventsOf } from './faultEvents.ts';
 import { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 import { isExplicitScript } from './shrinkNumbers.ts';
 import { type Outcome, simulate } from './simulate.ts';

@@ -40,7 +40,6 @@ const optionKinds: Readonly<
   past: undefined,
   checkers: undefined,
   faultEvents: undefined,
-  deeds: undefined,
   replica: undefined,
   areReplicasShared: undefined,
   isGossipPaced: undefined,

@@ -1,9 +1,9 @@
 /** What a connected peer may do when it is not a member, has reached its publishing limit, or is revoked. */
-import type { Env, Message, NodeState } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+
 import { encodeEntry } from '@hedgerow/core/entries';
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
-import { isFull } from '@hedgerow/core/replica';
+import type { Env, Message, NodeState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { isFull, isRetired } from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
 import type { Transport } from '../../transport/index.ts';
 

@@ -1,5 +1,5 @@
 import { ok } from '@hedgerow/core';
-import { Admissions } from '@hedgerow/core/membership';
+import { Admissions } from '@hedgerow/core/internal/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';
 import { invite, signBearerProof } from '../../identity/token/index.ts';

@@ -7,10 +7,10 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Env, Input } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import type { Env, Input } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
 import { withMemberId } from '../../host/machine/announcement.ts';
 import { loadAuthorityKey, seedOf, signerOf, verify } from '../../identity/keys/index.ts';

@@ -3,14 +3,14 @@
  * could not read what the cluster already uses.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Env, NodeState } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { Env, NodeState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   checkpointLevel,
   encryptionLevel,
   nameValueLevel,
   rangesLevel,
-} from '@hedgerow/core/internal/levels';
+} from '@hedgerow/core/internal/membership';
 import { formatList, shortId } from '../../support/text.ts';
 import { adviceTexts, type Reader } from '../../wording/advice.ts';
 

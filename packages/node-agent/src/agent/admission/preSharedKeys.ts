@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { compareBytes, type MemberId } from '@hedgerow/core/crypto';
-import type { Replica } from '@hedgerow/core/replica';
+import { compareBytes, type MemberId } from '@hedgerow/core/internal/crypto';
+import type { Replica } from '@hedgerow/core/internal/replica';
 import {
   type KeyRing,
   readKeyRing,

@@ -1,4 +1,4 @@
-import type { Volume } from '@hedgerow/core/replica';
+import type { Volume } from '@hedgerow/core/internal/replica';
 import { expect, it, vi } from 'vitest';
 import { createPublishLimitCheck } from './access.ts';
 

@@ -5,7 +5,7 @@
  * name, and fit under the hourly limit. Absence says nothing about power, so it counts only while the member is unreachable. In a large
  * cluster the observing agent reaches only some members; there a member's guardians refuse the order while they reach it.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 
 /**

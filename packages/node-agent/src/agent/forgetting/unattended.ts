@@ -4,7 +4,7 @@
  * Time counts against a member only while this node tries to reach it and is not itself cut off. Members that other operators forget
  * count toward this node's hourly limit.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { PeerStatus } from '../../contract/status.ts';
 import {
   contactGraceMs,

@@ -1,10 +1,10 @@
 /** Pure functions that derive journal entries from changes of the status, of ownership and of pools. */
 
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { poolProperties } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
-import { decodeProof } from '@hedgerow/core/register';
+import { decodeProof } from '@hedgerow/core/internal/register';
 import type { JournalEvent } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';

@@ -1,6 +1,6 @@
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { waiting } from '@hedgerow/core/internal/diagnostics';
-import { encodeCertificate, encodeOverride } from '@hedgerow/core/register';
+import { encodeCertificate, encodeOverride } from '@hedgerow/core/internal/register';
 import { describe, expect, test } from 'vitest';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';

@@ -1,8 +1,8 @@
 /** The agent's event log. It reports each event once, and keeps the latest entries in memory. */
 
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
-import type { Pool } from '@hedgerow/core/pool';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { RateLimiter } from '@libp2p/utils';
 import type { EntryCode, JournalEntry, JournalEvent } from '../../contract/journal.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';

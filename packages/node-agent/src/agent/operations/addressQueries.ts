@@ -8,7 +8,7 @@ import {
   lastAddress,
   parseAddress,
 } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import type { AddressDetail, AddressReport } from '../../contract/addresses.ts';
 import type { MissingMember } from '../../contract/clusterView.ts';

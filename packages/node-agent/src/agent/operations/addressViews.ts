@@ -16,16 +16,17 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, explainReserved } from '@hedgerow/core/book';
-import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
-import { containing } from '@hedgerow/core/estate';
-import { isClusterSticky, stickyBindingAt } from '@hedgerow/core/internal/names';
+import { blockOf, bookPool, explainReserved } from '@hedgerow/core/internal/book';
+import { blockState, keptLeft, restLeft } from '@hedgerow/core/internal/claims';
 import {
   holdDownLeftMs,
+  isClusterSticky,
   isHoldDownExtended,
   isPinnedInHoldDown,
-} from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
+  stickyBindingAt,
+} from '@hedgerow/core/internal/cluster';
+import { containing } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type {
   AddressDetail,
   AddressReport,

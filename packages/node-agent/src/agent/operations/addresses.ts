@@ -2,10 +2,9 @@
 
 import { checkOptions, must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, bitsOf, formatAddress, parseAddress } from '@hedgerow/core/address';
-import { defaultRunDir } from '@hedgerow/core/claims';
-import { stickyBindingAt } from '@hedgerow/core/internal/names';
-import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import { holdDownLeftMs, stickyBindingAt } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { addressOptionKinds, allocate as allocateOn } from '../../allocator/allocate.ts';
 import { release as releaseOn } from '../../allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';

@@ -1,7 +1,12 @@
 /** Which unavailable addresses a durable name may adopt, because its device already uses them. */
 import { type Address, formatAddress } from '@hedgerow/core/address';
-import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
-import type { Pool } from '@hedgerow/core/pool';
+import {
+  blockOf,
+  bookPool,
+  type ReservedReason,
+  reservedReason,
+} from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { causesAt, type UnavailableCause, type UnavailablePrefix } from '../runtime/unavailable.ts';
 
 const adoptableCauseTexts: Partial<Record<UnavailableCause, string>> = {

@@ -1,8 +1,8 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { checkpointStatus, isCheckpointRefused } from '@hedgerow/core/internal/checkpoint';
+import { checkpointStatus, isCheckpointRefused } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';

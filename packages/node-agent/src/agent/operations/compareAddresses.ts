@@ -4,7 +4,7 @@
  * Guarantee: an address that has moved is no duplicate. Each holder must show the same claim in two consecutive rounds of
  * questions, so all held the address between those rounds.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AddressReport } from '../../contract/addresses.ts';
 import type { Duplicate, DuplicateHolder, MissingMember } from '../../contract/clusterView.ts';
 import { withPrefixLength } from '../../support/addresses.ts';

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { must, ok } from '@hedgerow/core';
-import { createNode, type Input } from '@hedgerow/core/cluster';
-import { firstEstate } from '@hedgerow/core/estate';
+import { createNode, type Input } from '@hedgerow/core/internal/cluster';
+import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it } from 'vitest';
 import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
 import type { Parts } from '../runtime/parts.ts';

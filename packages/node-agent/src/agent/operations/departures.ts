@@ -1,8 +1,6 @@
 /** The operations that remove members. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { alarmsOf, type Waiting, waitingOf } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
 import {
   type GiveUpOrder,
   isGiveUpOrdered,
@@ -12,17 +10,21 @@ import {
   signLeaveOrder,
 } from '@hedgerow/core/entries';
 import {
+  alarmsOf,
+  canInheritDurableAddresses,
+  knownDurableCount,
+  mayChangeDurable,
+  previewForget,
+  type Waiting,
+  waitingOf,
+} from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import {
   libraryRemovalRefusal,
   libraryWording,
   refusal,
 } from '@hedgerow/core/internal/diagnostics';
-import {
-  canInheritDurableAddresses,
-  isReleaseConfirmed,
-  knownDurableCount,
-  mayChangeDurable,
-} from '@hedgerow/core/internal/durable';
-import { previewForget } from '@hedgerow/core/internal/recovery';
+import { isReleaseConfirmed } from '@hedgerow/core/internal/estate';
 import type {
   DepartureMethods,
   ForgetOptions,

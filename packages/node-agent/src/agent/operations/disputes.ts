@@ -1,9 +1,9 @@
 /** The operations that list and resolve disputes. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
-import type { Contender, Dispute } from '@hedgerow/core/ownership';
-import { settlementOf } from '@hedgerow/core/replica';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Contender, Dispute } from '@hedgerow/core/internal/ownership';
+import { settlementOf } from '@hedgerow/core/internal/replica';
 import type {
   DisputeMethods,
   DisputeReport,

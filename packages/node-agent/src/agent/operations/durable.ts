@@ -1,26 +1,28 @@
 /** The operations for durable allocations. `rundir/durable.ts` explains the order of their steps. */
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { contains, formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { defaultWaitMs } from '@hedgerow/core/claims';
+import { bookPool } from '@hedgerow/core/internal/book';
+import {
+  addressOf,
+  buildBinding,
+  defaultWaitMs,
+  durableId,
+  locateBinding,
+} from '@hedgerow/core/internal/claims';
 import {
   canInheritDurableAddresses,
+  hasConfirmedQuorum,
+  maxHoldings,
+  mayChangeDurable,
+} from '@hedgerow/core/internal/cluster';
+import {
   type DurableBinding,
   durableKey,
   estateWeight,
   maxDurableAddresses,
-  maxHoldings,
-  mayChangeDurable,
-} from '@hedgerow/core/internal/durable';
-import {
-  addressOf,
-  buildBinding,
-  durableId,
-  locateBinding,
-} from '@hedgerow/core/internal/durableClaims';
-import { durableAddressLevel } from '@hedgerow/core/internal/levels';
-import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/estate';
+import { durableAddressLevel } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { addressOptionKinds } from '../../allocator/allocate.ts';
 import { allocationOf } from '../../allocator/context.ts';
 import type {

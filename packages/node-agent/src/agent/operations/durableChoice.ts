@@ -6,11 +6,11 @@
 import { aborted } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { contains } from '@hedgerow/core/address';
-import { bookPool, parseRequested } from '@hedgerow/core/book';
-import type { OpenPool } from '@hedgerow/core/claims';
-import { durableKey } from '@hedgerow/core/internal/durable';
-import { durableId } from '@hedgerow/core/internal/durableClaims';
-import { chooseInZone, servesZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+import { bookPool, parseRequested } from '@hedgerow/core/internal/book';
+import type { OpenPool } from '@hedgerow/core/internal/claims';
+import { chooseInZone, durableId, zoneAdvice } from '@hedgerow/core/internal/claims';
+import { durableKey } from '@hedgerow/core/internal/estate';
+import { servesZone } from '@hedgerow/core/internal/pool';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../allocator/chains.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';

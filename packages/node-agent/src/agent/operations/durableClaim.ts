@@ -1,9 +1,9 @@
 /** Claims the address of a new durable allocation in the run directory, as a plugin does for a container. */
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, parseAddress } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool } from '@hedgerow/core/internal/book';
+import { durableNetwork } from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { allocate } from '../../allocator/allocate.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type { DurableRequest } from '../../contract/durable.ts';

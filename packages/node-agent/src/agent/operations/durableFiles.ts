@@ -1,8 +1,8 @@
 /** Imports durable allocations. An import changes nothing until it has checked every row. */
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { maxDurableAddresses } from '@hedgerow/core/internal/durable';
+import { maxDurableAddresses } from '@hedgerow/core/internal/estate';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableMethods } from '../../contract/durable.ts';
 import type {
   DurableConflict,

@@ -1,7 +1,7 @@
 /** Validates durable calls, and passes each to the name log or to this node's register, by the kind of its pools. */
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { readPoolsWithFallbacks } from '../../allocator/chains.ts';
 import type {
   DurableAllocation,

@@ -1,8 +1,8 @@
 /** Finds the other member that an operator means. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { type NameHolder, resolveMemberName } from '@hedgerow/core/internal/recovery';
-import type { Replica } from '@hedgerow/core/replica';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { type NameHolder, resolveMemberName } from '@hedgerow/core/internal/membership';
+import type { Replica } from '@hedgerow/core/internal/replica';
 import { nodeName } from '../../host/machine/announcement.ts';
 import { shortId } from '../../support/text.ts';
 

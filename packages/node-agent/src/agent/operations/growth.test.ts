@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { smallBlockWarnings } from './pools.ts';
 

@@ -1,12 +1,12 @@
 /** Predicts which new addresses of an import would be refused. It changes nothing, so another caller may still get an address first. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
-import { containing } from '@hedgerow/core/estate';
-import { durableKey, maxDurableAddresses, maxHoldings } from '@hedgerow/core/internal/durable';
-import { durableId } from '@hedgerow/core/internal/durableClaims';
+import { durableId } from '@hedgerow/core/internal/claims';
+import { maxHoldings } from '@hedgerow/core/internal/cluster';
+import { containing, durableKey, maxDurableAddresses } from '@hedgerow/core/internal/estate';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
-import { servesZone } from '@hedgerow/core/internal/zones';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { servesZone } from '@hedgerow/core/internal/pool';
 import { missingMemberText } from '../../contract/clusterTexts.ts';
 import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterView.ts';
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';

@@ -1,9 +1,9 @@
 /** Compares the rows of an import with each other, and with the durable allocations that exist. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
-import { parseRequested } from '@hedgerow/core/book';
+import { parseRequested } from '@hedgerow/core/internal/book';
 import { isSameValue, type NameBinding } from '@hedgerow/core/internal/nameLog';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import type { DurableConflict } from '../../contract/durableFiles.ts';
 import type { NumberedRow } from '../../support/durableFile/rows.ts';

@@ -4,9 +4,9 @@
  */
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatAddress, overlaps, prefixOf } from '@hedgerow/core/address';
-import { bookPool, gatewayOf } from '@hedgerow/core/book';
-import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/spans';
 import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
 import { formatDefinition, parseDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import { refuseBadFile } from '../../support/durableFile/rows.ts';

@@ -4,8 +4,8 @@
  */
 import { ok, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
-import { parseRequested } from '@hedgerow/core/book';
-import type { Pool } from '@hedgerow/core/pool';
+import { parseRequested } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableFileMethods, DurableImportOptions } from '../../contract/durableFiles.ts';
 import type { NumberedRow } from '../../support/durableFile/rows.ts';
 import { eachInTurns } from '../../support/turns.ts';

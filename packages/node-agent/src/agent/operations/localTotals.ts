@@ -1,14 +1,16 @@
 /** Counts the addresses that this node owns, each under exactly one state. */
 
 import { type Address, contains, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
-import { shownHoldings } from '@hedgerow/core/cluster';
-import { locateBinding } from '@hedgerow/core/internal/durableClaims';
-import { isClusterSticky } from '@hedgerow/core/internal/names';
-import { countAllocatable } from '@hedgerow/core/internal/pool';
-import { parseAddressName } from '@hedgerow/core/internal/scans';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool, countAllocatable } from '@hedgerow/core/internal/book';
+import {
+  locateBinding,
+  namesIn,
+  parseAddressName,
+  poolsPath,
+  restLeft,
+} from '@hedgerow/core/internal/claims';
+import { isClusterSticky, shownHoldings } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolCounts } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import type { Steps } from '../../support/turns.ts';

@@ -1,12 +1,12 @@
 /** The operations that manage members, authorities and the pre-shared key. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { isLargeCluster } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
 import { type ClusterEntry, maxAuthorities } from '@hedgerow/core/entries';
-import type { GuardianSet } from '@hedgerow/core/estate';
-import { levelOfEntry } from '@hedgerow/core/internal/levels';
-import { quorumOf } from '@hedgerow/core/register';
+import { isLargeCluster } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { GuardianSet } from '@hedgerow/core/internal/estate';
+import { levelOfEntry } from '@hedgerow/core/internal/membership';
+import { quorumOf } from '@hedgerow/core/internal/register';
 import type {
   AuthoritiesPlan,
   AuthoritiesReport,

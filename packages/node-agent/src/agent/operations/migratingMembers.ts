@@ -1,13 +1,12 @@
 /** Checks that the other members are ready for a migration step, and names those that are not. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { isLargeCluster } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { isLargeCluster, migrationState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   coversAll,
   hasConfirmedFence,
   type MigrationFacts,
-  migrationState,
   stageOf,
   statementAfterStep,
 } from '@hedgerow/core/internal/fence';

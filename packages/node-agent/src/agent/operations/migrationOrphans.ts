@@ -5,12 +5,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
-import {
-  type FenceStep,
-  isFencePending,
-  stageOf,
-  subtractPrefixes,
-} from '@hedgerow/core/internal/fence';
+import { isFencePending } from '@hedgerow/core/internal/cluster';
+import { type FenceStep, stageOf, subtractPrefixes } from '@hedgerow/core/internal/fence';
 import { scanAddresses } from '../../host/leaks/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { addressLocation } from '../runtime/locations.ts';

@@ -14,18 +14,17 @@ import {
   parsePrefix,
   prefixOf,
 } from '@hedgerow/core/address';
+import { isFencePending, migrationState } from '@hedgerow/core/internal/cluster';
 import {
   clipToPool,
   coversAll,
   type FenceStep,
-  isFencePending,
   type MigrationFacts,
-  migrationState,
   statementAfterStep,
   unconfirmedMembers,
 } from '@hedgerow/core/internal/fence';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { refuseDurableOnlyMigration } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
 import type {
   MigratingMember,
   MigrationMethods,

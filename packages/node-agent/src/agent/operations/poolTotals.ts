@@ -1,10 +1,9 @@
 /** Adds up the members' counts. Each member accounts for at most the space that it owns, and what none accounts for is unknown. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { prefixOf, sizeOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { countAllocatable } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool, countAllocatable } from '@hedgerow/core/internal/book';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
 import { runInTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';

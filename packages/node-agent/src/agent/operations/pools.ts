@@ -15,39 +15,44 @@ import {
   sizeNumber,
   subtract,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, gatewayOf, reservedReason, usableCount } from '@hedgerow/core/book';
-import { watermarksOf } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
-import { levelOfPool, poolGrowthLevel } from '@hedgerow/core/internal/levels';
-import { parseNewPools, parseRangePool } from '@hedgerow/core/internal/newPools';
+import { addedPrefixes } from '@hedgerow/core/entries';
 import {
-  addedPrefixes,
+  blockOf,
+  bookPool,
+  gatewayOf,
+  rangeWarnings,
+  reservedReason,
+  usableCount,
+} from '@hedgerow/core/internal/book';
+import { isQuotaWaived, watermarksOf } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
+import {
+  keystoneOf,
+  levelOfPool,
+  Pools,
+  poolGrowthLevel,
+} from '@hedgerow/core/internal/membership';
+import {
   autoBlockLength,
+  checkPools,
   findSetting,
   fixedKeys,
-  formatSpan,
   hasLargeBlocks,
   largeBlockLength,
-  Pools,
-  parseSpan,
-  poolProperties,
-  rangeWarnings,
-  specifiesBlockLength,
-  splitSettings,
-  withOwnedExclusions,
-  withoutSpans,
-} from '@hedgerow/core/internal/pool';
-import { isQuotaWaived } from '@hedgerow/core/internal/quota';
-import { servesZone } from '@hedgerow/core/internal/zones';
-import { keystoneOf } from '@hedgerow/core/membership';
-import {
-  checkPools,
   type Pool,
   type Properties,
   type PropertyName,
+  parseNewPools,
   parseProperties,
-} from '@hedgerow/core/pool';
+  parseRangePool,
+  poolProperties,
+  servesZone,
+  specifiesBlockLength,
+  splitSettings,
+  withOwnedExclusions,
+} from '@hedgerow/core/internal/pool';
+import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/spans';
 import type { AddressReport } from '../../contract/addresses.ts';
 import type {
   AdditionPlan,

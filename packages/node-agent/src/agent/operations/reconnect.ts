@@ -1,6 +1,6 @@
 /** The operations that tell a member where its cluster is now. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { ReconnectMethods, ReconnectReport, RosterMember } from '../../contract/tokens.ts';
 import { openState } from '../../store/index.ts';
 import { mergeTokenContacts, readOwnToken, storeContacts } from '../runtime/latestToken.ts';

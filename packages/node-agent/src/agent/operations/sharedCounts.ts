@@ -1,10 +1,10 @@
 /** Counts the addresses of `durable=only` pools. An address is free only while the limit on names leaves room for it. */
 import { must } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
+import { blockOf, bookPool, countAllocatable, reservedReason } from '@hedgerow/core/internal/book';
 import { maxNames, type NameBinding } from '@hedgerow/core/internal/nameLog';
-import { countAllocatable, inSpans, prefixesOf } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { inSpans, prefixesOf } from '@hedgerow/core/internal/spans';
 import type { PoolCounts } from '../../contract/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';

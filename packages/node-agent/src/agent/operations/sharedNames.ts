@@ -2,14 +2,19 @@
 
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { bitsOf, formatAddress, formatPrefix, parseAddress } from '@hedgerow/core/address';
-import { type BookPool, bookPool, checkRequested, parseExcluded } from '@hedgerow/core/book';
+import {
+  type BookPool,
+  bookPool,
+  checkRequested,
+  parseExcluded,
+} from '@hedgerow/core/internal/book';
 import {
   isSameValue,
   maxRequestsPerBatch,
   type NameBinding,
   type NameCommand,
 } from '@hedgerow/core/internal/nameLog';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { checkFallbackPools } from '../../allocator/chains.ts';
 import { allocationOf } from '../../allocator/context.ts';
 import type {

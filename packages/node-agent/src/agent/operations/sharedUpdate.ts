@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
-import { checkRequested } from '@hedgerow/core/book';
+import { checkRequested } from '@hedgerow/core/internal/book';
 import { maxRequestsPerBatch, withSortedKeys } from '@hedgerow/core/internal/nameLog';
 import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
 import { checkHolderName } from '../../support/holderNames.ts';

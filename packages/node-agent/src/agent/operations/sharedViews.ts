@@ -1,8 +1,8 @@
 /** Shows the names of `durable=only` pools in the reports that also show containers. */
 import { ok, type Result } from '@hedgerow/core';
 import { type Address, formatAddress, sizeOf } from '@hedgerow/core/address';
-import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
-import type { Pool } from '@hedgerow/core/pool';
+import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressDetail } from '../../contract/addresses.ts';
 import type {
   AddressPage,

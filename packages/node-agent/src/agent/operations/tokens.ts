@@ -1,8 +1,8 @@
 /** The operations that manage join tokens. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Prepared, TokenMethods, TokenReport } from '../../contract/tokens.ts';
 import { tokenDialAddresses, withMemberId } from '../../host/machine/announcement.ts';
 import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';

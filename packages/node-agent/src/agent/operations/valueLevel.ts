@@ -1,7 +1,7 @@
 /** Keeps values and updates out of the name log until every member can read them. An older replica would drop a value. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { nameValueLevel } from '@hedgerow/core/internal/levels';
+import { nameValueLevel } from '@hedgerow/core/internal/membership';
 import { checkFeatureLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { WaitOptions } from '../runtime/sharedNames.ts';

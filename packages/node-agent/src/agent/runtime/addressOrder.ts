@@ -1,13 +1,8 @@
 /** The order in which `allocate` tries addresses. It is lazy, because a range may have 2^64 of them. */
 import { type Address, compareAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import {
-  autoAllocatableSpans,
-  type Span,
-  spanOf,
-  withoutSpans,
-} from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import { autoAllocatableSpans, bookPool } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/spans';
 
 /** Yields the addresses after the cursor, and then all from the start, so that a released address is not reused at once. */
 export function* addressesFromCursor(

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
-import { bytesOf } from '@hedgerow/core/replica';
+import { bytesOf } from '@hedgerow/core/internal/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type OpenedState, openState } from '../../store/index.ts';
 import { openParts } from '../createAgent.ts';

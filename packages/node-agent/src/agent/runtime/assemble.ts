@@ -2,9 +2,13 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
-import { createNode, type Env } from '@hedgerow/core/cluster';
-import { canInheritDurableAddresses, hasSelfDeparted } from '@hedgerow/core/internal/durable';
-import type { Replica } from '@hedgerow/core/replica';
+import {
+  canInheritDurableAddresses,
+  createNode,
+  type Env,
+  hasSelfDeparted,
+} from '@hedgerow/core/internal/cluster';
+import type { Replica } from '@hedgerow/core/internal/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/announcement.ts';

@@ -1,8 +1,8 @@
 /** Adds the parts of a host: its findings, the run directory and the routes. */
 import { ok, type Result } from '@hedgerow/core';
-import { defaultRunDir } from '@hedgerow/core/claims';
-import type { Input } from '@hedgerow/core/cluster';
-import type { Pool } from '@hedgerow/core/pool';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import type { Input } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Log } from '../../contract/log.ts';
 import {
   AgentEnabledForwarding,

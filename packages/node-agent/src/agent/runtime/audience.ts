@@ -1,6 +1,6 @@
 /** Chooses the wording of diagnostics for the user of an agent: an operator, the user of `up`, or a library member's program. */
 
-import type { Alarm } from '@hedgerow/core/cluster';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { adviceForUp, type LibraryKind, libraryWording } from '@hedgerow/core/internal/diagnostics';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { Reader } from '../../wording/advice.ts';

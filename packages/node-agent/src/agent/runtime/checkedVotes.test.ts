@@ -1,5 +1,5 @@
 import { ok, refuse } from '@hedgerow/core';
-import { fakeSigner, fakeVerify } from '@hedgerow/core/crypto';
+import { fakeSigner, fakeVerify } from '@hedgerow/core/internal/crypto';
 import { expect, it } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';

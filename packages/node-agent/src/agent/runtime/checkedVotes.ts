@@ -6,7 +6,7 @@
  * from the cache are verified again.
  */
 import { hash } from 'node:crypto';
-import type { MemberId, Verify } from '@hedgerow/core/crypto';
+import type { MemberId, Verify } from '@hedgerow/core/internal/crypto';
 import type { Log } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
 

@@ -2,7 +2,7 @@
  * Keeps container traffic out of a VPN that it did not use from the start. After a network fault, agents reconnect at
  * whichever address answers first, which says nothing about the path that the administrator intends.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { WorkingHop } from '../../host/network/routes/nextHop.ts';
 import { familyOf } from '../../support/addresses.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { type Address, parseAddress } from '@hedgerow/core/address';
-import type { Env } from '@hedgerow/core/cluster';
+import type { Env } from '@hedgerow/core/internal/cluster';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
 import type { Log } from '../../contract/log.ts';

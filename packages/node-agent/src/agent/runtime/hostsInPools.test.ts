@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it, vi } from 'vitest';
 import { hostsInPools } from './localPools.ts';
 import type { Parts } from './parts.ts';

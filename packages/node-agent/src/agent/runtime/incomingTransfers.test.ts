@@ -1,4 +1,4 @@
-import type { Message } from '@hedgerow/core/cluster';
+import type { Message } from '@hedgerow/core/internal/cluster';
 import { afterEach, expect, test, vi } from 'vitest';
 import { IncomingTransfers, transferTimeoutMs } from './incomingTransfers.ts';
 

@@ -2,8 +2,8 @@
  * Tracks the space that is on its way to a peer, from its request until it acknowledges the grant. A donor cannot finish
  * leaving while one of its grants is unacknowledged, so a peer completes these transfers before it closes.
  */
-import type { Message } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { Message } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** What one donor has yet to answer, and what this peer has yet to acknowledge. */
 interface Transfers {

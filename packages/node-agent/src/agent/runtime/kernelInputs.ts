@@ -1,7 +1,6 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
-import { isDraining } from '@hedgerow/core/internal/drains';
+import { internalState, isDraining } from '@hedgerow/core/internal/cluster';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
-import { internalState } from '@hedgerow/core/internal/state';
 import { isInFirstMigration, type KernelInputs } from '../../host/network/index.ts';
 import type { StoredNode } from './parts.ts';
 

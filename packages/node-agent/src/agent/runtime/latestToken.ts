@@ -1,6 +1,6 @@
 /** What a member keeps of the last token that it was given after its join. It keeps none of the token's secrets. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import { type DecodedToken, decodeInvitation, decodeToken } from '../../identity/token/index.ts';
 import type { Store } from '../../store/index.ts';

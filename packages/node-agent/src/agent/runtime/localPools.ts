@@ -1,10 +1,10 @@
 /** Collects from a running node what `unavailablePrefixes` needs. */
 import { formatPrefix, type Prefix } from '@hedgerow/core/address';
-import type { NodeState } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
-import type { Holding } from '@hedgerow/core/estate';
-import type { Pool } from '@hedgerow/core/pool';
+import type { NodeState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Holding } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { HostParts, Parts } from './parts.ts';
 import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';

@@ -1,8 +1,8 @@
 /** Where the run directory keeps an address, and for how long after its release. */
 import type { Address } from '@hedgerow/core/address';
-import { blockOf, bookPool } from '@hedgerow/core/book';
-import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
-import type { Pool } from '@hedgerow/core/pool';
+import { blockOf, bookPool, defaultRestMs } from '@hedgerow/core/internal/book';
+import { defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { AddressInBlock } from '../../rundir/index.ts';
 import type { HostParts } from './parts.ts';

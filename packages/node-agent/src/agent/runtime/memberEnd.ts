@@ -1,6 +1,6 @@
 /** Records that this member left, was forgotten or was revoked, so that later starts and commands know it. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Alarm, stillUsed } from '@hedgerow/core/cluster';
+import { type Alarm, stillUsed } from '@hedgerow/core/internal/cluster';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { OpenedState } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';

@@ -1,10 +1,10 @@
 /** Tells the name log what the replicated set says about members and pools. */
-import { bookPool } from '@hedgerow/core/book';
-import type { Env } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { nameValueLevel } from '@hedgerow/core/internal/levels';
+import { bookPool } from '@hedgerow/core/internal/book';
+import type { Env } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Genesis } from '@hedgerow/core/internal/membership';
+import { nameValueLevel } from '@hedgerow/core/internal/membership';
 import type { NameLogView } from '@hedgerow/core/internal/nameLog';
-import type { Genesis } from '@hedgerow/core/membership';
 import { membersBelowLevel } from '../admission/levels.ts';
 import { durablePools } from './poolKinds.ts';
 

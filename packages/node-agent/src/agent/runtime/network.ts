@@ -1,7 +1,7 @@
 /** Connects the transport to the rest of the agent. */
 
-import { isLargeCluster, type Message } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { isLargeCluster, type Message } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';

@@ -1,5 +1,5 @@
 /** Builds the alarm `other-cluster` from the failed dials to configured peers and to members' addresses. */
-import type { Alarm } from '@hedgerow/core/cluster';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import type { DialState } from '../../transport/types.ts';
 

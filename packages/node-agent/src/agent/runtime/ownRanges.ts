@@ -1,8 +1,7 @@
 /** The ranges of an agent that `openRanges` has started: the blocks that its program may use as it likes. */
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Env, Input } from '@hedgerow/core/cluster';
-import type { Piece } from '@hedgerow/core/internal/offline';
+import type { Env, Input, Piece } from '@hedgerow/core/internal/cluster';
 import { RangeKeeper, type RangeRecord } from '@hedgerow/core/internal/ranges';
 import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';

@@ -2,12 +2,12 @@
 
 import type { EventEmitter } from 'node:events';
 import type { Address } from '@hedgerow/core/address';
-import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { LibraryKind } from '@hedgerow/core/internal/diagnostics';
-import type { Genesis } from '@hedgerow/core/membership';
-import type { Pool } from '@hedgerow/core/pool';
-import type { Versioned } from '@hedgerow/core/register';
+import type { Genesis } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import type { Versioned } from '@hedgerow/core/internal/register';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
-import { formatPoolFile } from '@hedgerow/core/internal/pool';
-import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import { formatPoolFile } from '@hedgerow/core/internal/claims';
+import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import type { HostParts } from './parts.ts';
 import { createPoolFiles } from './poolFiles.ts';

@@ -10,9 +10,9 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
+import { poolInZone } from '@hedgerow/core/internal/claims';
 import { type FencedPool, fitIntoPoolFile, withFence } from '@hedgerow/core/internal/fence';
-import { poolInZone } from '@hedgerow/core/internal/zones';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { type PoolSources, unavailableOnNode, withExclusions } from './localPools.ts';

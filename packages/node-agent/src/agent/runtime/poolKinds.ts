@@ -1,8 +1,8 @@
 /** Separates the pools by what they serve: containers, the ranges of peers, or the names of `durable=only`. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Env } from '@hedgerow/core/cluster';
+import type { Env } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
 
 interface PoolSource {
   readonly env: Pick<Env, 'replica'>;

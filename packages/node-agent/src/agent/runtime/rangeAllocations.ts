@@ -11,9 +11,9 @@ import {
   formatPrefix,
   type Prefix,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, ipEntry, reservedReason } from '@hedgerow/core/book';
-import type { Piece } from '@hedgerow/core/internal/offline';
-import type { Pool } from '@hedgerow/core/pool';
+import { blockOf, bookPool, ipEntry, reservedReason } from '@hedgerow/core/internal/book';
+import type { Piece } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import type { RangeAllocation } from '../../contract/ranges.ts';
 import type { Store } from '../../store/index.ts';

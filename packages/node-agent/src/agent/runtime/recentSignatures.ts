@@ -5,7 +5,7 @@
  * Guarantee: a signature is accepted from the cache only if its signer, content and bytes all match.
  */
 import { hash } from 'node:crypto';
-import type { MemberId, Signer, Verify } from '@hedgerow/core/crypto';
+import type { MemberId, Signer, Verify } from '@hedgerow/core/internal/crypto';
 
 /** The cache holds this many signatures, in about 50 kB. That covers a burst of grants. */
 const cacheCapacity = 512;

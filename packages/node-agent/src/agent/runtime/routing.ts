@@ -4,11 +4,10 @@
  */
 
 import { existsSync } from 'node:fs';
-import { defaultRunDir } from '@hedgerow/core/claims';
-import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/levels';
-import { seemsAlive } from '@hedgerow/core/internal/recovery';
-import { internalState } from '@hedgerow/core/internal/state';
-import type { Pool } from '@hedgerow/core/pool';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import { internalState, seemsAlive } from '@hedgerow/core/internal/cluster';
+import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import { hostAddresses } from '../../host/machine/host.ts';
 import { outerInterfaces } from '../../host/machine/interfaces.ts';

@@ -5,8 +5,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { drainEndsNameLogVote } from '@hedgerow/core/internal/drains';
+import { drainEndsNameLogVote } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   type NameBinding,
   type NameChange,

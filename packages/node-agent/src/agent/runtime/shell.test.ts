@@ -1,12 +1,16 @@
 import { ok, refuse } from '@hedgerow/core';
-import type { Effect, Env, Input, NodeState } from '@hedgerow/core/cluster';
-import { type Estate, firstEstate } from '@hedgerow/core/estate';
-import { type AcceptorRecord, enlistedRecord, type Versioned } from '@hedgerow/core/register';
+import type { Effect, Env, Input, NodeState } from '@hedgerow/core/internal/cluster';
+import { type Estate, firstEstate } from '@hedgerow/core/internal/estate';
+import {
+  type AcceptorRecord,
+  enlistedRecord,
+  type Versioned,
+} from '@hedgerow/core/internal/register';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { Shell, type ShellPorts } from './shell.ts';
 
 const world = vi.hoisted(() => ({ step: vi.fn() }));
-vi.mock('@hedgerow/core/cluster', () => ({ step: world.step }));
+vi.mock('@hedgerow/core/internal/cluster', () => ({ step: world.step }));
 
 const guardian = { member: 'a', store: 's' };
 const set = { epoch: 3, members: [guardian] };

@@ -13,12 +13,12 @@ import type {
   Message,
   NodeState,
   OfflineMarks,
-} from '@hedgerow/core/cluster';
-import { step } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
-import type { Estate } from '@hedgerow/core/estate';
-import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
-import type { Update } from '@hedgerow/core/replica';
+} from '@hedgerow/core/internal/cluster';
+import { step } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Estate } from '@hedgerow/core/internal/estate';
+import type { AcceptorRecord, Versioned } from '@hedgerow/core/internal/register';
+import type { Update } from '@hedgerow/core/internal/replica';
 import type { GossipVerdict } from '../../transport/index.ts';
 
 /** The database operations that effects need. */

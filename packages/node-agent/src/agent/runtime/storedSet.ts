@@ -1,15 +1,20 @@
 /** Loads and stores this node's replicated set. The encoded entries, most of its size, stay on disk until needed. */
 /// <reference lib="es2024.arraybuffer" />
 import { must, ok, type Result } from '@hedgerow/core';
-import type { NetworkId } from '@hedgerow/core/crypto';
-import { adoptCheckpoint, readCheckpoint } from '@hedgerow/core/internal/checkpoint';
+import { readCheckpoint } from '@hedgerow/core/internal/checkpoint';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import {
   decodeGenesis,
   type Genesis,
   genesisRecords,
   networkIdOf,
-} from '@hedgerow/core/membership';
-import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
+} from '@hedgerow/core/internal/membership';
+import {
+  adoptCheckpoint,
+  createLedger,
+  createYjsReplica,
+  type YjsReplica,
+} from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
 import type { OpenedState, Store } from '../../store/index.ts';
 import type { VerifiedVoteCache } from './checkedVotes.ts';

@@ -1,8 +1,8 @@
 /** What background tasks contribute to the status. Each field has one task that writes it. */
 
 import type { Result } from '@hedgerow/core';
-import type { Alarm, Waiting } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { Alarm, Waiting } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   type Condition,
   type WaitingArguments,

@@ -1,7 +1,7 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
 
-import type { CloneRecord, Effect } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { CloneRecord, Effect } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { DnsName } from '../../contract/status.ts';
 import type { RosterMember } from '../../contract/tokens.ts';

@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import { runPlace } from '@hedgerow/core/claims';
+import { runPlace } from '@hedgerow/core/internal/claims';
 import { expect, it, onTestFinished } from 'vitest';
 import { allocate } from '../../allocator/allocate.ts';
 import { nodeHost } from '../../allocator/context.ts';

@@ -5,10 +5,10 @@
 import { isIP } from 'node:net';
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { defaultRunDir, listAttachment, runPlace, undoClaim } from '@hedgerow/core/claims';
-import { isCordoned, isDraining } from '@hedgerow/core/internal/drains';
-import { servesZone } from '@hedgerow/core/internal/zones';
-import type { Pool } from '@hedgerow/core/pool';
+import { defaultRunDir, listAttachment, runPlace, undoClaim } from '@hedgerow/core/internal/claims';
+import { isCordoned, isDraining } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { servesZone } from '@hedgerow/core/internal/pool';
 import { allocate } from '../../allocator/allocate.ts';
 import { list, release } from '../../allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';

@@ -1,8 +1,8 @@
 /** Explains why the name log did not answer a call. */
 
 import { type Result, refuse } from '@hedgerow/core';
-import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { startAloneAdvice, termsByKind } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import { adviceTexts } from '../../wording/advice.ts';

@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Fence } from '@hedgerow/core/internal/fence';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import {
   causesAt,

@@ -11,14 +11,19 @@ import {
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
-import type { Env } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
-import type { Holding } from '@hedgerow/core/estate';
+import {
+  blockOf,
+  bookPool,
+  type ReservedReason,
+  reservedReason,
+} from '@hedgerow/core/internal/book';
+import type { Env } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Holding } from '@hedgerow/core/internal/estate';
 import { clipToPool, type Fence, stageOf } from '@hedgerow/core/internal/fence';
-import { prefixesOf, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
-import { servesZone } from '@hedgerow/core/internal/zones';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { servesZone } from '@hedgerow/core/internal/pool';
+import { prefixesOf, spanOf, withoutSpans } from '@hedgerow/core/internal/spans';
 import { hostPrefix } from '../../support/addresses.ts';
 
 /** The category under which totals count each cause. Only `static` addresses can still be allocated, on request. */

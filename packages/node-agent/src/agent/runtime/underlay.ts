@@ -3,7 +3,7 @@
  * a restart the agent writes routes before any member is connected, and perhaps before the VPN is up.
  */
 
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import type { TunnelStatus } from '../../contract/status.ts';
 import {

@@ -1,7 +1,7 @@
 /** Observes WireGuard's sessions with other hosts, and restarts those that WireGuard would not restart by itself. */
 import { createSocket } from 'node:dgram';
-import type { NodeState } from '@hedgerow/core/cluster';
-import { isClone, isUnconfirmedCopy } from '@hedgerow/core/internal/copies';
+import type { NodeState } from '@hedgerow/core/internal/cluster';
+import { isClone, isUnconfirmedCopy } from '@hedgerow/core/internal/cluster';
 import {
   type KernelAccess,
   type KernelInputs,

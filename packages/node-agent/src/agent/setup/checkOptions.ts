@@ -2,8 +2,8 @@
 
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
-import { defaultTuning } from '@hedgerow/core/cluster';
-import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
+import { defaultTuning } from '@hedgerow/core/internal/cluster';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
 import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';

@@ -1,17 +1,17 @@
 /** Creates a member's key, register and database together, for `init` and for a first `join`. */
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { SignedEntry } from '@hedgerow/core/entries';
-import { firstEstate } from '@hedgerow/core/estate';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import { firstEstate } from '@hedgerow/core/internal/estate';
 import {
   encodeGenesis,
   type Genesis,
   genesisHoldings,
   genesisRecords,
   networkIdOf,
-} from '@hedgerow/core/membership';
-import type { Versioned } from '@hedgerow/core/register';
-import { createLedger, createYjsReplica } from '@hedgerow/core/replica';
+} from '@hedgerow/core/internal/membership';
+import type { Versioned } from '@hedgerow/core/internal/register';
+import { createLedger, createYjsReplica } from '@hedgerow/core/internal/replica';
 import { type AgentKey, signerOf, verify } from '../../identity/keys/index.ts';
 import {
   checkStateDirUnused,

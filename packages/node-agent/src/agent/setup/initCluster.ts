@@ -4,12 +4,17 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import { initialFences } from '@hedgerow/core/internal/fence';
-import { parseNewPools } from '@hedgerow/core/internal/newPools';
-import { refuseDurableOnlyMigration, withOwnedExclusions } from '@hedgerow/core/internal/pool';
-import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
-import { checkPools, ownable, type Pool } from '@hedgerow/core/pool';
+import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/internal/membership';
+import {
+  checkPools,
+  ownable,
+  type Pool,
+  parseNewPools,
+  refuseDurableOnlyMigration,
+  withOwnedExclusions,
+} from '@hedgerow/core/internal/pool';
 import {
   type AgentKey,
   createKey,

@@ -8,9 +8,8 @@ import {
   type Result,
   refuse,
 } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { highestLevel } from '@hedgerow/core/internal/levels';
-import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { decodeGenesis, highestLevel, provesAdmission } from '@hedgerow/core/internal/membership';
 import { checkCanListInterfaces } from '../../host/machine/host.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
 import {

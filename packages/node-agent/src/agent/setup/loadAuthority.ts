@@ -1,6 +1,6 @@
 /** Loads an authority's key, with which a program signs the changes that an agent has planned. */
 import { checkOptions, ok, type Result } from '@hedgerow/core';
-import type { Signer } from '@hedgerow/core/crypto';
+import type { Signer } from '@hedgerow/core/internal/crypto';
 import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 
 /** Reads an authority's key file, for the `sign...` functions of `@hedgerow/core/entries`. Codes: `bad-option`, `key-...`. */

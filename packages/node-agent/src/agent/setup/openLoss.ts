@@ -1,6 +1,7 @@
 /** Inspects the losses of a wiped run directory while the agent is stopped, using its state directory. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultRestMs, defaultRunDir, openPlace, runPlace } from '@hedgerow/core/claims';
+import { defaultRestMs } from '@hedgerow/core/internal/book';
+import { defaultRunDir, openPlace, runPlace } from '@hedgerow/core/internal/claims';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { machineNamespaces, scanAddresses } from '../../host/leaks/index.ts';
 import {

@@ -5,12 +5,12 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Attachment,
   defaultRunDir,
+  durableNetwork,
   listAttachments,
   ownerText,
   podOf,
   runPlace,
-} from '@hedgerow/core/claims';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+} from '@hedgerow/core/internal/claims';
 import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';

@@ -1,8 +1,8 @@
 import { ok, refuse } from '@hedgerow/core';
-import type { Input } from '@hedgerow/core/cluster';
-import { fakeSigner } from '@hedgerow/core/crypto';
 import { signRevocation } from '@hedgerow/core/entries';
-import { firstEstate } from '@hedgerow/core/estate';
+import type { Input } from '@hedgerow/core/internal/cluster';
+import { fakeSigner } from '@hedgerow/core/internal/crypto';
+import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import { updateTransportPeers } from '../runtime/network.ts';

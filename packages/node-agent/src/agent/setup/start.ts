@@ -1,9 +1,9 @@
 /** The input that starts the reducer, and the notes that one start of the agent leaves for the next. */
 import { randomBytes } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
-import type { Input, NameBinding, OfflineMarks } from '@hedgerow/core/cluster';
-import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
-import { bindingsShape } from '@hedgerow/core/internal/names';
+import type { Input, NameBinding, OfflineMarks } from '@hedgerow/core/internal/cluster';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
+import { bindingsShape } from '@hedgerow/core/internal/codec';
 import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachineIds } from '../../host/machine/machine.ts';

@@ -3,7 +3,7 @@ import {
   blocksWithRoom,
   isServingOffline,
   lacksPeersToConfirm,
-} from '@hedgerow/core/internal/offline';
+} from '@hedgerow/core/internal/cluster';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 

@@ -1,7 +1,7 @@
 /** Reports the drain order that this node follows. Changes nothing. */
-import type { MemberId } from '@hedgerow/core/crypto';
-import { isDraining } from '@hedgerow/core/internal/drains';
-import { internalState } from '@hedgerow/core/internal/state';
+
+import { internalState, isDraining } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { DrainedMember, DrainReport } from '../../contract/drains.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';

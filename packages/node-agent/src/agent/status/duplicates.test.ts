@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
 import type { ForeignMachines } from '../runtime/findings.ts';
 import type { HostParts } from '../runtime/parts.ts';

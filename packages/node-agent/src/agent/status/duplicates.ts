@@ -3,7 +3,7 @@
  * stop the container or that machine, because the agent cannot.
  */
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
-import type { Alarm } from '@hedgerow/core/cluster';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { ForeignMachines } from '../runtime/findings.ts';

@@ -1,9 +1,9 @@
 /** Makes the map report out of the ownership view. Pure. */
 import { type Prefix, prefixOf, sizeNumber, sizeOf } from '@hedgerow/core/address';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
-import type { OwnershipView } from '@hedgerow/core/ownership';
-import type { Pool } from '@hedgerow/core/pool';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { OwnershipView } from '@hedgerow/core/internal/ownership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';
 
 /** The data from which the report of `hedgerow map` is built. */

@@ -1,5 +1,5 @@
 /** Asks a member for its kind, which no announcement states. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import { decodeAnswer } from './nodeSummary.ts';
 import { queryNode } from './nodes.ts';

@@ -6,13 +6,13 @@ import {
   type Prefix,
   sizeNumber,
 } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { migrationState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   clipToPool,
   type Fence,
   hasConfirmedFence,
   isFenceInForce,
-  migrationState,
   stageOf,
 } from '@hedgerow/core/internal/fence';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';

@@ -1,5 +1,5 @@
 /** The reason that a refused container gets while this node waits for hosts that do not answer. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import { hostText, isCausedByOutage, isUnansweredDial, lacksDonors } from '../../support/outage.ts';

@@ -1,5 +1,5 @@
 /** Whether a member can start containers and route their traffic, as it tells other members. No decision of an agent depends on it. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeHealth } from '../../contract/status.ts';

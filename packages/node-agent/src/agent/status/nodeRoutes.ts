@@ -1,6 +1,6 @@
 /** A member's mode of `routes`, and addresses at which `doctor` can probe it. No decision of the agent depends on the answer. */
 import { formatAddress, formatPrefix, overlaps, prefixOf } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeRoutes } from '../../contract/status.ts';

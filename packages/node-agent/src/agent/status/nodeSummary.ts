@@ -5,9 +5,9 @@
  * and `use` is an index into `blockUses`.
  */
 import { parseCidr, prefixOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { autoAllocatableSpans, countSpans } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import { autoAllocatableSpans, bookPool } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { countSpans } from '@hedgerow/core/internal/spans';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import type { BlockUse, NodeTold, PoolUse } from '../../contract/status.ts';

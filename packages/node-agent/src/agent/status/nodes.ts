@@ -1,6 +1,6 @@
 /** Lists all known members, with the reports that the connected ones send on request. */
 
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';

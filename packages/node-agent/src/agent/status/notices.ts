@@ -1,5 +1,5 @@
 /** Collects the warnings and the advice of the status. */
-import type { Waiting } from '@hedgerow/core/cluster';
+import type { Waiting } from '@hedgerow/core/internal/cluster';
 import {
   type Condition,
   libraryWarning,

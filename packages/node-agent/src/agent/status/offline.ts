@@ -1,9 +1,8 @@
 /** The status of this node's offline blocks, and of the blocks that forgotten members pin. */
-import type { NodeState, Waiting } from '@hedgerow/core/cluster';
-import { endPinsCommand, waiting } from '@hedgerow/core/internal/diagnostics';
-import { isDraining } from '@hedgerow/core/internal/drains';
+import type { NodeState, Waiting } from '@hedgerow/core/internal/cluster';
 import {
   departedPins,
+  isDraining,
   isServingOffline,
   isStaticBlock,
   membersBlockingPins,
@@ -11,8 +10,9 @@ import {
   offlineValidity,
   pinnedBlocksOf,
   wantedOfflineBlockCount,
-} from '@hedgerow/core/internal/offline';
-import type { Pool } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/cluster';
+import { endPinsCommand, waiting } from '@hedgerow/core/internal/diagnostics';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { OfflineStatus, Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from './peers.ts';

@@ -1,6 +1,6 @@
 /** What this node knows about another member: its name, and the contact with it. */
-import { seemsAlive } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+import { seemsAlive } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
 

@@ -1,14 +1,15 @@
 /** One pool in a node's status. */
 
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
-import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
-import { durableAddressCount } from '@hedgerow/core/internal/durable';
 import {
   formerOwnersOfHoldDowns,
+  freeOf,
   holdDownLeftMs,
   isHoldDownExtended,
-} from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
+  shownHoldings,
+} from '@hedgerow/core/internal/cluster';
+import { durableAddressCount } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';

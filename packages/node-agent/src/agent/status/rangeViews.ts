@@ -9,9 +9,8 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { countAllocatable } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool, countAllocatable } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressDetail, AddressReport } from '../../contract/addresses.ts';
 import type { RangeAllocation } from '../../contract/ranges.ts';
 import type { PoolStatus } from '../../contract/status.ts';

@@ -1,9 +1,13 @@
 /** What the agent tells plugins about its ability to allocate. */
 import { prefixOf } from '@hedgerow/core/address';
-import { areBlocksConfirmed, type NodeState } from '@hedgerow/core/cluster';
-import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
-import { lacksPeersToConfirm, pinnedBlocksOf } from '@hedgerow/core/internal/offline';
-import { isIsolated } from '@hedgerow/core/internal/recovery';
+import { exclusionsHash } from '@hedgerow/core/internal/claims';
+import {
+  areBlocksConfirmed,
+  isIsolated,
+  lacksPeersToConfirm,
+  type NodeState,
+  pinnedBlocksOf,
+} from '@hedgerow/core/internal/cluster';
 import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
 import { isCausedByOutage, isUnansweredDial } from '../../support/outage.ts';

@@ -1,13 +1,13 @@
 /** The recovery plan of this node, with commands that an operator can paste. */
 import { existsSync } from 'node:fs';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { type Remedy, recoveryStep, shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import {
   isServingAddresses,
   planRemoval,
   remediesOf,
   seemsAlive,
-} from '@hedgerow/core/internal/recovery';
+} from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { type Remedy, recoveryStep, shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { RemovalReport, RemovalRequest } from '../../contract/departures.ts';
 import type { Status } from '../../contract/status.ts';
 import { authorityKeyPath } from '../../store/index.ts';

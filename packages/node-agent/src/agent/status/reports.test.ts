@@ -1,7 +1,7 @@
-import { createNode } from '@hedgerow/core/cluster';
-import { firstEstate } from '@hedgerow/core/estate';
+import { createNode } from '@hedgerow/core/internal/cluster';
 import { adviceFor, alarm, waiting } from '@hedgerow/core/internal/diagnostics';
-import type { Pool } from '@hedgerow/core/pool';
+import { firstEstate } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';

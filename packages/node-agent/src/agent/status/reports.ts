@@ -3,12 +3,14 @@
 import {
   alarmsOf,
   guardiansOf,
+  knownDurableCount,
   phaseOf,
   turnedAway,
   type Waiting,
+  waitingForHoldDowns,
   waitingOf,
-} from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
+} from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   adviceFor,
   adviceForUp,
@@ -17,8 +19,6 @@ import {
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
-import { knownDurableCount } from '@hedgerow/core/internal/durable';
-import { waitingForHoldDowns } from '@hedgerow/core/internal/recovery';
 import type {
   Counts,
   GuardianStatus,

@@ -1,5 +1,5 @@
 /** What `status` says about the names of `durable=only` pools. */
-import { type Alarm, guardiansOf, type Waiting } from '@hedgerow/core/cluster';
+import { type Alarm, guardiansOf, type Waiting } from '@hedgerow/core/internal/cluster';
 import { alarm, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { Status } from '../../contract/status.ts';

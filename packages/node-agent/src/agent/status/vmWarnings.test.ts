@@ -1,5 +1,5 @@
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
 import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
 import { vmWarnings } from './warnings.ts';

@@ -1,8 +1,7 @@
 /** Waiting entries for members that this node cannot reach, and the summary of many similar entries. */
 import type { Refusal } from '@hedgerow/core';
-import { type NodeState, turnedAway, type Waiting } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { isClone } from '@hedgerow/core/internal/copies';
+import { isClone, type NodeState, turnedAway, type Waiting } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { diagnosticKey, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';

@@ -2,14 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { bitsOf, prefixOf } from '@hedgerow/core/address';
-import type { Waiting } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { awaitsOperator } from '@hedgerow/core/internal/copies';
+import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/claims';
+import type { Waiting } from '@hedgerow/core/internal/cluster';
+import { awaitsOperator, hasSynchronized, isClusterSticky } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { isClusterSticky } from '@hedgerow/core/internal/names';
-import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
-import { hasSynchronized } from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { ForeignStatus } from '../../contract/status.ts';
 import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
 import { databasePath } from '../../store/index.ts';

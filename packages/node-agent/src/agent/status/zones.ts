@@ -1,7 +1,9 @@
 /** What reports say about the zones of pools. */
+
+import { outsideZoneText } from '@hedgerow/core/internal/claims';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { outsideZoneText, servesZone } from '@hedgerow/core/internal/zones';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { servesZone } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 import { formatList, nameOrId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Cidr } from '@hedgerow/core/address';
-import type { Input } from '@hedgerow/core/cluster';
-import { featureLevel } from '@hedgerow/core/internal/levels';
+import type { Input } from '@hedgerow/core/internal/cluster';
+import { featureLevel } from '@hedgerow/core/internal/membership';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import type { Parts } from '../runtime/parts.ts';

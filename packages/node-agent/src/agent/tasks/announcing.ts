@@ -5,7 +5,7 @@
 
 import { must } from '@hedgerow/core';
 import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
-import type { Input } from '@hedgerow/core/cluster';
+import type { Input } from '@hedgerow/core/internal/cluster';
 import { dialAddresses } from '../../host/machine/announcement.ts';
 import { hostAddresses, maxAnnouncedAddresses } from '../../host/machine/host.ts';
 import { ownPoolAddresses } from '../../host/machine/poolAddresses.ts';

@@ -2,7 +2,7 @@
  * Dials the members that the latest token and the Kubernetes roster name, and reports those that this node does not know.
  * Such a member proves that the cluster has changed without this node, so a removal here could split it.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { RosterMember } from '../../contract/tokens.ts';
 import { withMemberId } from '../../host/machine/announcement.ts';
 import { loadContacts, memberInMultiaddr } from '../runtime/latestToken.ts';

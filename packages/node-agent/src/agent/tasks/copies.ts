@@ -5,13 +5,13 @@
  * skips no check. A clone disconnects, because its connections would take messages away from the original.
  */
 import type { Result } from '@hedgerow/core';
-import type { CloneRecord } from '@hedgerow/core/cluster';
+import type { CloneRecord } from '@hedgerow/core/internal/cluster';
 import {
   currentMembers,
   isClone,
   isUnconfirmedCopy,
   membersAwaitedToConfirmCopy,
-} from '@hedgerow/core/internal/copies';
+} from '@hedgerow/core/internal/cluster';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { renewMarker, storeClones, storeRecoveryFlags } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';

@@ -3,7 +3,7 @@
  * up for a lost message. Lists are untrusted: a node serves only valid names for addresses that the sender owns.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
 import type { MemberNames, NameClaim } from '../../host/dns/claims.ts';
 import {

@@ -1,9 +1,9 @@
 /** Reads the names of this node's containers from the run directory, and applies the limits on names and members. */
 /// <reference lib="es2024.collection" />
-import type { RunPlace } from '@hedgerow/core/claims';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { RunPlace } from '@hedgerow/core/internal/claims';
+import { aliasesOf } from '@hedgerow/core/internal/claims';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
 import { type ContainerTraits, projectAndNamesOf, serviceOf } from '../../host/dns/compose.ts';
 import {

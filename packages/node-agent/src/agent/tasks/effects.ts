@@ -1,11 +1,10 @@
 /** Performs the reducer's effects on the database, the network and the run directory. */
 
 import { refuse } from '@hedgerow/core';
-import type { BlockUsage, ClusterEvent } from '@hedgerow/core/cluster';
-import type { MemberId } from '@hedgerow/core/crypto';
 import { recordId, type SignedRecord } from '@hedgerow/core/entries';
-import { isRetired } from '@hedgerow/core/internal/checkpoint';
-import { bytesOf } from '@hedgerow/core/replica';
+import type { BlockUsage, ClusterEvent } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { bytesOf, isRetired } from '@hedgerow/core/internal/replica';
 import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';

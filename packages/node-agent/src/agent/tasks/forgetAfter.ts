@@ -4,14 +4,14 @@
  */
 
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { type Condition, warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import {
   hasConfirmedQuorum,
   isIsolated,
   storesRegisterAlone,
-} from '@hedgerow/core/internal/recovery';
-import { durationText } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { type Condition, warning, warningText } from '@hedgerow/core/internal/diagnostics';
+import { durationText } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import {
   type ForgetWatchState,

@@ -2,7 +2,8 @@
  * Ends the pins of the member that this node replaced by a rejoin. That member's disk is this node's, and a rejoin
  * needs its containers to have stopped, so it will never allocate again.
  */
-import { departedPins, signPins } from '@hedgerow/core/internal/offline';
+import { departedPins } from '@hedgerow/core/internal/cluster';
+import { signPins } from '@hedgerow/core/internal/membership';
 import { loadKey, signerOf } from '../../identity/keys/index.ts';
 import { keyPath } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';

@@ -1,5 +1,5 @@
 /** Tells a plugin that was pointed at the `runDir` of a library member that no retry can help. */
-import { libraryMarkerPath } from '@hedgerow/core/internal/allocation';
+import { libraryMarkerPath } from '@hedgerow/core/internal/claims';
 import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import { mkdirDurably } from '../../support/disk.ts';
 import type { Parts } from '../runtime/parts.ts';

@@ -2,7 +2,7 @@
  * Warns if hosts and peers of `openRanges` share a cluster. A peer's `list()` omits the blocks of hosts, so the routes that
  * its program derives miss them. No announcement states a member's kind, so this task asks each connected member once.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';

@@ -9,13 +9,13 @@ import {
   readVmQueries,
   writeStickyNames,
   writeVmReport,
-} from '@hedgerow/core/internal/nameFiles';
+} from '@hedgerow/core/internal/claims';
 import {
   bindingsOf,
   isClusterSticky,
   nameListsOf,
   vmReportsOf,
-} from '@hedgerow/core/internal/names';
+} from '@hedgerow/core/internal/cluster';
 import { nodeFiles, watchReleases } from '../../rundir/index.ts';
 import { oncePerTurn } from '../../support/turns.ts';
 import { runLocation } from '../runtime/locations.ts';

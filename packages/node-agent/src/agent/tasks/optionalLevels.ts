@@ -10,7 +10,7 @@ import {
   featureLevel,
   highestLevel,
   rangesLevel,
-} from '@hedgerow/core/internal/levels';
+} from '@hedgerow/core/internal/membership';
 import { membersBelowLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 

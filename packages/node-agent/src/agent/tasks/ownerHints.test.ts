@@ -1,5 +1,5 @@
 import { formatPrefix } from '@hedgerow/core/address';
-import type { Ownership } from '@hedgerow/core/ownership';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { expect, test } from 'vitest';
 import { ownerHints } from './ownerHints.ts';
 

@@ -4,13 +4,12 @@
  */
 
 import { prefixOf } from '@hedgerow/core/address';
-import type { OwnerHint } from '@hedgerow/core/claims';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
+import type { OwnerHint } from '@hedgerow/core/internal/claims';
+import { departedPins, internalState } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
-import { departedPins } from '@hedgerow/core/internal/offline';
-import { internalState } from '@hedgerow/core/internal/state';
-import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
+import type { Ownership, OwnershipView } from '@hedgerow/core/internal/ownership';
 import { forgottenHostText } from '../../wording/pins.ts';
 import type { HostParts } from '../runtime/parts.ts';
 import type { HostTasks } from '../runtime/tasks.ts';

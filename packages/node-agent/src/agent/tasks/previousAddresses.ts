@@ -1,6 +1,6 @@
 /** Stores which containers have which addresses within about a second, and restores that record after a reboot. */
 import { formatAddress } from '@hedgerow/core/address';
-import { previousAddressPath } from '@hedgerow/core/internal/previous';
+import { previousAddressPath } from '@hedgerow/core/internal/claims';
 import { announceMac } from '../../host/network/routes/announceMac.ts';
 import {
   blocksByClaimedAddress,

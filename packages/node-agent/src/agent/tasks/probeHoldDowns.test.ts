@@ -1,8 +1,8 @@
 // Which addresses are probed, on a mocked network. tests/network/holdDownProbe.system.test.ts sends real packets.
 import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
-import { durableKey } from '@hedgerow/core/internal/durable';
-import { Pools } from '@hedgerow/core/internal/pool';
+import { durableKey } from '@hedgerow/core/internal/estate';
+import { Pools } from '@hedgerow/core/internal/membership';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../host/lan/index.ts';
 import type { HostParts } from '../runtime/parts.ts';
@@ -28,7 +28,7 @@ vi.mock('../../host/network/routes/networks.ts', async (original) => ({
 vi.mock('../runtime/localPools.ts', () => ({
   withHostsExcluded: (_: HostParts, pools: unknown) => pools,
 }));
-vi.mock('@hedgerow/core/internal/recovery', () => ({
+vi.mock('@hedgerow/core/internal/cluster', () => ({
   holdingsToProbe: ({ register }: HostParts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
   prefixesToProbeFirst: () => wanted.map(prefixOf),
@@ -47,7 +47,7 @@ vi.mock('@hedgerow/core/entries', async (original) => ({
   ...(await original<object>()),
   recordId: () => 'r',
 }));
-vi.mock('@hedgerow/core/register', async (original) => ({
+vi.mock('@hedgerow/core/internal/register', async (original) => ({
   ...(await original<object>()),
   decodeProof: () => ({ ok: true, value: { owner: 'former' } }),
 }));

@@ -22,14 +22,14 @@ import {
   recordId,
   type SignedRecord,
 } from '@hedgerow/core/entries';
-import type { Holding } from '@hedgerow/core/estate';
-import { bindingsOf } from '@hedgerow/core/internal/durable';
-import { addressOf } from '@hedgerow/core/internal/durableClaims';
-import { Pools } from '@hedgerow/core/internal/pool';
-import { holdingsToProbe, prefixesToProbeFirst } from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
-import { decodeProof } from '@hedgerow/core/register';
-import type { Replica } from '@hedgerow/core/replica';
+import { addressOf } from '@hedgerow/core/internal/claims';
+import { holdingsToProbe, prefixesToProbeFirst } from '@hedgerow/core/internal/cluster';
+import type { Holding } from '@hedgerow/core/internal/estate';
+import { bindingsOf } from '@hedgerow/core/internal/estate';
+import { Pools } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { decodeProof } from '@hedgerow/core/internal/register';
+import type { Replica } from '@hedgerow/core/internal/replica';
 import * as z from 'zod';
 import {
   filterCorrectlyRouted,

@@ -1,8 +1,8 @@
 import { must } from '@hedgerow/core';
 import { formatAddress, prefixOf } from '@hedgerow/core/address';
 import type { SignedProperties } from '@hedgerow/core/entries';
-import { Pools } from '@hedgerow/core/internal/pool';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { Pools } from '@hedgerow/core/internal/membership';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
 import { addressesToProbe } from './probeTargets.ts';
 

@@ -1,8 +1,8 @@
 /** Chooses the addresses of a prefix to which the hold-down probe sends packets. */
 import { type Address, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
-import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/spans';
 
 /** Probing this many addresses takes 17 minutes. Of a prefix with more, only a sample is probed. */
 const maxFullProbeSize = 65_536;

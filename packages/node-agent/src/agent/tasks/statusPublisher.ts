@@ -1,7 +1,7 @@
 /** Reports the agent's status to plugins, event listeners and the journal whenever it may have changed. */
 
 import type { EventEmitter } from 'node:events';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AgentEvents } from '../../contract/agent.ts';
 import type { Status } from '../../contract/status.ts';
 import { withKnownHosts } from '../../wording/unansweredHosts.ts';

@@ -5,7 +5,7 @@
  * Unless `doctor` asks, it sends nothing but while a removed host with addresses is connected, or the alarm is raised.
  */
 
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { tunnelNetwork } from '../../support/holderNames.ts';
 import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { QueryParts } from '../operations/addressQueries.ts';

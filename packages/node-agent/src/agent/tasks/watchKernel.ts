@@ -8,10 +8,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Address, contains, formatPrefix, prefixOf } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
-import { holderAt, recordPath } from '@hedgerow/core/claims';
-import { containing } from '@hedgerow/core/estate';
-import type { Pool } from '@hedgerow/core/pool';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book';
+import { holderAt, recordPath } from '@hedgerow/core/internal/claims';
+import { containing } from '@hedgerow/core/internal/estate';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { type AddressScan, describeNamespace, scanAddresses } from '../../host/leaks/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { eachInTurns } from '../../support/turns.ts';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import {

@@ -2,7 +2,7 @@
  * Badges distinguish members on maps. The letter comes from the member's name and the colour from its id, so both are
  * the same across refreshes, restarts and nodes.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** The letter and colour that identify a member on a map. */
 export interface Badge {

@@ -3,7 +3,7 @@
  * On its own it lists one page a minute, and only in a small cluster. It stores nothing on disk.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AddressPage, ClusterAddress } from '../../contract/clusterView.ts';
 import type { AgentHandle } from '../handle.ts';
 import type { MapAddressPage } from './snapshot.ts';

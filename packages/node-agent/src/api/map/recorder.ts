@@ -2,7 +2,7 @@
  * Samples the agent and records what changed, for the live map. Guarantees that sampling takes a small fraction of one
  * CPU, however large the cluster is: a costly sample delays the next one.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RecoveryStatus, Status } from '../../contract/status.ts';
 import { adaptStepsToEnv, outageMembersOf, outageSteps } from '../../wording/outageSteps.ts';

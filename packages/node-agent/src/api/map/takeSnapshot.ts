@@ -1,6 +1,6 @@
 /** Makes a snapshot of what an agent reports. Pure. */
 
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { diagnosticKey, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../contract/members.ts';
 import { noticesOf } from '../../contract/notices.ts';

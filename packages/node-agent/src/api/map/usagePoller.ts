@@ -2,7 +2,7 @@
  * Polls other members for their block usage, for the live map. Guarantees that it sends no request while no page is
  * open, at most one per member in ten seconds, and at most two per second in total, however many pages are open.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { PoolUse, ReportedUsage } from '../../contract/status.ts';
 import type { AgentHandle } from '../handle.ts';
 

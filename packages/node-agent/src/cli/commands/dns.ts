@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
-import { dnsHostsPath } from '@hedgerow/core/internal/podNames';
+import { dnsHostsPath } from '@hedgerow/core/internal/claims';
 import { dnsmasqArguments, dnsmasqObstacle } from '../system/dnsmasq.ts';
 import { searchPath } from '../system/host.ts';
 import type { CommandSpec } from './types.ts';

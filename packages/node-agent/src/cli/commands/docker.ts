@@ -1,6 +1,6 @@
 /** `hedgerow docker`: addresses for Docker's containers, in the foreground, until SIGTERM or SIGINT. */
 import { refuse } from '@hedgerow/core';
-import { durationText, parseDuration } from '@hedgerow/core/pool';
+import { durationText, parseDuration } from '@hedgerow/core/internal/pool';
 import {
   defaultCheckIntervalMs,
   defaultEngineSocket,

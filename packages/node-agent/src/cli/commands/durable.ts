@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
-import { agentSocketPath, startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
+import { agentSocketPath, startWaitMs, wasJustStarted } from '@hedgerow/core/internal/claims';
 import { nodeHost } from '../../allocator/context.ts';
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';

@@ -1,10 +1,9 @@
 /** `hedgerow init`: a new cluster. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { parseNewPools } from '@hedgerow/core/internal/newPools';
-import { rangeWarnings } from '@hedgerow/core/internal/pool';
-import type { Founder } from '@hedgerow/core/membership';
-import { checkPools, type Pool, poolWarnings } from '@hedgerow/core/pool';
+import { rangeWarnings } from '@hedgerow/core/internal/book';
+import type { Founder } from '@hedgerow/core/internal/membership';
+import { checkPools, type Pool, parseNewPools, poolWarnings } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';

@@ -1,7 +1,7 @@
 /** `hedgerow join` and `rejoin`: make this node a member. */
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { Born } from '../../agent/index.ts';
 import { callAgent } from '../../api/index.ts';

@@ -1,6 +1,6 @@
 /** `hedgerow names`: the DNS names of the cluster's containers. */
 import { refuse } from '@hedgerow/core';
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../api/index.ts';
 import type { DnsName, PeerStatus } from '../../contract/status.ts';
 import { dnsLimits } from '../../host/dns/names.ts';

@@ -1,17 +1,18 @@
 /** `hedgerow pool add` and `pool grow`: add address space on all nodes while they run. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
-import type { Signer } from '@hedgerow/core/crypto';
+import { addedPrefixes } from '@hedgerow/core/entries';
+import { rangeWarnings } from '@hedgerow/core/internal/book';
+import type { Signer } from '@hedgerow/core/internal/crypto';
 import {
-  addedPrefixes,
   checkListLengths,
+  type Pool,
   poolSettings,
-  rangeWarnings,
+  poolWarnings,
   refuseDurableOnlyMigration,
   settingsHelp,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
-import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';

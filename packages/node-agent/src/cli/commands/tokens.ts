@@ -1,8 +1,8 @@
 /** `hedgerow token`: the tokens by which nodes join. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Signer } from '@hedgerow/core/crypto';
 import type { Role, SignedEntry } from '@hedgerow/core/entries';
+import type { Signer } from '@hedgerow/core/internal/crypto';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';

@@ -1,4 +1,4 @@
-export { parseDuration } from '@hedgerow/core/pool';
+export { parseDuration } from '@hedgerow/core/internal/pool';
 export { suggest } from '../../support/suggest.ts';
 export { recordedRoutes, saveRecordedRoutes } from './installedRoutes.ts';
 export { loadConfig } from './load.ts';

@@ -6,7 +6,7 @@
  * HEDGEROW_SERVICE_HOST and the like.
  */
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { parseDuration } from '@hedgerow/core/pool';
+import { parseDuration } from '@hedgerow/core/internal/pool';
 import { parse } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';

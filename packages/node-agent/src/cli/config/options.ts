@@ -4,14 +4,14 @@
  * and the key `log-level` of the file.
  */
 
-import { defaultRunDir } from '@hedgerow/core/claims';
-import type { Tuning } from '@hedgerow/core/cluster';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import type { Tuning } from '@hedgerow/core/internal/cluster';
 import {
   checkpointTuning,
   defaultTuning,
   maxOfflineBlocks,
-} from '@hedgerow/core/internal/defaults';
-import { durationText, highestWatermarks } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/cluster/contract';
+import { durationText, highestWatermarks } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';
 import {

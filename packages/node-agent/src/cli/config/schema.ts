@@ -1,5 +1,6 @@
 /** Derives the schema of the file, the `Config` and the agent's options from the table of options. */
-import { defaultTuning, silentHeartbeats } from '@hedgerow/core/internal/defaults';
+import { defaultTuning } from '@hedgerow/core/internal/cluster/contract';
+import { silentHeartbeats } from '@hedgerow/core/internal/register';
 import * as z from 'zod';
 import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';

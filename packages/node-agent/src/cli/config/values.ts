@@ -4,7 +4,7 @@
  */
 import { isAbsolute } from 'node:path';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
-import { parseDuration } from '@hedgerow/core/pool';
+import { parseDuration } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import { parseAgentAddress } from '../../transport/agentAddress.ts';
 

@@ -1,5 +1,5 @@
 import { alarm, recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status, TunnelStatus } from '../../contract/status.ts';
 import { checkAgent } from './agentChecks.ts';

@@ -1,8 +1,8 @@
 /** The input of the checks. It is plain data, so tests can describe any host. */
 
 import type { Result } from '@hedgerow/core';
-import type { Alarm } from '@hedgerow/core/cluster';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';

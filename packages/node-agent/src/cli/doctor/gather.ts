@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Refusal } from '@hedgerow/core';
+import { dnsProbePath } from '@hedgerow/core/internal/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';

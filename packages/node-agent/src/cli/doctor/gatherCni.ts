@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import { listDirectory } from '../../support/files.ts';
 import { readInputBytes } from '../../support/inputFile.ts';

@@ -12,10 +12,10 @@ import {
   runPlace,
   tryWriting,
   unwritableText,
-} from '@hedgerow/core/claims';
-import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
+  usableBlocksOf,
+} from '@hedgerow/core/internal/claims';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import {
   foreignNetworks,
   hostRoutes,

@@ -1,7 +1,7 @@
 /** Collects what `doctor` reads from the state directory. It opens the database only while no agent answers. */
 
 import { existsSync } from 'node:fs';
-import type { Alarm } from '@hedgerow/core/cluster';
+import type { Alarm } from '@hedgerow/core/internal/cluster';
 import { adviceForUp, alarm } from '@hedgerow/core/internal/diagnostics';
 import { readMembershipEnd } from '../../agent/runtime/memberEnd.ts';
 import { scriptFile } from '../../host/network/index.ts';

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { forwardingSysctls } from '../../host/machine/forwarding.ts';

@@ -1,5 +1,5 @@
 /** Checks what containers need of the installed software: a network in each runtime, the firewall rules of Docker, and kernel modules. */
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../support/addresses.ts';
 import { type Host, hasService } from '../system/host.ts';
 import { gatherNetworks } from '../system/networks.ts';

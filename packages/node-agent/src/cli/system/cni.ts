@@ -1,7 +1,7 @@
 /** The networks of the runtimes that call the standard CNI plugins: Podman, containerd and Nomad. */
 
 import { basename, dirname, join } from 'node:path';
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { type CniFiles, confDir, nomadConfDir, ownConflistName } from './cniFiles.ts';

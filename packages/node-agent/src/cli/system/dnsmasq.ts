@@ -1,5 +1,5 @@
 /** Knows how dnsmasq is started, and what a host needs to serve the names of containers. */
-import { dnsDomain, dnsHostsPath } from '@hedgerow/core/internal/podNames';
+import { dnsDomain, dnsHostsPath } from '@hedgerow/core/internal/claims';
 import { dnsPort, dnsRules, nftArguments, tableFromSections } from '../../host/network/index.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';

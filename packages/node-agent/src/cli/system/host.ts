@@ -1,7 +1,7 @@
 /** Everything that the facts and steps of `up` and `down` may read or change. Tests replace it. */
 import { ok, type Result } from '@hedgerow/core';
 import type { Address } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Born } from '../../agent/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 

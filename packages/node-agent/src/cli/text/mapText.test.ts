@@ -1,4 +1,4 @@
-import type { Ownership } from '@hedgerow/core/ownership';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { describe, expect, test } from 'vitest';
 import { mapReport } from '../../agent/status/mapReport.ts';
 import { badgesOf } from '../../api/map/badges.ts';

@@ -3,7 +3,7 @@
  * of it, with a sign for its usage below.
  */
 import { addressAt, formatAddress, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Badge, badgesOf } from '../../api/map/badges.ts';
 import type {
   BlockUse,

@@ -3,7 +3,7 @@
  * such as blocks and guardians, appear only with `--verbose`.
  */
 
-import { outsideZoneText } from '@hedgerow/core/internal/zones';
+import { outsideZoneText } from '@hedgerow/core/internal/claims';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type {

@@ -2,7 +2,7 @@
  * Finds the services under `depends_on` whose plain names lead to another project, because the client's own service is
  * not on this host. That happens in a project that is split across hosts. It is pure.
  */
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import type { DockerContainer } from './dockerFile.ts';
 import { noProject } from './names.ts';
 import { addressesOf, type ClusterDnsContext } from './plainNames.ts';

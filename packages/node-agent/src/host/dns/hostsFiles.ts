@@ -1,7 +1,7 @@
 /** Keeps one hosts file for each member. dnsmasq watches their directory, so it serves them while the agent is down. */
 import { chmodSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { dnsDomain, dnsHostsPath, dnsProbePath } from '@hedgerow/core/internal/podNames';
+import { dnsDomain, dnsHostsPath, dnsProbePath } from '@hedgerow/core/internal/claims';
 import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import { type AddressesByName, groupByName, type NameRecord, probeRecord } from './names.ts';
 

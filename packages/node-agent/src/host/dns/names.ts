@@ -1,5 +1,5 @@
 /** Decides which DNS names a member sends to the others, and which a host serves. It is pure. */
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import { familyOf } from '../../support/addresses.ts';
 
 /** This maps each name, without the domain, to its addresses. */

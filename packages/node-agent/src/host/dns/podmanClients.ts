@@ -3,7 +3,7 @@
  * own networks, but while the container there is stopped, the client's search list leads on to our domain.
  */
 /// <reference lib="es2024.collection" />
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import { noProject } from './names.ts';
 import type { ClusterDnsContext } from './plainNames.ts';

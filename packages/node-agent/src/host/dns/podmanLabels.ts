@@ -1,7 +1,7 @@
 /** Reads the labels of Podman's containers, which the Podman driver fetches shortly after each start. */
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { podmanLabelsPath } from '@hedgerow/core/internal/podNames';
+import { podmanLabelsPath } from '@hedgerow/core/internal/claims';
 import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import type { ContainerTraits, Labels } from './compose.ts';
 import { isStateful } from './stateful.ts';

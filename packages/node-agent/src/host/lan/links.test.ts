@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { enclosingPrefix, parseAddress } from '@hedgerow/core/address';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
 import { sharedLinks } from './links.ts';
 

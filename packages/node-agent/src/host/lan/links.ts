@@ -1,6 +1,6 @@
 /** Finds the parts of pools that lie on a network shared with other machines, and detects ARP proxies there. */
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { type HostNetwork, isPodBridge, type LocalNetwork } from '../network/index.ts';
 import { keyOf, type NeighbourEntry, type NeighbourTarget, targetOf } from './kernel.ts';
 

@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { describe, expect, it } from 'vitest';
 import { type NeighbourEntry, type NeighbourTable, targetOf } from './kernel.ts';
 import { sharedLinks } from './links.ts';

@@ -8,6 +8,7 @@ import {
   attachmentPath,
   attachmentsPath,
   claimsOf,
+  durableNetwork,
   type Files,
   type NamespaceSight,
   namesIn,
@@ -17,8 +18,7 @@ import {
   podOf,
   type RunPlace,
   recordPath,
-} from '@hedgerow/core/claims';
-import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+} from '@hedgerow/core/internal/claims';
 import { runInTurns, type Steps } from '../../support/turns.ts';
 
 /** A claim, and the path of the namespace for which it was made. */

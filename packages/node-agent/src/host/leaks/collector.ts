@@ -31,7 +31,7 @@ import {
   type RunPlace,
   recordPath,
   setAside,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import type { ClaimLister, ClaimWithNetns } from './claimList.ts';

@@ -1,4 +1,4 @@
-import { onlyInterface } from '@hedgerow/core/claims';
+import { onlyInterface } from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import { CountedFiles } from '../../support/testTurns.ts';
 import { stepsPerTurn } from '../../support/turns.ts';

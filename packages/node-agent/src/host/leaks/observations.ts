@@ -2,7 +2,7 @@
  * Stores where each claim's namespace was last observed, in the run directory, so that it survives a restart of the
  * agent. Losing the file is safe, because a claim whose namespace was never observed is never released.
  */
-import { type Files, isClaimId, type RunPlace } from '@hedgerow/core/claims';
+import { type Files, isClaimId, type RunPlace } from '@hedgerow/core/internal/claims';
 import { eachInTurns } from '../../support/turns.ts';
 
 /** An observation of a namespace at its path. */

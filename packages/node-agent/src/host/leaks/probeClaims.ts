@@ -10,7 +10,7 @@ import {
   listAttachments,
   type RunPlace,
   undoClaim,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { probeNetwork } from '../../support/holderNames.ts';
 
 /** Names the abstract socket that stays open while the packet probe of `doctor` with this container id runs. */

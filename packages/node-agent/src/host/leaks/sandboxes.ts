@@ -6,7 +6,7 @@
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { RunPlace } from '@hedgerow/core/claims';
+import type { RunPlace } from '@hedgerow/core/internal/claims';
 import { type CheckContext, classifyNamespace } from './classifyNamespace.ts';
 import { machineNamespaces, mountedNamespaces } from './namespaces.ts';
 

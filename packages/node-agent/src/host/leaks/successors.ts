@@ -2,7 +2,7 @@
 // two interfaces of one name. So if another container has the same interface name and namespace inode, that container
 // is in a newer namespace.
 
-import { onlyInterface } from '@hedgerow/core/claims';
+import { onlyInterface } from '@hedgerow/core/internal/claims';
 import { eachInTurns } from '../../support/turns.ts';
 import type { ClaimWithNetns } from './claimList.ts';
 import type { NamespaceObservation } from './observations.ts';

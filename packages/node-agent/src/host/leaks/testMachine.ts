@@ -1,7 +1,7 @@
 /** A machine for tests: network namespaces and a run directory in memory, with faults that can be switched on. */
 import { must, ok, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
+import { bookPool } from '@hedgerow/core/internal/book';
 import {
   type Attachment,
   attach,
@@ -15,7 +15,7 @@ import {
   publishPool,
   type RunPlace,
   runPlace,
-} from '@hedgerow/core/claims';
+} from '@hedgerow/core/internal/claims';
 import { createClaimLister } from './claimList.ts';
 import { createCollector } from './collector.ts';
 import type { LeakCollector, Namespaces } from './types.ts';

@@ -1,7 +1,7 @@
 /** What this node announces about itself: its name, and the addresses at which others can dial it. */
 import { hostname } from 'node:os';
-import type { MemberId } from '@hedgerow/core/crypto';
-import type { Pool } from '@hedgerow/core/pool';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { dialableAddresses, hostAddresses } from './host.ts';
 
 /** Matches the characters that members reject in a node name. They also reject a name longer than `maxNameLength`. */

@@ -1,7 +1,7 @@
 // Whether this host forwards packets, without which routes to other hosts' pods lead nowhere.
 
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../support/addresses.ts';
 import { textOrEmpty } from '../../support/files.ts';
 

@@ -3,8 +3,8 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, formatAddress, parseAddress } from '@hedgerow/core/address';
-import { type BookPool, blockOf, bookPool, gatewayOf } from '@hedgerow/core/book';
-import type { Pool } from '@hedgerow/core/pool';
+import { type BookPool, blockOf, bookPool, gatewayOf } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { type Interfaces, readInterfaces } from './interfaces.ts';
 
 /** The most addresses that a node announces. Other members try each of them while it is unreachable. */

@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { type Cidr, formatPrefix, parseAddress } from '@hedgerow/core/address';
-import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { announcedAddressesInPool, ownPoolAddresses } from './poolAddresses.ts';
 

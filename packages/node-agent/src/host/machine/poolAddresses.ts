@@ -10,10 +10,15 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
-import type { MemberId } from '@hedgerow/core/crypto';
 import { hostPrefixes, type MemberBody } from '@hedgerow/core/entries';
-import type { Pool } from '@hedgerow/core/pool';
+import {
+  blockOf,
+  bookPool,
+  type ReservedReason,
+  reservedReason,
+} from '@hedgerow/core/internal/book';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 
 /** The host addresses that other members announce, by member. */

@@ -1,5 +1,5 @@
 /** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../support/addresses.ts';
 import { noRulesBetweenPools, withRulesBetweenPools } from './firewall/betweenPools.ts';
 import { withDns } from './firewall/dnsRules.ts';

@@ -1,7 +1,7 @@
 /** Compares the kernel with a desired state, part by part, and repairs it. Where the two are equal, nothing is written. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { emptyState } from './desiredState.ts';
 import { planFirewalld } from './firewall/firewalld/plan.ts';
 import { planFirewall } from './firewall/iptables/plan.ts';

@@ -1,11 +1,11 @@
 /** The desired state of the kernel for one cluster, and the inputs from which it follows. The state is plain JSON data. */
 import type { Prefix } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
-import type { Holding } from '@hedgerow/core/estate';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Fence } from '@hedgerow/core/internal/fence';
-import type { OwnershipView } from '@hedgerow/core/ownership';
-import type { Pool } from '@hedgerow/core/pool';
+import type { OwnershipView } from '@hedgerow/core/internal/ownership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { BridgeRestriction } from './firewall/closedBridges.ts';
 import type { FirewallRule } from './firewall/iptables/chains.ts';

@@ -1,7 +1,7 @@
 /** A fake host for tests. It keeps what the commands of this folder write, and lists it as the real programs do. */
 import { must } from '@hedgerow/core';
-import type { Ownership } from '@hedgerow/core/ownership';
-import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
+import { type Pool, parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { type KernelAccess, notInstalledStatus } from './kernel/access.ts';
 import type { IpOutput, RunIp } from './kernel/runIp.ts';
 import type { KernelInputs } from './state.ts';

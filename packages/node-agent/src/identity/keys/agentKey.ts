@@ -1,7 +1,7 @@
 // The identity of a node: one Ed25519 key. Guarantees that a key and its member id belong together, and
 // that a member id has exactly one spelling.
 import { createPrivateKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
-import type { MemberId, Signer } from '@hedgerow/core/crypto';
+import type { MemberId, Signer } from '@hedgerow/core/internal/crypto';
 import {
   privateKeyFromProtobuf,
   privateKeyFromRaw,

@@ -1,7 +1,7 @@
 // The list of a cluster's pre-shared keys. An operator signs it, so that a Byzantine member cannot change it.
 
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import { concat, type Signer, utf8, type Verify } from '@hedgerow/core/crypto';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import { concat, type Signer, utf8, type Verify } from '@hedgerow/core/internal/crypto';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 

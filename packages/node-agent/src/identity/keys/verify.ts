@@ -1,8 +1,8 @@
 // Checks signatures against the public key that a member id contains. It is synchronous and never throws. The cache of
 // parsed keys is bounded, so that an attacker with many ids cannot exhaust memory.
 import { createPublicKey, type KeyObject, verify as verifySignature } from 'node:crypto';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { signatureLength, type Verify } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { signatureLength, type Verify } from '@hedgerow/core/internal/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 
 /**

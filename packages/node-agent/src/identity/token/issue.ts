@@ -1,6 +1,6 @@
 /** Issues join tokens: signs their invitations, and encodes them as text. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId, NetworkId, Signer } from '@hedgerow/core/crypto';
+import type { MemberId, NetworkId, Signer } from '@hedgerow/core/internal/crypto';
 import type { TokenWish } from '../../contract/tokens.ts';
 import { type Invitation, signInvitation } from './invitation.ts';
 import { decodeToken, encodeToken, type JoinToken, maxDialAddresses } from './token.ts';

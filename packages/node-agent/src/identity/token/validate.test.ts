@@ -1,5 +1,5 @@
 import { signAdmission, signRevocation } from '@hedgerow/core/entries';
-import { Admissions } from '@hedgerow/core/membership';
+import { Admissions } from '@hedgerow/core/internal/membership';
 import { beforeEach, expect, test } from 'vitest';
 import type { TokenWish } from '../../contract/tokens.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../keys/index.ts';

@@ -1,7 +1,7 @@
 /** The checks of an invitation that any member can make. Only its sponsor knows how often it has been used. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId, NetworkId, Verify } from '@hedgerow/core/crypto';
-import type { Admissions } from '@hedgerow/core/membership';
+import type { MemberId, NetworkId, Verify } from '@hedgerow/core/internal/crypto';
+import type { Admissions } from '@hedgerow/core/internal/membership';
 import {
   decodeInvitation,
   type Invitation,

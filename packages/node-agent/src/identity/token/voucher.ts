@@ -1,6 +1,6 @@
 /** A voucher entitles the bearer of one token to an authority key, while that token is valid. It reveals nothing about the key. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type AgentKey, seedOf } from '../keys/index.ts';
 
 /** The length of a voucher. */

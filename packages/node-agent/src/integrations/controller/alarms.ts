@@ -1,6 +1,6 @@
 // Collects the alarms of all members through the agent of this node.
 
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import type { NodeAlarm, PeerStatus, Status } from '../../contract/status.ts';
 

@@ -2,7 +2,7 @@
  * Decides from the Kubernetes Nodes which members to forget, by the policy in `forgetting/`, and which must leave. It
  * does no I/O. A member that never had a Node is left alone.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   type ClusterObservation,
   decideForgets,

@@ -13,7 +13,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { withoutTaskId } from '@hedgerow/core/internal/podNames';
+import { withoutTaskId } from '@hedgerow/core/internal/claims';
 import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
 import { recordAddTiming } from '../../rundir/addTimings.ts';
 import { blockAvailability } from '../restart/retry.ts';

@@ -10,7 +10,7 @@
  * before it requests an address (`CreateEndpoint`).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { withoutTaskId } from '@hedgerow/core/internal/podNames';
+import { withoutTaskId } from '@hedgerow/core/internal/claims';
 import { waitForUnitStates } from './connection.ts';
 import { getFromEngine, readContainer } from './engine.ts';
 

@@ -1,6 +1,7 @@
 /** `RequestPool` and `ReleasePool`: a network names the pool that it wants by `--subnet`. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/claims';
 import {
   formatSpan,
   parseSpan,
@@ -8,7 +9,6 @@ import {
   spansOverlap,
   splitList,
 } from '@hedgerow/core/internal/spans';
-import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import { formatPoolId, newNetworkId, parsePoolId } from './poolId.ts';
 import { objectField, parseMaskedPrefix, type RequestBody, stringField } from './requestBody.ts';

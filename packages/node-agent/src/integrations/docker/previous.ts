@@ -4,7 +4,7 @@
  * After each such request, Docker's endpoints show who got the address. Before one, the driver knows the container if
  * its MAC address is the same as last time, or if `findCaller` identifies it. Otherwise the container gets a new address.
  */
-import { withoutTaskId } from '@hedgerow/core/internal/podNames';
+import { withoutTaskId } from '@hedgerow/core/internal/claims';
 import type { Allocator } from '../../allocator/index.ts';
 import { NetworkPreviousAddresses } from '../../allocator/previous.ts';
 import { findCaller } from './caller.ts';

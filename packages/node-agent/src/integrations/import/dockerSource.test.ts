@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
-import { checkAttachment } from '@hedgerow/core/claims';
+import { checkAttachment } from '@hedgerow/core/internal/claims';
 import { expect, it, onTestFinished } from 'vitest';
 import { readNetwork } from '../docker/index.ts';
 import { leaseFromEndpoint } from './dockerSource.ts';

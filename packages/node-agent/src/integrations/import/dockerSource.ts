@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, overlaps, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
-import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/claims';
 import type { Allocator } from '../../allocator/index.ts';
 import { addressesInSandboxes, addressesOfHost } from '../../host/leaks/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';

@@ -1,7 +1,7 @@
 /** The calls of an import to the agent. They read the pools and their migrations, and change the fence. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { type RunPlace, runPlace } from '@hedgerow/core/claims';
+import { type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
 import type { PoolReport } from '../../contract/pools.ts';

@@ -5,7 +5,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { checkNetworkName } from '@hedgerow/core/claims';
+import { checkNetworkName } from '@hedgerow/core/internal/claims';
 import { type DocumentItem, jsonText, parseJson, readDocuments } from './documents.ts';
 import { type Fields, isFields, normalizeKeys, refuseBadFile, stringOrEmpty } from './goJson.ts';
 import { withoutServerFields } from './serverFields.ts';

@@ -17,7 +17,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { defaultRunDir } from '@hedgerow/core/claims';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import type { ClusterState } from './fence.ts';

@@ -8,7 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { coversAll } from '@hedgerow/core/internal/fence';
-import { spanOf, spansOverlap } from '@hedgerow/core/internal/pool';
+import { spanOf, spansOverlap } from '@hedgerow/core/internal/spans';
 import type { Allocator } from '../../allocator/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { mkdirDurably, removeDurably } from '../../support/disk.ts';

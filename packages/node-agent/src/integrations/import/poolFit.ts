@@ -10,6 +10,8 @@ import {
   prefixOf,
   sizeOf,
 } from '@hedgerow/core/address';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/claims';
+import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import {
   countSpans,
   formatSpan,
@@ -17,9 +19,7 @@ import {
   type Span,
   spanOf,
   withoutSpans,
-} from '@hedgerow/core/internal/pool';
-import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
-import { parsePoolSpec } from '@hedgerow/core/pool';
+} from '@hedgerow/core/internal/spans';
 import type { PoolReport } from '../../contract/pools.ts';
 import type { ClusterState } from './fence.ts';
 import type { ImportPlan } from './types.ts';

@@ -1,6 +1,6 @@
 /** Describes the configuration and the leases of an old allocator, in a form that is the same for all allocators. */
 import { type Address, type Prefix, subtract } from '@hedgerow/core/address';
-import { prefixesOf } from '@hedgerow/core/internal/pool';
+import { prefixesOf } from '@hedgerow/core/internal/spans';
 import type { AddressWithPrefix, Fields } from './goJson.ts';
 import type { ForeignLease } from './types.ts';
 

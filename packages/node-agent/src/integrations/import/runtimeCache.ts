@@ -6,7 +6,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
-import { stickyNameOf } from '@hedgerow/core/internal/podNames';
+import { stickyNameOf } from '@hedgerow/core/internal/claims';
 import * as z from 'zod';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { parseGoCidr } from './goJson.ts';

@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import { parsePoolSpec, parseProperties, withProperties } from '@hedgerow/core/pool';
+import { parsePoolSpec, parseProperties, withProperties } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { planPools, unrevertedPoolWarnings } from './declaredPools.ts';
 

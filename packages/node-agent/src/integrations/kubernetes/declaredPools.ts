@@ -5,8 +5,13 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
-import { poolProperties, specifiesBlockLength } from '@hedgerow/core/internal/pool';
-import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import {
+  checkPools,
+  type Pool,
+  parsePoolSpec,
+  poolProperties,
+  specifiesBlockLength,
+} from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 
 /** What to do for one pool whose declaration in the configuration is new or edited. */

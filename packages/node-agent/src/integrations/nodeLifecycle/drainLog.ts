@@ -1,5 +1,5 @@
 /** Logs the progress of the members that drain or have lost their Node. */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Log } from '../../agent/index.ts';
 import type { DrainedMember, DrainReport } from '../../contract/drains.ts';
 import type { MemberReport } from '../../contract/members.ts';

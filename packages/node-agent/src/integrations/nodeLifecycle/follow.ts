@@ -6,7 +6,7 @@
  */
 
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import {

@@ -3,7 +3,7 @@
  *
  * Guarantee: a Node is healthy only if its agent has just reported no outage, and no test of its routes or runtime has failed.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { Nodes } from '../kubernetes/index.ts';

@@ -2,7 +2,7 @@
  * Finds the members that leave and have no Node of their own, such as the nodes of a rehearsed restore. A leave keeps its guardian
  * seats until the last pod ends, and those machines may vanish together before that. So the manager drains them.
  */
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { ManagerView } from './view.ts';
 

@@ -1,6 +1,7 @@
 /** Finds the losses of members that need an operator, each with the one command that repairs it. It does no I/O. */
-import type { MemberId } from '@hedgerow/core/crypto';
-import { unattendedSteps } from '@hedgerow/core/internal/recovery';
+
+import { unattendedSteps } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { RemovalReport, RemovalStep } from '../../contract/departures.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { formatList, nameOrId } from '../../support/text.ts';

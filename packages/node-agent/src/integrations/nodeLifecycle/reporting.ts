@@ -1,6 +1,6 @@
 /** One round of the manager's reports: it collects the problems of all Nodes, and writes them as Events and conditions. */
 import type { Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { createAlarmPoll, createEventReporter } from '../controller/index.ts';

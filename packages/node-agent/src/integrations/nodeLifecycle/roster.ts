@@ -3,7 +3,7 @@
  *
  * Guarantee: a started member that was never seen with a Node, such as a host outside Kubernetes, never counts as deleted.
  */
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { MemberReport } from '../../contract/members.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Nodes } from '../kubernetes/index.ts';

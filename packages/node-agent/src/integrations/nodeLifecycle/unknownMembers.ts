@@ -4,7 +4,7 @@
  */
 import { isIP } from 'node:net';
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RosterMember } from '../../contract/tokens.ts';

@@ -1,8 +1,8 @@
 /** What the manager knows about members and Nodes at one moment. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { minSilenceMs } from '@hedgerow/core/internal/recovery';
+import { minSilenceMs } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { Nodes } from '../kubernetes/index.ts';

@@ -14,7 +14,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { decodeGenesis, encodeGenesis, type Founder } from '@hedgerow/core/membership';
+import { decodeGenesis, encodeGenesis, type Founder } from '@hedgerow/core/internal/membership';
 import { type NodeExport, type OldPool, type PoolPrefix, prefixesIn } from './nodeExport.ts';
 
 /** The cluster that replaces one of release 0.1.0, with its space divided among the founders. */

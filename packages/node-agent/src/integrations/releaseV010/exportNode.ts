@@ -3,7 +3,7 @@
  */
 import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes } from '@hedgerow/core/address';
-import type { Founder } from '@hedgerow/core/membership';
+import type { Founder } from '@hedgerow/core/internal/membership';
 import { databasePath, exportedSchemaVersion, transactDurably } from '../../store/index.ts';
 import { checkGenesisLimits } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';

@@ -15,8 +15,8 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { firstEstate, type Holding } from '@hedgerow/core/estate';
-import { decodeGenesis } from '@hedgerow/core/membership';
+import { firstEstate, type Holding } from '@hedgerow/core/internal/estate';
+import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import { authorityKeyPath, type Born, initCluster, joinCluster } from '../../agent/index.ts';
 import { nodeFiles, readBlockJournal } from '../../rundir/index.ts';
 import {

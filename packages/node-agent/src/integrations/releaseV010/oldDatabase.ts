@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import { readV010Members } from '@hedgerow/core/internal/releaseV010';
+import { readV010Members } from '@hedgerow/core/internal/replica';
 import { decode } from 'cborg';
 import * as z from 'zod';
 import {

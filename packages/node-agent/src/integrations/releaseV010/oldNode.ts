@@ -5,7 +5,7 @@
 import { existsSync, statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type RunPlace, runPlace } from '@hedgerow/core/claims';
+import { type RunPlace, runPlace } from '@hedgerow/core/internal/claims';
 import { type AgentKey, loadKey } from '../../identity/keys/index.ts';
 import { readBootId } from '../../rundir/index.ts';
 import {

@@ -1,19 +1,19 @@
 /** Reads the blocks and addresses in a run directory of release 0.1.0, and converts it to the current format. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, prefixOf } from '@hedgerow/core/address';
+import { defaultRestMs } from '@hedgerow/core/internal/book';
 import {
   agentPath,
   areaPath,
   blockState,
-  defaultRestMs,
+  convertLayout1,
   layoutVersion,
   listEntries,
   parseBlockName,
   poolFilePath,
   type RunPlace,
-} from '@hedgerow/core/claims';
-import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
-import { convertLayout1 } from '@hedgerow/core/internal/releaseV010';
+  readLayoutVersion,
+} from '@hedgerow/core/internal/claims';
 import * as z from 'zod';
 import { nodeFiles, rootProblem } from '../../rundir/index.ts';
 import type { NodeExport, PoolPrefix } from './nodeExport.ts';

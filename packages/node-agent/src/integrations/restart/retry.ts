@@ -1,6 +1,5 @@
 /** Decides when to try again to start the containers that got no address. Docker and Podman try only once. */
-import { readAgent } from '@hedgerow/core/claims';
-import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
+import { readAgent, usableBlocksOf } from '@hedgerow/core/internal/claims';
 import { nodeHost, openRunDir } from '../../allocator/context.ts';
 
 /** The blocks that this node allocates from: none, only its offline blocks, or all. */

@@ -1,7 +1,7 @@
 /** Ends a membership: this peer leaves, or it removes others that were destroyed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { minMembersForGuardians } from '@hedgerow/core/internal/recovery';
+import { minMembersForGuardians } from '@hedgerow/core/internal/cluster';
 import type { Agent } from '../../contract/agent.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { MemberReport } from '../../contract/members.ts';

@@ -1,7 +1,7 @@
 /** Builds the methods of `Ranges`. They refuse unknown options, and return the error codes of `openIpam`. */
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, parseAddress, parsePrefix, prefixOf } from '@hedgerow/core/address';
-import type { Piece } from '@hedgerow/core/internal/offline';
+import type { Piece } from '@hedgerow/core/internal/cluster';
 import { checkStrictOptions } from '../../agent/operations/guard.ts';
 import type { Allocations } from '../../agent/runtime/rangeAllocations.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';

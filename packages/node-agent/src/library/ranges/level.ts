@@ -3,8 +3,8 @@
  * 0.6.0, so this peer does not ask while it knows of one that still runs that release.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { rangesLevel } from '@hedgerow/core/internal/levels';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { rangesLevel } from '@hedgerow/core/internal/membership';
 import { membersBelowLevel } from '../../agent/admission/levels.ts';
 import { nameOrId } from '../../support/text.ts';
 import { type Peer, waitFor } from './peer.ts';

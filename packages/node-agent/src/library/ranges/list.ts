@@ -1,7 +1,7 @@
 /** Describes ranges for the program. */
 import { prefixOf } from '@hedgerow/core/address';
-import { bookPool, ipEntry } from '@hedgerow/core/book';
-import type { Piece } from '@hedgerow/core/internal/offline';
+import { bookPool, ipEntry } from '@hedgerow/core/internal/book';
+import type { Piece } from '@hedgerow/core/internal/cluster';
 import { listRanges } from '@hedgerow/core/internal/ranges';
 import { IPv4CidrRange, IPv6CidrRange } from 'ip-num';
 import type { AddressRange, RangePeer } from '../../contract/ranges.ts';

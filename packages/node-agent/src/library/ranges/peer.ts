@@ -1,6 +1,6 @@
 /** Decides whether a peer may use its ranges, and waits until it may. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Piece } from '@hedgerow/core/internal/offline';
+import type { Piece } from '@hedgerow/core/internal/cluster';
 import { RangeAttempt } from '@hedgerow/core/internal/ranges';
 import { transferTimeoutMs } from '../../agent/runtime/incomingTransfers.ts';
 import type { OwnRanges } from '../../agent/runtime/ownRanges.ts';

@@ -1,8 +1,7 @@
 /** Reads the pool definitions of `openRanges`, and selects the pools of a call. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { parseRangePool } from '@hedgerow/core/internal/newPools';
-import { splitSettings } from '@hedgerow/core/internal/pool';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { parseRangePool, splitSettings } from '@hedgerow/core/internal/pool';
 import { checkRangeSettings, rangePools } from '../../agent/runtime/poolKinds.ts';
 import { withPeerCode } from '../errors.ts';
 import type { PoolKind } from '../poolSpecs.ts';

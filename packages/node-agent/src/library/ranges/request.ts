@@ -2,7 +2,7 @@
 
 import { type Result, refuse } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import type { Piece } from '@hedgerow/core/internal/offline';
+import type { Piece } from '@hedgerow/core/internal/cluster';
 import {
   listRanges,
   RangeAttempt,

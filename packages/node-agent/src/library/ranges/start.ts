@@ -1,9 +1,9 @@
 /** What a peer does between the start of its agent and the return of `openRanges`. */
 import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { rangesLevel } from '@hedgerow/core/internal/levels';
-import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/offline';
+import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/cluster';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { rangesLevel } from '@hedgerow/core/internal/membership';
 import type { RangesOptions } from '../../contract/ranges.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
 import { LevelRequest } from './level.ts';

@@ -3,7 +3,7 @@
  * that the list lacks, so that peer polls them while it is connected to none.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLargeCluster } from '@hedgerow/core/cluster';
+import { isLargeCluster } from '@hedgerow/core/internal/cluster';
 import type { Agent } from '../../contract/agent.ts';
 import { reportBug } from '../../support/bugs.ts';
 import type { RunningMember } from '../startMember.ts';

@@ -1,6 +1,11 @@
 /** The pool definitions of a backup. They have the syntax of `pool add`, and the settings that decide which addresses are allocated. */
 import { ok, type Result } from '@hedgerow/core';
-import { type Pool, parsePoolSpec, parseProperties, withProperties } from '@hedgerow/core/pool';
+import {
+  type Pool,
+  parsePoolSpec,
+  parseProperties,
+  withProperties,
+} from '@hedgerow/core/internal/pool';
 
 const durableOnly = 'durable=only';
 

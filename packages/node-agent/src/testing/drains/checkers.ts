@@ -1,7 +1,6 @@
 /** The invariants of drains. */
-import { defaultRestMs } from '@hedgerow/core/book';
-import { isDraining } from '@hedgerow/core/internal/drains';
-import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
+import { defaultRestMs } from '@hedgerow/core/internal/book';
+import { hasConfirmedQuorum, isDraining } from '@hedgerow/core/internal/cluster';
 import type { Checker, Machine, World } from '@hedgerow/core/testing';
 import { isWorking } from '../probes.ts';
 import { drainSettleMs } from './events.ts';

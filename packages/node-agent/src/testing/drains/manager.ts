@@ -1,7 +1,8 @@
 /** Stands for the Kubernetes manager in a simulated cluster: it repeats the drain order on one node, and takes the manager's steps of the removal plan. */
-import { fakeSigner } from '@hedgerow/core/crypto';
+
 import { signAdmission } from '@hedgerow/core/entries';
-import { planRemoval, unattendedSteps } from '@hedgerow/core/internal/recovery';
+import { planRemoval, unattendedSteps } from '@hedgerow/core/internal/cluster';
+import { fakeSigner } from '@hedgerow/core/internal/crypto';
 import {
   type Machine,
   type SimNode,

@@ -1,5 +1,5 @@
 /** The main mix's pool with `durable=only`. */
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 
 /** It has fewer addresses than there are devices, so it fills up, and a lost name soon causes a duplicate. */
 export const devicePool: Pool = {

@@ -1,6 +1,6 @@
 /** Runs the agent's `SharedNames` beside a simulated node's reducer, on the same disk and connections. */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Env, NodeState } from '@hedgerow/core/cluster';
+import type { Env, NodeState } from '@hedgerow/core/internal/cluster';
 import { NameLogLoader, type NameLogOutput } from '@hedgerow/core/internal/nameLog';
 import { type Machine, Random } from '@hedgerow/core/testing';
 import { SharedNames } from '../../agent/runtime/sharedNames.ts';

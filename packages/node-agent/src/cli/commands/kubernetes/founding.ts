@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { NetworkId } from '@hedgerow/core/crypto';
-import type { Pool } from '@hedgerow/core/pool';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Born } from '../../../agent/index.ts';
 import {
   type KubernetesClient,

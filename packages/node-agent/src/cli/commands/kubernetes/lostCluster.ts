@@ -5,7 +5,7 @@
 
 import { isIP } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import { archiveMember, type Born } from '../../../agent/index.ts';
 import { type DecodedToken, decodeToken, tokenText } from '../../../identity/token/index.ts';
 import {

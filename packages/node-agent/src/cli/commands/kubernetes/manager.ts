@@ -3,10 +3,10 @@
  * Kubernetes may restart the manager on any node at any time.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { NetworkId, Signer } from '@hedgerow/core/crypto';
 import { signAddition, signProperties } from '@hedgerow/core/entries';
-import { rangeWarnings } from '@hedgerow/core/internal/pool';
-import { poolWarnings } from '@hedgerow/core/pool';
+import { rangeWarnings } from '@hedgerow/core/internal/book';
+import type { NetworkId, Signer } from '@hedgerow/core/internal/crypto';
+import { poolWarnings } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../../api/index.ts';
 import type { NodeAlarm } from '../../../contract/status.ts';
 import { loadAuthorityKey, signerOf } from '../../../identity/keys/index.ts';

@@ -3,7 +3,7 @@
  * their cluster no order, and keeps its own nodes out of it, because they would take addresses and guardian seats with them.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../../api/index.ts';
 import type { MemberReport } from '../../../contract/members.ts';
 import { decodeToken, tokenText } from '../../../identity/token/index.ts';

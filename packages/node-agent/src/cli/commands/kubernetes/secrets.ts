@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId, Signer } from '@hedgerow/core/crypto';
+import type { MemberId, Signer } from '@hedgerow/core/internal/crypto';
 import {
   type KubernetesClient,
   openSecret,

@@ -1,6 +1,6 @@
 /** Decides whether `up` turns on DNS names for containers, and starts or stops the service that runs dnsmasq. */
 import { ok, type Result } from '@hedgerow/core';
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import { parseBoolean } from '../../config/values.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import type { Plan, Step } from './runner.ts';

@@ -1,7 +1,7 @@
 /** The plan of `hedgerow down`: a pure function of the request and the facts. It stops no container and deletes no key. */
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultRunDir } from '@hedgerow/core/claims';
+import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { formatList, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/paths.ts';
 import { isPluginNeeded } from '../../system/cni.ts';

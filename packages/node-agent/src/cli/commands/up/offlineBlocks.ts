@@ -1,5 +1,5 @@
 /** Decides whether `up` turns on offline blocks, with which a host that boots alone starts its containers. */
-import { parseDuration } from '@hedgerow/core/pool';
+import { parseDuration } from '@hedgerow/core/internal/pool';
 
 /** The options of a configuration file. */
 type Options = Readonly<Record<string, unknown>>;

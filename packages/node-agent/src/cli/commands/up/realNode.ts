@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
-import { decodeGenesis } from '@hedgerow/core/membership';
-import type { Pool } from '@hedgerow/core/pool';
+import { decodeGenesis } from '@hedgerow/core/internal/membership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { authorityKeyPath, findStoredMember, liveHolders } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { removeClaims } from '../../../host/dns/claimsFile.ts';

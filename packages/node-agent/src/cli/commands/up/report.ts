@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
+import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/claims';
 import { callAgent } from '../../../api/index.ts';
 import type { Status } from '../../../contract/status.ts';
 import {

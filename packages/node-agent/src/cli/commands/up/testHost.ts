@@ -2,7 +2,7 @@
 
 import { basename, dirname } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { scriptFile } from '../../../host/network/index.ts';
 import { version } from '../../../support/version.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { runPlace } from '@hedgerow/core/claims';
+import { runPlace } from '@hedgerow/core/internal/claims';
 import { allocate } from '../../../allocator/allocate.ts';
 import { nodeHost } from '../../../allocator/context.ts';
 import { releaseProbe } from '../../../host/leaks/index.ts';

@@ -1,5 +1,5 @@
 /** Looks up a name in the domain of containers. The firewall rules divert the query, so it never leaves the host. */
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import { type NameRecord, probeRecord } from '../../../host/dns/names.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { ProbeOrigin } from './namespace.ts';

@@ -1,7 +1,7 @@
 /** Chooses the networks that the packet probe tests. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import { ptpPlugin } from '../../system/cni.ts';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from '../facts.ts';

@@ -4,7 +4,7 @@
  */
 import { must, ok, type Result } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf, withPrefixLength } from '../../../support/addresses.ts';
 import { waitFor } from '../../agentCalls.ts';
 import type { Facts } from '../facts.ts';

@@ -5,7 +5,7 @@
  * The sending and the receiving host both apply the rules, so a host that has not learned of a change cannot undo it.
  */
 import { overlaps, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import type { NftChain, NftTable } from '../kernel/nftables.ts';
 import { joinSections, noRules, type RuleSection, tableFromSections } from '../kernel/sections.ts';

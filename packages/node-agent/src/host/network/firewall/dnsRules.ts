@@ -5,7 +5,7 @@
  * It avoids the string match of iptables, which `nft list ruleset` prints in a form that nft cannot load. A host that
  * saves its rules that way would boot without a firewall.
  */
-import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { dnsDomain } from '@hedgerow/core/internal/claims';
 import type { NftChain } from '../kernel/nftables.ts';
 import { noRules, type RuleSection } from '../kernel/sections.ts';
 import type { KernelInputs, KernelState } from '../state.ts';

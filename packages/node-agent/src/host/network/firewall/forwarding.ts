@@ -2,7 +2,7 @@
  * Computes the rules for the option `forwarding`, without I/O. They make the host forward the traffic of routed pools
  * and, with `on`, masquerade traffic from the pools to other networks.
  */
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import type { KernelOptions, KernelState } from '../state.ts';
 import type { ChainId, FirewallRule } from './iptables/chains.ts';

@@ -13,7 +13,7 @@ import {
   sizeNumber,
   subtract,
 } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf, validAddresses } from '../../../support/addresses.ts';
 import { noRules } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import type { FirewallRule } from './iptables/chains.ts';

@@ -6,7 +6,7 @@
  * connections to their own source address. The table stays while the agent is down, as its routes do.
  */
 
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { NftTable } from '../kernel/nftables.ts';
 
 type RoutedPool = Pick<Pool, 'prefix' | 'routes' | 'grownFrom'>;

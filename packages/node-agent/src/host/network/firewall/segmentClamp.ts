@@ -2,7 +2,7 @@
  * Lowers the segment size that containers offer for TCP connections to what the route carries. Containers have an MTU of 1500, so
  * behind a smaller uplink or the tunnel, a sender that receives no ICMP would repeat oversized packets until the connection times out.
  */
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import { noRules, type RuleSection } from '../kernel/sections.ts';
 

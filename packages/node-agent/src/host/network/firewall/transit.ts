@@ -12,7 +12,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import { isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';

@@ -1,8 +1,8 @@
 /** Recognizes the bridge of a CNI network whose pool has `subnet=block`. */
 import { join } from 'node:path';
 import { contains, covers, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { bookPool, gatewayOf } from '@hedgerow/core/book';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { validAddresses } from '../../../support/addresses.ts';
 import { listDirectory } from '../../../support/files.ts';
 import { mayBePodBridge } from './desired.ts';

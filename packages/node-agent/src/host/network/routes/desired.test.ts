@@ -1,4 +1,4 @@
-import type { Ownership } from '@hedgerow/core/ownership';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { expect, test } from 'vitest';
 import { desiredRoutes, routeProblems } from './desired.ts';
 

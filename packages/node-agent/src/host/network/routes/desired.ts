@@ -17,11 +17,11 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { bookPool, gatewayOf } from '@hedgerow/core/book';
-import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
-import type { OwnershipView } from '@hedgerow/core/ownership';
-import type { Pool } from '@hedgerow/core/pool';
+import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { OwnershipView } from '@hedgerow/core/internal/ownership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Route } from './kernel.ts';
 import type { HostNetwork } from './networks.ts';
 

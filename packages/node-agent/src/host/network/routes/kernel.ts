@@ -4,7 +4,7 @@
  */
 
 import { bitsOf, covers, mergePrefixes, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from '../kernel/runIp.ts';
 
 /**

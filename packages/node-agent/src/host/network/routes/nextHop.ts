@@ -4,7 +4,7 @@
  * only another member is connected, because hosts behind NAT may announce the same address.
  */
 import { contains, formatAddress, parseAddress } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { familyOf } from '../../../support/addresses.ts';
 import type { HostNetwork } from './networks.ts';
 

@@ -14,7 +14,7 @@ import {
   supernet,
 } from '@hedgerow/core/address';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { createRouteTable, type RouteTable } from './kernel.ts';
 import { poolsOfRunningAgents } from './presence.ts';
 

@@ -12,8 +12,8 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import type { OwnershipView } from '@hedgerow/core/ownership';
-import type { Pool } from '@hedgerow/core/pool';
+import type { OwnershipView } from '@hedgerow/core/internal/ownership';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { shellQuote } from '../../../support/text.ts';
 import {
   type HostsOfMembers,

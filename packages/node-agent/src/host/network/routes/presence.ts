@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { type Prefix, parsePrefix } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 
 const socketPrefix = 'hedgerow-pool/';
 

@@ -1,6 +1,6 @@
 import { prefixOf } from '@hedgerow/core/address';
 import type { Fence } from '@hedgerow/core/internal/fence';
-import type { Ownership } from '@hedgerow/core/ownership';
+import type { Ownership } from '@hedgerow/core/internal/ownership';
 import { expect, it } from 'vitest';
 import { desiredState } from '../desiredState.ts';
 import { testInputs } from '../testKernel.ts';

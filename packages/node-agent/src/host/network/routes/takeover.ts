@@ -4,7 +4,7 @@
  * the old network's wider route.
  */
 import { covers, formatPrefix, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { clipToPool, type Fence, stageOf, subtractPrefixes } from '@hedgerow/core/internal/fence';
 import type { KernelInputs } from '../state.ts';
 

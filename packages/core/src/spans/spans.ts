@@ -1,10 +1,10 @@
 // Inclusive ranges of addresses that need not be aligned to a prefix, as in 192.0.2.200-192.0.2.250.
 
+import { bitsOf, formatAddress, parseAddress } from '../address/address.ts';
+import { quote } from '../address/explain.ts';
+import { enclosingPrefix, lastAddress, parsePrefix } from '../address/prefix.ts';
+import type { Address, Family, Prefix } from '../address/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { bitsOf, formatAddress, parseAddress } from './address.ts';
-import { quote } from './explain.ts';
-import { enclosingPrefix, lastAddress, parsePrefix } from './prefix.ts';
-import type { Address, Family, Prefix } from './types.ts';
 
 /** The addresses from `first` to `last`, both included. */
 export interface Span {

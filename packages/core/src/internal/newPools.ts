@@ -1,2 +1,0 @@
-/** Pools as `init`, `pool add` and `openRanges` create them. */
-export { parseNewPools, parseRangePool } from '../pool/poolSpec.ts';

@@ -1,0 +1,12 @@
+/** Which fault events a run can draw and play. */
+import type { FaultEvent, RunOptions } from '../contract/index.ts';
+import { allFaultEvents } from '../events/index.ts';
+import { eventsForPeers } from '../events/internal.ts';
+
+/** The fault events of a run with these options. */
+export function faultEventsOf({
+  faultEvents = allFaultEvents,
+  ranges,
+}: RunOptions): readonly FaultEvent[] {
+  return ranges ? eventsForPeers(faultEvents) : faultEvents;
+}
