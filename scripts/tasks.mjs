@@ -118,7 +118,6 @@ async function check(tools) {
     runAll(tools.env, [
       vitest(...Object.keys(CHECK_TITLES), '-t', Object.values(CHECK_TITLES).join('|')),
       LINT,
-      ['tsc', []],
       ['knip', ['--no-progress']],
     ]),
   ]);

@@ -1,6 +1,6 @@
 // A simulated cluster whose nodes all join at once, and how it is after that.
 import { defaultTuning } from '../../packages/core/src/cluster/contract/index.ts';
-import { type Tuning } from '../../packages/core/src/cluster/index.ts';
+import type { Tuning } from '../../packages/core/src/cluster/index.ts';
 import { networkIdOf } from '../../packages/core/src/membership/index.ts';
 import {
   allCheckers,

@@ -115,7 +115,7 @@ export async function measureVoter(
       update: encodeLogUpdate(proposer, logLengthAfterJoin, cut),
       more: false,
     });
-    await syncUntil(subject, replica, () => replica.proposals?.roundOf(node.member) === 1);
+    await syncUntil(subject, replica, () => replica.proposals.roundOf(node.member) === 1);
     await gossip(subject, [...supports, ...votes]);
     await subject.untilLogged('took a checkpoint');
     await settle(subject);
@@ -144,7 +144,7 @@ export async function measureProposer(node: JoinedNode, voters: Voters): Promise
   const { subject, replica } = await startMember(node, { ...voters, updates }, flags);
   return subject.measure(async () => {
     subject.send({ type: 'syncUpdate', update: last, more: false });
-    await syncUntil(subject, replica, () => replica.proposals?.roundOf(node.member) === 1);
+    await syncUntil(subject, replica, () => replica.proposals.roundOf(node.member) === 1);
     await settle(subject);
   });
 }

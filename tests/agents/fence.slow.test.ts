@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must, type Refusal, type Result } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import {
-  type AddressWish,
+  type AddressOptions,
   type Agent,
   type AgentOptions,
   initCluster,
@@ -51,7 +51,7 @@ async function cluster(spec: string, ...names: string[]) {
   return agents as [Agent, Agent];
 }
 
-function allocate(name: string, wish: AddressWish = {}, options = {}) {
+function allocate(name: string, wish: AddressOptions = {}, options = {}) {
   const runDir = join(home, name, 'run');
   const allocator = must(openAllocator({ network: 'net', runDir, ...options }));
   const attachment = `c${containers++}`;
@@ -65,7 +65,7 @@ function errorOf(result: Result<unknown>): Refusal {
 
 const addressOn = async (...args: Parameters<typeof allocate>) =>
   must(await allocate(...args))[0]?.address ?? '';
-const refusalOn = async (name: string, wish: AddressWish = {}) =>
+const refusalOn = async (name: string, wish: AddressOptions = {}) =>
   errorOf(await allocate(name, { waitMs: 0, ...wish }));
 const isIn = (cidr: string, address: string) =>
   contains(prefixOf(cidr), must(parseAddress(address)));

@@ -268,7 +268,7 @@ it('on a full disk, every change fails with `storage` and changes nothing, while
   expect(must(await a.allocate('web'))).toEqual(web);
   expect(must(await a.release('db'))).toEqual([]);
   expect([own(a), must(a.allocations())]).toEqual([before, web]);
-  await expect.poll(() => ranges.node.env.replica.pins?.of(a.id)?.blocks).toHaveLength(2);
+  await expect.poll(() => ranges.node.env.replica.pins.of(a.id)?.blocks).toHaveLength(2);
   writes.mockRestore();
   must(store.putNotes({ 'range address 10.244.0.9': '{' }));
   await a.close();

@@ -78,11 +78,11 @@ it("list() ignores what a peer states about another's blocks, or about a part of
   const statement = signPins(
     other.env.signer,
     shell.state.network,
-    env.replica.pins?.of(b.id),
+    env.replica.pins.of(b.id),
     stated,
   );
   shell.dispatch({ type: 'membership', entries: [statement as never] });
-  await expect.poll(() => env.replica.pins?.of(b.id)?.blocks).toEqual(stated);
+  await expect.poll(() => env.replica.pins.of(b.id)?.blocks).toEqual(stated);
   expect(listed(a)).toEqual(['10.244.0.0/24', '10.244.1.0/24']);
   must(await a.requestRange({ ...patiently, cidr: spare }));
 });

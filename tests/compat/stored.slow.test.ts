@@ -221,7 +221,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       for (const [member, tunnelKey] of Object.entries(encrypted.tunnelKeys))
         expect(replica.members.get(member)).toMatchObject({ tunnelKey });
       expect(tunnelKeyOf(key, network).publicKey).toBe(encrypted.tunnelKeys[key.member]);
-      expect(replica.levels?.needed).toBe(6);
+      expect(replica.levels.needed).toBe(6);
       store.close();
       const { rows, version } = contentsIn(stateDir);
       expect(rows).toMatchObject(contentsIn(untouched).rows);

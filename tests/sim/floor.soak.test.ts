@@ -45,8 +45,24 @@ it('three nodes that outlive 72 others keep few grant counters, and no other sta
   for (const { state, disk, replica, alarms } of staying) {
     if (state === undefined || replica === undefined) throw new Error('a node has stopped');
     const kept = [...disk.acceptors.values()].map(({ owner }) => owner);
-    const { endedRegisters, accepted, seen, partners, recoveries, errands, knocks } = state;
-    const notes = [endedRegisters, accepted, seen, partners, recoveries, errands, knocks];
+    const {
+      endedRegisters,
+      accepted,
+      seen,
+      partners,
+      recoveries,
+      forwardedRequests,
+      refusedDialsAtMs,
+    } = state;
+    const notes = [
+      endedRegisters,
+      accepted,
+      seen,
+      partners,
+      recoveries,
+      forwardedRequests,
+      refusedDialsAtMs,
+    ];
     const members = [...kept, ...notes.flatMap((each) => [...each.keys()])];
     expect(members.filter((member) => isRetired(replica, member))).toEqual([]);
     expect(disk.register.estate.outbox).toEqual([]);

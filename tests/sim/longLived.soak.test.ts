@@ -33,9 +33,14 @@ it('after 40 members have joined and left, each remaining node keeps state for o
     const gone = (members: Iterable<string> = []): number =>
       [...new Set(members)].filter((member) => replica?.registers.isGone(member)).length;
     expect(gone([...disk.acceptors.values()].map(({ owner }) => owner))).toBe(16);
-    for (const notes of [state?.peers, state?.partners, state?.shared, state?.diffsAskedAtMs])
+    for (const notes of [
+      state?.peers,
+      state?.partners,
+      state?.comparedPlaces,
+      state?.diffsAskedAtMs,
+    ])
       expect(gone(notes?.keys())).toBeLessThanOrEqual(16);
-    expect(gone(state?.called.keys())).toBe(0);
+    expect(gone(state?.pendingDials.keys())).toBe(0);
     expect([...(replica?.present.keys() ?? [])].sort()).toEqual(
       staying.map(({ member }) => member),
     );

@@ -11,7 +11,7 @@ export type { Born } from './agent/setup/createMember.ts';
 export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';
 export { type JoinOptions, joinCluster } from './agent/setup/joinCluster.ts';
 export { loadAuthority } from './agent/setup/loadAuthority.ts';
-export type { AddressWish, Allocation, AllocationRefusal } from './allocator/index.ts';
+export type { AddressOptions, Allocation, AllocationRefusal } from './allocator/index.ts';
 export type {
   AddressDetail,
   AddressHolder,
@@ -140,8 +140,8 @@ export type {
   Prepared,
   ReconnectReport,
   RosterMember,
+  TokenOptions,
   TokenReport,
-  TokenWish,
 } from './contract/tokens.ts';
 export { createAgent } from './library/createAgent.ts';
 export { isIpamError } from './library/isIpamError.ts';

@@ -7,7 +7,7 @@ import {
   openBlocksKeptChecker,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
-import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
+import { cutLink, minute, nodeAt, type Simulator, wait } from './helpers.ts';
 
 /** A settled cluster with default timers, the real run directory, and every checker. */
 export function drainCluster(
@@ -155,7 +155,7 @@ export function forgedDrain(testing: Simulator): string | undefined {
   const [manager, victim] = [managerOf(cluster), nodeAt(cluster, 1)];
   manager.drain(victim);
   wait(cluster, 1_000);
-  const old = privateState(nodeAt(cluster, 0))?.drains?.order;
+  const old = nodeAt(cluster, 0).state?.drains?.order;
   if (old === undefined) return 'the order does not come about';
   manager.restore(victim);
   manager.stop();
@@ -166,8 +166,7 @@ export function forgedDrain(testing: Simulator): string | undefined {
       from: nodeAt(cluster, 2).member,
       message: { type: 'drains', order, leftMs: minute },
     });
-    if (privateState(victim)?.drains?.listed.size !== 0)
-      return 'a node follows a forged or replayed order';
+    if (victim.state?.drains?.listed.size !== 0) return 'a node follows a forged or replayed order';
   }
   return cluster.violation?.message;
 }

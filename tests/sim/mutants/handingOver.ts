@@ -3,7 +3,7 @@ import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
 import { equivocate } from '../../../packages/core/src/testing/events/byzantine.ts';
 import { syncStickyNames } from '../../../packages/core/src/testing/machine/names.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { cutLink, forget, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
+import { cutLink, forget, minute, nodeAt, type Simulator, wait } from './helpers.ts';
 import { startContainer } from './stickyNames.ts';
 
 const vm = 'virt-launcher-db';
@@ -425,7 +425,7 @@ function startCutOff({ target }: Fixture): void {
 
 /** As if every message with a binding had been lost. */
 function loseNames(node: SimNode): void {
-  const names = privateState(node)?.names;
+  const names = node.state?.names;
   if (names === undefined) return;
   Object.assign(names, { bindings: new Map(), kept: new Map() });
   syncStickyNames(node);
@@ -450,10 +450,10 @@ function startWithoutName({ cluster, holder, target }: Fixture): void {
 
 /** The steps of a handover that succeeds, then those of one that is cancelled. */
 const steps = {
-  requested: ({ target }) => privateState(target)?.handovers?.requests.size === 1,
+  requested: ({ target }) => target.state?.handovers?.requests.size === 1,
   closing: ({ holder, prefix }) => phaseOn(holder, prefix) === 'lent',
   writing: ({ holder }) =>
-    privateState(holder)?.handovers?.receivedRequests.size === 1 &&
+    holder.state?.handovers?.receivedRequests.size === 1 &&
     holder.state?.register.writing !== undefined,
   promised: ({ holder, prefix }) => holdingOn(holder, prefix)?.promisedTo !== undefined,
   borrowed: ({ target, prefix }) => phaseOn(target, prefix) === 'borrowed',

@@ -1,6 +1,5 @@
 // What situations for mutants are made of.
 
-import { internalState } from '@hedgerow/core/internal/cluster';
 import type * as testing from '@hedgerow/core/testing';
 import type { Cluster, ClusterOptions, SimNode, World } from '@hedgerow/core/testing';
 
@@ -46,11 +45,6 @@ export function startCluster(
 /** A node by its number. */
 export function nodeAt({ nodes }: Cluster, index: number): SimNode {
   return nodes[index] as SimNode;
-}
-
-/** The state of a running node, with its private fields. */
-export function privateState({ state }: SimNode): ReturnType<typeof internalState> | undefined {
-  return state && internalState(state);
 }
 
 /** Lets time pass. */

@@ -135,7 +135,7 @@ function pinnedThroughHeirs(sim: Simulator): string | undefined {
   killAndForget(sim, edge);
   const first = heirOf(cluster, block);
   if (first === undefined) return cluster.violation?.message ?? 'no heir has the pinned block';
-  if (first.state?.rests.size !== 0) return 'a timer runs for the pinned block';
+  if (first.state?.holdDownDeadlines.size !== 0) return 'a timer runs for the pinned block';
   first.isLeaving = true;
   first.take({ type: 'leave' });
   wait(cluster, 5 * minute);

@@ -2,7 +2,7 @@
 import { featureLevel } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
-import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
+import { cutLink, minute, nodeAt, type Simulator, wait } from './helpers.ts';
 
 const lan = { name: 'default', prefix: '10.0.0.0/24', subnet: 'pool', blockLength: 32 } as const;
 const withStatic: Pool = { ...lan, range: ['10.0.0.200-10.0.0.250'], static: ['10.0.0.184/29'] };
@@ -33,8 +33,7 @@ function request(node: SimNode, ...blocks: readonly string[]): string {
     missing = missing.filter((block) => !isOpen(node, block));
   }
   if (missing.length === 0) return 'open';
-  const { kind, detail = '' } =
-    privateState(node)?.requests.get(`default ${missing[0]}`)?.obstacle ?? {};
+  const { kind, detail = '' } = node.state?.requests.get(`default ${missing[0]}`)?.obstacle ?? {};
   return `${kind}: ${detail}`;
 }
 

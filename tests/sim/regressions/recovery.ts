@@ -348,7 +348,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/reducer/remedies.ts',
-        search: '!hasSynchronized(node) && hasUnadoptedCheckpoint(internalState(state))',
+        search: '!hasSynchronized(node) && hasUnadoptedCheckpoint(state)',
         replace: 'false',
       },
     ],

@@ -18,7 +18,7 @@ import {
   isRunning,
   nameKey,
   type OpenPool,
-  type PoolWish,
+  type PoolRequest,
   type RunPlace,
   takeBack,
   wayToAttachment,
@@ -70,7 +70,7 @@ function announceStickyName(
 }
 
 /** For each address of an ADD, the pool requests that are tried in turn. */
-type RequestChains = readonly (readonly PoolWish[])[];
+type RequestChains = readonly (readonly PoolRequest[])[];
 
 /** The pool requests of an ADD, and the network's pools that serve other zones. */
 interface PoolRequests {
@@ -230,13 +230,13 @@ function buildPoolRequests(
     ...prefixesOutsideBridgeBlock({ port, config }, zonePools),
   ]);
   if (!requests.ok) return requests;
-  const requestsFor = (pool: OpenPool): PoolWish[] =>
+  const requestsFor = (pool: OpenPool): PoolRequest[] =>
     requests.value.filter((poolRequest) => poolRequest.pool === pool);
   return ok({ chains: chains.map((chain) => chain.flatMap(requestsFor)), skipped });
 }
 
-function requestWithFallbacks(chain: readonly PoolWish[]): PoolWish {
-  const first = chain[0] as PoolWish;
+function requestWithFallbacks(chain: readonly PoolRequest[]): PoolRequest {
+  const first = chain[0] as PoolRequest;
   return chain.length === 1 ? first : { ...first, fallbacks: chain.slice(1) };
 }
 
@@ -244,7 +244,7 @@ function requestsForPools(
   pools: readonly OpenPool[],
   ipam: IpamConfig,
   bridges: readonly Prefix[],
-): CniResult<readonly PoolWish[]> {
+): CniResult<readonly PoolRequest[]> {
   const excludedPrefixes = pools.flatMap(({ prefix }) =>
     exclusionsForSubnets(prefix, ipam.subnets),
   );

@@ -8,7 +8,7 @@ import {
   heldBy,
   noSpaceMessage,
   noSpaceNotes,
-  type PoolWish,
+  type PoolRequest,
   podOf,
   type RunPlace,
   rebootAdvice,
@@ -48,7 +48,7 @@ export function toAddError(
   port: Port,
   place: RunPlace,
   refused: AttachRefusal,
-  chains: readonly (readonly PoolWish[])[] = [],
+  chains: readonly (readonly PoolRequest[])[] = [],
   shortage?: string,
 ): Refused {
   if (refused.advice !== undefined) return cniError('tryAgain', refused.message, refused.advice);
@@ -93,11 +93,11 @@ export function toAddError(
 
 /** Qualifies "pool full" for a network that may use only a part of the pool. */
 function limitNote(
-  chains: readonly (readonly PoolWish[])[],
+  chains: readonly (readonly PoolRequest[])[],
   name: string,
   shortage: string | undefined,
 ): string {
-  const isLimited = ({ pool, excluded = [] }: PoolWish): boolean =>
+  const isLimited = ({ pool, excluded = [] }: PoolRequest): boolean =>
     pool.name === name && excluded.some((prefix) => overlaps(prefix, pool.prefix));
   return shortage === 'full' && chains.flat().some(isLimited)
     ? ', within the limits of this network'

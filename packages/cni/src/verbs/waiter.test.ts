@@ -3,7 +3,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import {
   type AgentFile,
   areaPath,
-  type PoolWish,
+  type PoolRequest,
   readAgent,
   wakeupTicketsPath,
 } from '@hedgerow/core/internal/claims';
@@ -13,7 +13,7 @@ import { createTestNode } from '../testPort.ts';
 import { createSpaceWaiter, type WaitState } from './waiter.ts';
 
 const pool = { name: 'default', prefix: prefixOf('10.244.0.0/16'), blockLength: 30 };
-const request = { pool, excluded: [] } as unknown as PoolWish;
+const request = { pool, excluded: [] } as unknown as PoolRequest;
 const none = { resting: 0, leftMs: 0 };
 
 function stage(hasTickets: boolean) {

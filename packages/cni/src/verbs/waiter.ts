@@ -7,7 +7,7 @@ import {
   areaPath,
   BlockRequester,
   isRunning,
-  type PoolWish,
+  type PoolRequest,
   type RunPlace,
   readAgent,
   type Shortage,
@@ -43,7 +43,7 @@ export interface WaitState {
 export function createSpaceWaiter(
   waitState: WaitState,
   waitMs: number,
-): (request: PoolWish, shortage: Shortage) => boolean {
+): (request: PoolRequest, shortage: Shortage) => boolean {
   const { port, place, agent } = waitState;
   let pauseMs = firstPauseMs;
   let mayExtend = waitState.mayExtend;
@@ -73,7 +73,7 @@ export function createSpaceWaiter(
  */
 function shouldExtendWait(
   { port, place }: WaitState,
-  { pool, requested, isMoving }: PoolWish,
+  { pool, requested, isMoving }: PoolRequest,
   waitMs: number,
 ): boolean {
   const tickets = port.files.readdir(wakeupTicketsPath(place));

@@ -199,10 +199,10 @@ export {
   clearWanted,
   exclusionsHash,
   newBlockMs,
-  type PoolWish,
+  type PoolRequest,
   readWanted,
-  renewWishMs,
-  type SpaceWish,
+  renewRequestMs,
+  type SpaceRequest,
 } from './messages/blockRequests.ts';
 export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
 export { isStickyAcrossNodes, readStickyNames, writeStickyNames } from './messages/namesFile.ts';

@@ -92,7 +92,6 @@ export { GossipBatches } from './replication/index.ts';
 export {
   createNode,
   estateOf,
-  internalState,
   isClone,
   isLargeCluster,
   type NodeOptions,

@@ -6,13 +6,13 @@ import type { Order, OrderTrust } from './order.ts';
 /** The most members in each list of a drain order, so that it fits into a message. */
 export const maxDrainMembers = 4096;
 
-/** The members that a drain order names. This type is not a stable API. */
+/** The members that a drain order names. */
 export interface DrainLists {
   readonly draining: readonly MemberId[];
   readonly deleted: readonly MemberId[];
 }
 
-/** A drain order, which replaces every order with a lower `sequence`. This type is not a stable API. */
+/** A drain order, which replaces every order with a lower `sequence`. */
 export interface DrainOrder extends DrainLists, Order {
   readonly sequence: number;
 }

@@ -159,17 +159,17 @@ export interface OwnershipView {
   readonly pools: readonly string[];
   /** The records that added pools, in the order in which they became active in this view. The list only grows. */
   readonly added: readonly Added[];
-  /** True if the view starts from a checkpoint. Not stable. */
+  /** True if the view starts from a checkpoint. */
   readonly hasBase?: boolean;
   /**
    * True if the last checkpoint has a record of at least this version for any address of the prefix. `record` is then
-   * part of the checkpoint's history or contradicts it, and changes nothing. This method is not a stable API.
+   * part of the checkpoint's history or contradicts it, and changes nothing.
    */
-  isOld?(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean;
-  /** Returns the owner of the piece that contains this prefix, which must be valid. This method is not a stable API. */
-  ownerOf?(piece: Pick<RecordBody, 'pool' | 'prefix'>): MemberId | undefined;
-  /** The view without its history; undefined while addresses are disputed. Not stable. */
-  toBase?(): ViewBase | undefined;
+  isOld(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean;
+  /** Returns the owner of the piece that contains this prefix, which must be valid. */
+  ownerOf(piece: Pick<RecordBody, 'pool' | 'prefix'>): MemberId | undefined;
+  /** The view without its history; undefined while addresses are disputed. */
+  toBase(): ViewBase | undefined;
   /** Canonical bytes of the whole view: equal sets of records give equal bytes, whatever the order. */
   canonicalBytes(): Uint8Array;
 }

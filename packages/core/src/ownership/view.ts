@@ -61,7 +61,7 @@ export interface ViewOptions {
    * after adding a key. Default: none.
    */
   readonly authorities?: ReadonlySet<MemberId>;
-  /** A checkpoint's ownership, to start from instead of the root records. Not stable. */
+  /** A checkpoint's ownership, to start from instead of the root records. */
   readonly base?: ViewBase | undefined;
 }
 

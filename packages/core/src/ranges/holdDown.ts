@@ -1,7 +1,7 @@
 /** Explains a request for a block that is in hold-down, as after a `forget` without `now`. */
 import { prefixOf } from '../address/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
-import { blockKey, estateOf, internalState } from '../cluster/state/index.ts';
+import { blockKey, estateOf } from '../cluster/state/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { recordId } from '../entries/idsAndSignatures.ts';
 import { containing } from '../estate/index.ts';
@@ -15,7 +15,7 @@ export function describeHoldDown({ ports }: RangeKeeper, block: Piece): string |
   const { pool, prefix } = block;
   const isInHoldDown =
     containing(estateOf(state).holdings, pool, prefixOf(prefix))?.use === 'resting' ||
-    internalState(state).requests.get(blockKey(pool, prefix))?.obstacle?.kind === 'hold-down';
+    state.requests.get(blockKey(pool, prefix))?.obstacle?.kind === 'hold-down';
   if (!isInHoldDown) return undefined;
   const owner = formerOwner(env.replica, block);
   const advice =
@@ -29,7 +29,7 @@ export function describeHoldDown({ ports }: RangeKeeper, block: Piece): string |
 function formerOwner(replica: Replica, { pool, prefix }: Piece): MemberId | undefined {
   const ownership = replica.view.lookup(pool, prefix);
   if (ownership === undefined) return undefined;
-  for (const id of replica.recordsBy?.(ownership.owner) ?? []) {
+  for (const id of replica.recordsBy(ownership.owner)) {
     const entry = replica.get(id);
     if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') continue;
     if (recordId(entry.body) !== ownership.record) continue;

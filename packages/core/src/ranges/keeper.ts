@@ -161,7 +161,7 @@ export class RangeKeeper {
   /** Stores the ranges. They account for the latest statement unless it lists a block that has never been among them. */
   #store(ranges: readonly Piece[]): Result<void> {
     const { state, env } = this.ports;
-    const latest = env.replica.pins?.of(state.member);
+    const latest = env.replica.pins.of(state.member);
     const isAccountedFor =
       latest !== undefined && without(latest.blocks, [...this.stored, ...ranges]).length === 0;
     const sequence = isAccountedFor ? latest.sequence : (this.#record?.sequence ?? 0);

@@ -20,7 +20,7 @@ export interface ListedRange extends Piece {
 export function listRanges(keeper: RangeKeeper): readonly ListedRange[] {
   const { state, env } = keeper.ports;
   const found = new Map<string, ListedRange>();
-  for (const { member, blocks } of env.replica.pins?.inForce() ?? []) {
+  for (const { member, blocks } of env.replica.pins.inForce()) {
     if (member === state.member) continue;
     for (const { pool, prefix } of blocks)
       if (isBlockOf(env.replica, member, { pool, prefix }))
@@ -34,7 +34,7 @@ export function listRanges(keeper: RangeKeeper): readonly ListedRange[] {
 export function findRangeHolder({ ports }: RangeKeeper, block: Piece): MemberId | undefined {
   const { replica } = ports.env;
   return replica.pins
-    ?.inForce()
+    .inForce()
     .filter(({ blocks }) => listsBlock(blocks, block))
     .map(({ member }) => member)
     .filter((member) => member !== ports.state.member)

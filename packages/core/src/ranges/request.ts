@@ -7,7 +7,7 @@ import { prefixOf } from '../address/index.ts';
 import { usableBlocks } from '../book/automatic.ts';
 import { bookPool } from '../book/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
-import { blockKey, internalState, listsBlock } from '../cluster/state/index.ts';
+import { blockKey, listsBlock } from '../cluster/state/index.ts';
 import { findChoosableBlock, unchoosableBlocks } from '../cluster/supply/index.ts';
 import { maxPins } from '../membership/pins.ts';
 import type { Pool } from '../pool/types.ts';
@@ -140,7 +140,7 @@ export class RangeAttempt {
     const { state, env } = this.#keeper.ports;
     if (usableBlocks(bookPool(pool)).length === 0) return true;
     const sinceWallMs = (env.wallMs ?? 0) - (env.nowMs - this.#startedAtMs);
-    return [...internalState(state).searches.values()].some(({ pool: name, shortage }) => {
+    return [...state.searches.values()].some(({ pool: name, shortage }) => {
       if (name !== pool.name || shortage === undefined) return false;
       return ['full', 'stranded'].includes(shortage.kind) && shortage.checkedWallMs >= sinceWallMs;
     });

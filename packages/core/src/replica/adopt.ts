@@ -117,7 +117,7 @@ function isNeededButDropped(
 function isPinLost({ ledger }: EntrySet, entry: SignedRegister): boolean {
   const member = memberOfPinStatement(entry);
   if (member === undefined || ledger.registers.isGone(member)) return false;
-  return ledger.admissions.wasAdmitted(member) && ledger.pins?.of(member) === undefined;
+  return ledger.admissions.wasAdmitted(member) && ledger.pins.of(member) === undefined;
 }
 
 /** True if taking this base would change neither the view, nor the living members, nor their guardians. */

@@ -56,7 +56,7 @@ export abstract class CoreReplica implements Replica {
     return this.core.set.ledger.checkpoint;
   }
 
-  get proposals(): Proposals | undefined {
+  get proposals(): Proposals {
     return this.core.set.ledger.proposals;
   }
 
@@ -80,22 +80,16 @@ export abstract class CoreReplica implements Replica {
     return this.core.set.ledger.rulings;
   }
 
-  get fences(): Fences | undefined {
+  get fences(): Fences {
     return this.core.set.ledger.fences;
   }
 
-  get levels(): FeatureLevels | undefined {
+  get levels(): FeatureLevels {
     return this.core.set.ledger.levels;
   }
 
-  /** A released type must not gain a required member, and TypeScript cannot declare an optional getter. */
-  declare readonly pins?: Pins | undefined;
-  static {
-    Object.defineProperty(CoreReplica.prototype, 'pins', {
-      get(this: CoreReplica): Pins | undefined {
-        return this.core.set.ledger.pins;
-      },
-    });
+  get pins(): Pins {
+    return this.core.set.ledger.pins;
   }
 
   get members(): ReadonlyMap<MemberId, MemberBody> {

@@ -75,7 +75,7 @@ export function* computeCheckpointBase(
       return { client, publisher: Log.publisherOf(content.log, client) as MemberId, next };
     });
   const { set, positions, owners, admitted } = yield* replay(content, logs);
-  const view = set.ledger.view.toBase?.();
+  const view = set.ledger.view.toBase();
   if (view === undefined) return undefined;
   yield view.records.length;
   const generation = (previous?.generation ?? 0) + 1;
@@ -184,8 +184,7 @@ function membersToRetire(
   for (const owner of owners.filter((each) => !ended.has(each) || spaceOwners.has(each)))
     for (const { member } of registers.latest(owner)?.members ?? []) retiringMembers.delete(member);
   for (const { member } of admissions.roots.founders) retiringMembers.delete(member);
-  for (const member of fences === undefined ? [] : Fences.writersOf(fences))
-    retiringMembers.delete(member);
+  for (const member of Fences.writersOf(fences)) retiringMembers.delete(member);
   const sponsors = admitted.filter(({ body }) => !retiringMembers.has(body.member));
   for (const { writer } of sponsors) retiringMembers.delete(writer);
   return retiringMembers;
@@ -230,13 +229,13 @@ export function mustRetain(
 /** True if a record waits for a predecessor or a proof, or is unknown to the view and newer than the checkpoint. */
 function isRecordUnresolved({ view }: Ledger, id: RecordId, body: RecordBody): boolean {
   const status = view.status(id);
-  return status === 'pending' || (status === undefined && view.isOld?.(body) !== true);
+  return status === 'pending' || (status === undefined && view.isOld(body) !== true);
 }
 
 function mustRetainProof({ registers, pins }: Ledger, entry: SignedRegister): boolean {
   if (entry.body.owner === voteEnvelopeOwner) return false;
   if (isFenceStatementEntry(entry)) return true;
-  if (isPinStatement(entry)) return pins?.isNeeded(entry) === true;
+  if (isPinStatement(entry)) return pins.isNeeded(entry) === true;
   if (isLevelEntry(entry)) {
     const member = memberOfLevelEntry(entry);
     return member !== undefined && !registers.isGone(member);

@@ -28,18 +28,17 @@ export interface Ledger {
   readonly admissions: Admissions;
   readonly pools: Pools;
   readonly rulings: Rulings;
-  readonly fences?: Fences | undefined;
-  readonly levels?: FeatureLevels | undefined;
-  readonly pins?: Pins | undefined;
-  /** The cluster id. This field and those below are not a stable API. */
-  readonly network?: NetworkId | undefined;
+  readonly fences: Fences;
+  readonly levels: FeatureLevels;
+  readonly pins: Pins;
+  readonly network: NetworkId;
   readonly checkpoint?: Checkpoint | undefined;
-  readonly proposals?: Proposals | undefined;
+  readonly proposals: Proposals;
   /**
    * Creates a new ledger of the same cluster, which starts from the checkpoint or, without one, from the genesis. The
    * caller must then add the entries of the checkpoint's base.
    */
-  readonly restart?: ((checkpoint: Checkpoint | undefined) => Ledger) | undefined;
+  readonly restart: (checkpoint: Checkpoint | undefined) => Ledger;
 }
 
 /** Options of `createLedger`. */
@@ -105,7 +104,7 @@ export function addToLedger(
   position: Readonly<{ entry: SignedEntry }> = { entry },
 ): ViewChange {
   const { view, pools, rulings } = ledger;
-  ledger.levels?.add(entry);
+  ledger.levels.add(entry);
   switch (entry.type) {
     case 'ownership':
       return view.add(entry);
@@ -133,19 +132,19 @@ function addProof(
   position: Readonly<{ entry: SignedEntry }>,
 ): ViewChange {
   if (entry.body.owner === voteEnvelopeOwner) {
-    proposals?.add(entry);
+    proposals.add(entry);
     return noChange;
   }
   if (isFenceStatementEntry(entry)) {
-    fences?.add(entry);
+    fences.add(entry);
     return noChange;
   }
   if (isPinEntry(entry)) {
-    pins?.add(entry);
+    pins.add(entry);
     return noChange;
   }
   if (!registers.add(entry, position)) return noChange;
-  if (registers.isGone(entry.body.owner)) fences?.recheck();
+  if (registers.isGone(entry.body.owner)) fences.recheck();
   return view.recheck(entry.body.owner);
 }
 
@@ -156,7 +155,7 @@ function addMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
   const { ever } = admissions.authorities;
   const authorityCount = ever.size;
   admissions.add(entry);
-  ledger.fences?.recheck();
+  ledger.fences.recheck();
   view.uphold(rulings.standing);
   if (ever.size === authorityCount) return noChange;
   registers.recheck();

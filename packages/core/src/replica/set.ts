@@ -62,7 +62,7 @@ export class EntrySet {
 
   /** An empty set of the same cluster, whose ledger starts from a checkpoint or the genesis. The caller adds the base's entries. */
   static emptyFrom(other: EntrySet, checkpoint: Checkpoint | undefined): EntrySet {
-    const ledger = other.ledger.restart?.(checkpoint);
+    const ledger = other.ledger.restart(checkpoint);
     if (ledger === undefined) throw new Error('checkpoints need a ledger from createLedger');
     return new EntrySet(ledger, other.#digest);
   }

@@ -106,8 +106,8 @@ export interface Replica {
   readonly members: ReadonlyMap<MemberId, MemberBody>;
   /** Like `members`, without those that left or were forgotten. */
   readonly present: ReadonlyMap<MemberId, MemberBody>;
-  /** A counter that rises whenever `members` may have changed. Not stable; optional for compatibility. */
-  readonly memberChanges?: number;
+  /** A counter that rises whenever `members` may have changed. */
+  readonly memberChanges: number;
   /** The number of `present` members in each named zone. */
   readonly zones: ReadonlyMap<string, number>;
   /** Each register's guardians and whether it has ended, according to the proofs in the replicated set. */
@@ -119,27 +119,25 @@ export interface Replica {
   /** The dispute resolutions, both effective and waiting. */
   readonly rulings: Rulings;
   /**
-   * The members' fence statements for migrations from other allocators. Not stable. Optional, because a replica that a
-   * program implemented for release 0.1.1 lacks it.
+   * The members' fence statements for migrations from other allocators.
    */
-  readonly fences?: Fences | undefined;
-  /** The feature levels that the members' agents have announced. Not stable; optional for compatibility. */
-  readonly levels?: FeatureLevels | undefined;
-  /** The blocks that members have pinned. Not stable; optional for compatibility. */
-  readonly pins?: Pins | undefined;
-  /** The checkpoint that the set continues from; undefined before the first. Not stable. */
+  readonly fences: Fences;
+  /** The feature levels that the members' agents have announced. */
+  readonly levels: FeatureLevels;
+  /** The blocks that members have pinned. */
+  readonly pins: Pins;
+  /** The checkpoint that the set continues from; undefined before the first. */
   readonly checkpoint?: Checkpoint | undefined;
-  /** The proposals for the next checkpoint. Not stable; optional for compatibility. */
-  readonly proposals?: Proposals | undefined;
+  /** The proposals for the next checkpoint. */
+  readonly proposals: Proposals;
   /** Number of distinct entries (by entry id). */
   readonly size: number;
   has(id: RecordId): boolean;
   get(id: RecordId): SignedEntry | undefined;
   /**
-   * Entry ids of the ownership records that a member signed, regardless of publisher, in order of arrival. Not stable;
-   * optional for compatibility.
+   * Entry ids of the ownership records that a member signed, regardless of publisher, in order of arrival.
    */
-  recordsBy?(writer: MemberId): readonly RecordId[];
+  recordsBy(writer: MemberId): readonly RecordId[];
   /**
    * Builds the update that appends these entries to this node's log, without applying it. Skips entries that the set
    * already has, and returns undefined if none remains. Entries beyond one update's limits are also skipped: after

@@ -24,7 +24,7 @@ import {
   noSpaceMessage,
   noSpaceNotes,
   type OpenPool,
-  type PoolWish,
+  type PoolRequest,
   type RunPlace,
   readAgent,
   readPools,
@@ -39,7 +39,12 @@ import {
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
 import { addAddressesAdvice } from '@hedgerow/core/internal/diagnostics';
-import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
+import type {
+  AddressOptions,
+  Allocation,
+  AllocationRefusal,
+  AllocationRequest,
+} from '../contract/allocator.ts';
 import { nameToLabel } from '../support/holderNames.ts';
 import { isSocketListening } from '../support/sockets.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from './chains.ts';
@@ -74,18 +79,18 @@ interface ValidatedRequest {
   /** For each address, its pool and then the fallbacks. */
   readonly chains: readonly (readonly string[])[];
   readonly requested: readonly string[];
-  readonly names: Pick<Wish, 'stickyName' | 'previousName' | 'pod'>;
+  readonly names: Pick<AllocationRequest, 'stickyName' | 'previousName' | 'pod'>;
   readonly netns: string;
 }
 
-/** The types of the fields of `AddressWish`, for validation at run time. */
-export const addressOptionKinds: OptionKinds<AddressWish> = {
+/** The types of the fields of `AddressOptions`, for validation at run time. */
+export const addressOptionKinds: OptionKinds<AddressOptions> = {
   requested: 'a list of texts?',
   exclude: 'a list of texts?',
   waitMs: 'a number?',
   signal: 'an AbortSignal?',
 };
-const optionKinds: OptionKinds<Wish> = {
+const optionKinds: OptionKinds<AllocationRequest> = {
   ...addressOptionKinds,
   attachment: 'a text or an object',
   pools: 'a list of texts',
@@ -102,7 +107,7 @@ export const allocateOptions: readonly string[] = Object.keys(optionKinds);
 /** See `Allocator.allocate`. */
 export async function allocate(
   context: AllocatorContext,
-  options: Wish,
+  options: AllocationRequest,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const checked = checkOptions(options, optionKinds);
   if (!checked.ok) return checked;
@@ -186,7 +191,7 @@ function attemptAllocation(
   const requests = buildPoolRequests(context, pools, validated);
   if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
   let pause: SearchPause<WatchedTicket> | undefined;
-  let unmetRequest: PoolWish | undefined;
+  let unmetRequest: PoolRequest | undefined;
   const attachResult = attach(
     {
       files: host.files,
@@ -267,7 +272,7 @@ function buildPoolRequests(
   context: AllocatorContext,
   openPools: readonly OpenPool[],
   { excluded, ...validated }: ValidatedRequest,
-): Result<readonly PoolWish[], AllocationRefusal> {
+): Result<readonly PoolRequest[], AllocationRefusal> {
   const remainingPools = [...openPools];
   const chainsInZone = chooseInZone(
     validated.chains.map(({ length }) => remainingPools.splice(0, length)),
@@ -285,14 +290,14 @@ function buildPoolRequests(
     excluded,
   );
   if (!checked.ok) return checked;
-  const all = pools.map((pool): PoolWish => {
+  const all = pools.map((pool): PoolRequest => {
     const place = checked.value.find((one) => one.pool.name === pool.name);
     if (place === undefined) return { pool, excluded, isFreeOnly: context.isFreeOnly === true };
     return { pool: poolForRequestedAddress(context, pool), excluded, requested: place.address };
   });
-  const requests: PoolWish[] = [];
+  const requests: PoolRequest[] = [];
   for (const { length } of chains) {
-    const [first, ...fallbacks] = all.splice(0, length) as [PoolWish, ...PoolWish[]];
+    const [first, ...fallbacks] = all.splice(0, length) as [PoolRequest, ...PoolRequest[]];
     requests.push({ ...first, fallbacks });
   }
   return ok(requests);
@@ -302,7 +307,7 @@ async function explainRefusal(
   { host }: AllocatorContext,
   place: RunPlace,
   refused: AttachRefusal,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
   shortage: string | undefined,
 ): Promise<RefusedAllocation> {
   const { code, message, pool = '' } = refused;
@@ -350,14 +355,14 @@ async function explainRefusal(
 type EarlierChoices = Map<string, Address>;
 
 /** Makes a pool request ask for the address that an earlier attempt chose, unless the caller requested an address. */
-function withEarlierChoice(poolRequest: PoolWish, earlier: EarlierChoices): PoolWish {
+function withEarlierChoice(poolRequest: PoolRequest, earlier: EarlierChoices): PoolRequest {
   const { fallbacks = [] } = poolRequest;
   const chain = [poolRequest, ...fallbacks];
   if (chain.some(({ requested }) => requested !== undefined)) {
     for (const { pool } of chain) earlier.delete(pool.name);
     return poolRequest;
   }
-  const withEarlierAddress = (each: PoolWish): PoolWish => {
+  const withEarlierAddress = (each: PoolRequest): PoolRequest => {
     const requested = earlier.get(each.pool.name);
     return requested === undefined ? each : { ...each, requested };
   };

@@ -7,9 +7,9 @@ import {
   blockState,
   checkNetworkName,
   defaultRunDir,
-  type PoolWish,
+  type PoolRequest,
   type RunPlace,
-  renewWishMs,
+  renewRequestMs,
 } from '@hedgerow/core/internal/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
@@ -69,7 +69,7 @@ export function openAllocator(
 /** A block that is not open here yet. */
 interface MissingBlock {
   readonly place: RunPlace;
-  readonly request: PoolWish;
+  readonly request: PoolRequest;
   readonly isOpen: () => boolean;
   readonly sendRequest: () => unknown;
 }
@@ -109,7 +109,7 @@ async function prepareBlocks(
     }
     if (nowMs >= nextRequestAtMs) {
       for (const { sendRequest } of missing.values()) sendRequest();
-      nextRequestAtMs = nowMs + renewWishMs;
+      nextRequestAtMs = nowMs + renewRequestMs;
     }
     const [next] = missing.values();
     if (next === undefined) break;

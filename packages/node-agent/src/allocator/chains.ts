@@ -1,7 +1,7 @@
 /** Reads and checks the pools of a request. A chain is a pool followed by its fallbacks, and supplies one address. */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { OpenPool } from '@hedgerow/core/internal/claims';
-import type { Wish } from '../contract/allocator.ts';
+import type { AllocationRequest } from '../contract/allocator.ts';
 
 type OptionResult<T> = Result<T, Refusal<'bad-option'>>;
 
@@ -9,7 +9,9 @@ type OptionResult<T> = Result<T, Refusal<'bad-option'>>;
 export function readPoolsWithFallbacks({
   pools,
   fallbackPools = {},
-}: Pick<Wish, 'pools' | 'fallbackPools'>): OptionResult<readonly (readonly string[])[]> {
+}: Pick<AllocationRequest, 'pools' | 'fallbackPools'>): OptionResult<
+  readonly (readonly string[])[]
+> {
   const fallbacks = new Map(Object.entries(fallbackPools));
   const isList = (list: unknown): boolean =>
     Array.isArray(list) && list.every((name) => typeof name === 'string');

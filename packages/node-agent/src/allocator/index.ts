@@ -6,15 +6,15 @@
  */
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
 export type {
-  AddressWish,
+  AddressOptions,
   Allocation,
   AllocationRefusal,
+  AllocationRequest,
   Allocator,
   AllocatorOptions,
   AttachmentId,
   Held,
   Holder,
   OpenPoolInfo,
-  Wish,
 } from '../contract/allocator.ts';
 export { openAllocator } from './allocator.ts';

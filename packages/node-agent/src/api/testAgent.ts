@@ -8,7 +8,7 @@ import type { JournalEntry } from '../contract/journal.ts';
 import type { PoolReport } from '../contract/pools.ts';
 import type { MapReport, Status } from '../contract/status.ts';
 import type { TokenReport } from '../contract/tokens.ts';
-import type { TokenWish } from '../identity/token/index.ts';
+import type { TokenOptions } from '../identity/token/index.ts';
 import type { AgentHandle } from './handle.ts';
 
 const status: Status = {
@@ -186,7 +186,7 @@ export const testAgent: AgentHandle = {
   drains: () => ({ draining: [], deleted: [] }),
   orderLeave: async (member) =>
     member === 'self' ? refuse('self', 'that is us') : ok({ ...peerBirch, member }),
-  createToken: (input: TokenWish | number = {}, prepared?: Prepared) => {
+  createToken: (input: TokenOptions | number = {}, prepared?: Prepared) => {
     const { ttlMs = 86_400_000, ...options } = typeof input === 'number' ? { ttlMs: input } : input;
     if (ttlMs < 60_000) return refuse('storage-full', 'no room');
     const signed = prepared === undefined ? '' : `, signed ${prepared.signed}`;

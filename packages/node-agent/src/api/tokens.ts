@@ -2,7 +2,7 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { ReconnectReport, RosterMember, TokenReport } from '../contract/tokens.ts';
-import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
+import { maxTokenTtlMs, type TokenOptions } from '../identity/token/index.ts';
 import {
   base64,
   emptyInput,
@@ -27,7 +27,7 @@ const tokenInput = z.strictObject({
 });
 
 /** The body of `POST /v1/tokens`. */
-export interface TokenRequest extends Omit<TokenWish, 'ttlMs'> {
+export interface TokenRequest extends Omit<TokenOptions, 'ttlMs'> {
   readonly ttlSeconds?: number;
   readonly prepared?: { readonly signed: string; readonly bearer?: string };
 }

@@ -3,11 +3,11 @@ import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { createInvitation, makeToken } from '../agent/operations/tokens.ts';
 import { tokenDialAddresses } from '../host/machine/announcement.ts';
-import { type TokenWish, tokenText } from '../identity/token/index.ts';
+import { type TokenOptions, tokenText } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
 import type { Config } from './config/index.ts';
 
-interface FirstTokenOptions extends TokenWish {
+interface FirstTokenOptions extends TokenOptions {
   /** True if the caller only checks the token's addresses, so that the store need not record it. */
   readonly isDiscarded?: boolean;
 }

@@ -3,7 +3,7 @@
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { AddressWish, Allocation, AllocationRefusal } from './allocator.ts';
+import type { AddressOptions, Allocation, AllocationRefusal } from './allocator.ts';
 
 /** An address allocated on this node. `hedgerow addr ls --json` prints a list of these. */
 export interface AddressReport {
@@ -251,7 +251,7 @@ export interface AddressMethods {
    * outlives the boot, such as a WireGuard peer or a VM on another host.
    */
   allocate(
-    wish: AddressWish & { readonly pool: string; readonly attachment: AttachmentName },
+    wish: AddressOptions & { readonly pool: string; readonly attachment: AttachmentName },
   ): Promise<Result<Allocation, AllocationRefusal>>;
   /** Releases the attachment's addresses in all pools. Idempotent. */
   release(held: { readonly attachment: AttachmentName }): Result<void, AllocationRefusal>;

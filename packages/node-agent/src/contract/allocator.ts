@@ -17,7 +17,7 @@ export type AttachmentId =
     };
 
 /** The options of an allocation. */
-export interface AddressWish {
+export interface AddressOptions {
   /** Allocate exactly these addresses, at most one per pool. A prefix length is optional. */
   readonly requested?: readonly string[];
   /** Addresses and prefixes that must not be allocated. */
@@ -29,7 +29,7 @@ export interface AddressWish {
 }
 
 /** The argument of `Allocator.allocate`. */
-export interface Wish extends AddressWish {
+export interface AllocationRequest extends AddressOptions {
   /** The holder of the addresses. Repeating the call for an attachment returns the same addresses. */
   readonly attachment: AttachmentId;
   /** The pools to allocate from: one address from each, all or none. */
@@ -142,7 +142,7 @@ export interface Allocator {
    * **Allocations end when this machine reboots**, and other callers may then get their addresses. Use `Agent.allocateDurable` for what
    * outlives the boot, such as a WireGuard peer or a VM on another host.
    */
-  allocate(wish: Wish): Promise<Result<readonly Allocation[], AllocationRefusal>>;
+  allocate(wish: AllocationRequest): Promise<Result<readonly Allocation[], AllocationRefusal>>;
   /**
    * Releases an attachment's addresses, or one address. Given both, releases the address only if that attachment holds it. Returns
    * the released addresses; an empty list is not an error.

@@ -1,12 +1,12 @@
 /** The types and methods for durable allocations. */
 import type { Result } from '@hedgerow/core';
-import type { AddressWish, Allocation } from './allocator.ts';
+import type { AddressOptions, Allocation } from './allocator.ts';
 
 /**
  * The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. Without `waitMs`, the call waits
  * up to 12 times the default, as long as the node makes progress. In a `durable=only` pool, it waits 9 s.
  */
-export interface DurableRequest extends AddressWish {
+export interface DurableRequest extends AddressOptions {
   /** Any string of 1 to 256 bytes of UTF-8. The names of a `durable=only` pool belong to the cluster; in other pools, each node has its own. */
   readonly name: string;
   /**

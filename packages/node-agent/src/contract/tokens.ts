@@ -5,7 +5,7 @@ import type { Role } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 
 /** The options of a join token. */
-export interface TokenWish {
+export interface TokenOptions {
   readonly ttlMs?: number;
   /** How many members may join with the token. Default: 1,024. */
   readonly uses?: number;
@@ -50,7 +50,7 @@ export interface TokenMethods {
    * Creates a token for `joinCluster` and `hedgerow join`. `prepared` is an invitation signed by an authority instead of this node.
    * Codes: `not-allowed`, `no-address`.
    */
-  createToken(wish?: TokenWish, prepared?: Prepared): Result<string>;
+  createToken(wish?: TokenOptions, prepared?: Prepared): Result<string>;
   /** The join tokens that were created or used on this node. */
   tokens(): Result<readonly TokenReport[]>;
   /** Makes this node reject a token, given its id or a prefix of the id. Other sponsors still accept it. Code: `unknown-token`. */

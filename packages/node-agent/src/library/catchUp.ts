@@ -3,7 +3,6 @@
  * have been replaced. Its own ranges never depend on this wait.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { internalState } from '@hedgerow/core/internal/cluster';
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
@@ -39,7 +38,7 @@ export async function catchUp(
   const hasContact = (): boolean =>
     [...shell.state.peers.values()].some(({ lastHeardMs }) => lastHeardMs !== undefined);
   function isSynchronized(): boolean {
-    const { diffFrom, checkpoints } = internalState(shell.state);
+    const { diffFrom, checkpoints } = shell.state;
     if (checkpoints?.download !== undefined || checkpoints?.jobs.length) return false;
     return diffFrom === undefined || diffFrom.isWhole || env.nowMs >= diffFrom.untilMs;
   }

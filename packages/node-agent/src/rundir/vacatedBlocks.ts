@@ -8,8 +8,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { blockState } from '@hedgerow/core/internal/claims';
 import type { NodeState } from '@hedgerow/core/internal/cluster';
 import { isWithdrawingForLeave } from '@hedgerow/core/internal/cluster';
-import type { Holding } from '@hedgerow/core/internal/estate';
-import { type DurableBinding } from '@hedgerow/core/internal/estate';
+import type { DurableBinding, Holding } from '@hedgerow/core/internal/estate';
 import type { BlockContext, BlockRef } from './blocks.ts';
 
 /**

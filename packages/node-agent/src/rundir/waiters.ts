@@ -5,7 +5,7 @@
  */
 import { closeSync, constants, fstatSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
-import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/internal/claims';
+import type { AgentFile, Files, RunPlace, SpaceRequest } from '@hedgerow/core/internal/claims';
 import {
   countFreeForRequest,
   exclusionsHash,
@@ -25,7 +25,7 @@ export interface WaitingAddsContext {
   /** Reports the usage of all blocks to the reducer, which compares that usage with the next count of waiting ADDs. */
   readonly reportUsage: () => void;
   /** Passes on a request for space. `count` is the number of ADDs with a ticket for it, if any. */
-  readonly onRequest: (request: SpaceWish & { readonly count?: number }) => void;
+  readonly onRequest: (request: SpaceRequest & { readonly count?: number }) => void;
 }
 
 /** A ticket that the agent has seen. */
@@ -60,7 +60,7 @@ const ticketLifetimeMs = 5_000;
 export class WaitingAdds {
   readonly #context: WaitingAddsContext;
   /** The requests for space that tickets refer to, by name. */
-  readonly #requests = new Map<string, SpaceWish>();
+  readonly #requests = new Map<string, SpaceRequest>();
   #tickets = new Map<string, TrackedTicket>();
   #poolStatus: AgentFile['pools'] = {};
   #timer: NodeJS.Timeout | undefined;
@@ -181,7 +181,7 @@ export class WaitingAdds {
   }
 
   /** Wakes one waiting ADD for each free address. Returns true if there are too few addresses for all of them. */
-  #serve(request: SpaceWish, queue: readonly QueuedTicket[], hasOpened: boolean): boolean {
+  #serve(request: SpaceRequest, queue: readonly QueuedTicket[], hasOpened: boolean): boolean {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
     // Allow more time in a long queue, where most ADDs that were woken are still waiting for the CPU.
@@ -198,7 +198,7 @@ export class WaitingAdds {
   }
 
   #notifyShortage(
-    { pool, excluded = [], requested }: SpaceWish,
+    { pool, excluded = [], requested }: SpaceRequest,
     queue: readonly QueuedTicket[],
   ): void {
     const shortage = this.#poolStatus[pool]?.shortage;

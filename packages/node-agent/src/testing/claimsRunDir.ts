@@ -47,7 +47,7 @@ import {
   hasSelfDeparted,
   isClusterSticky,
 } from '@hedgerow/core/internal/cluster';
-import { type DurableBinding } from '@hedgerow/core/internal/estate';
+import type { DurableBinding } from '@hedgerow/core/internal/estate';
 import type { PoolsByName } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';

@@ -1,6 +1,6 @@
 /** Containers that request a fixed address, in the main mix. */
 import { checkRequested } from '@hedgerow/core/internal/book';
-import type { PoolWish } from '@hedgerow/core/internal/claims';
+import type { PoolRequest } from '@hedgerow/core/internal/claims';
 import { containerHoldings } from '@hedgerow/core/internal/testing/events';
 import {
   type Action,
@@ -53,10 +53,10 @@ export function requestActions(random: Random, lastsMs: number): readonly Action
 
 /** Adds a requested address to the request for its pool. Undefined if the plugin would refuse the address. */
 export function withRequestedAddress(
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
   space: Space,
   address: number | undefined,
-): readonly PoolWish[] | undefined {
+): readonly PoolRequest[] | undefined {
   if (address === undefined) return requests;
   const checked = checkRequested(
     requests.map(({ pool }) => pool),

@@ -16,7 +16,7 @@ import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
 import { claimsOf, listClaim } from '../layout/list.ts';
 import { storeAliases, storePodName } from '../layout/podName.ts';
 import { identifyNamespace } from '../layout/record.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import type { FileErrorCode } from '../types.ts';
 import { type ChosenAddress, chooseAddress, requestChain } from './choose.ts';
 import { type ClaimContext, isClaimIntact } from './claim.ts';
@@ -64,7 +64,7 @@ type AttemptContext = AttachContext & PoolClaimContext & { readonly addId: strin
 /** Allocates one address for each request, in their order: all or none. */
 export function attach(
   context: AttachContext,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
   const attempt = () => tryAttachOnce(context, requests);
   // Try three times. The second attempt may undo a concurrent ADD, and still collide with the link that marks that ADD
@@ -79,7 +79,7 @@ export function attach(
  */
 function tryAttachOnce(
   context: AttachContext,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const { files, place, attachment } = context;
   const claims = claimsOf(files, place, attachment);
@@ -112,7 +112,7 @@ function tryAttachOnce(
 function answerRepeatedAdd(
   { attachment, repeat, pod }: AttachContext,
   former: readonly HeldAddress[],
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
   const answers = requests.flatMap((request) => {
     const chain = requestChain(request);
@@ -128,7 +128,7 @@ function answerRepeatedAdd(
 
 function claimAllAddresses(
   context: AttemptContext,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const required = requiredAddresses(context, context.guest, requests);
   if (!required.ok) return required;
@@ -161,7 +161,9 @@ function claimAllAddresses(
   if (addOutcome === 'answered' && held.every((one) => isClaimIntact(context, one))) {
     for (const [at, { held: one, isNameInUse }] of chosen.entries()) {
       // A requested address is not remembered, because its block must stay free to follow the next request.
-      const isRequested = requestChain(requests[at] as PoolWish).some(({ requested }) => requested);
+      const isRequested = requestChain(requests[at] as PoolRequest).some(
+        ({ requested }) => requested,
+      );
       if (!isNameInUse && !isRequested) rememberAddress(context, one);
       files.appendTimed?.(changesPath(place), allocationLine(one, attachment, context.pod));
     }
@@ -178,13 +180,13 @@ function claimAllAddresses(
 /** Records the container's display name, and binds its addresses in sticky pools to its sticky name. */
 function recordNames(
   { files, place, attachment, addId, pod, aliases, nameKey }: AttemptContext,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
   chosen: readonly ChosenAddress[],
 ): void {
   if (pod !== undefined) storePodName(files, place, attachment, addId, pod);
   if (aliases !== undefined) storeAliases(files, place, attachment, aliases);
   for (const [at, { held, isNameInUse }] of chosen.entries()) {
-    const chain = requestChain(requests[at] as PoolWish);
+    const chain = requestChain(requests[at] as PoolRequest);
     if (!chain.some(({ pool }) => pool.name === held.pool && pool.stickyMs)) continue;
     bindSticky(files, place, held.pool, held.address, isNameInUse ? undefined : nameKey);
     endCooldown(files, place, held.pool, held.address);

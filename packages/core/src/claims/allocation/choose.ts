@@ -11,7 +11,7 @@
  */
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import { claimAnyAddress, claimRequested, type PoolClaimContext } from './claimInPool.ts';
 import {
   confineToBlocks,
@@ -30,14 +30,14 @@ export interface ChosenAddress {
 }
 
 /** The request for a pool, followed by those for its fallback pools. */
-export function requestChain(request: PoolWish): readonly PoolWish[] {
+export function requestChain(request: PoolRequest): readonly PoolRequest[] {
   return request.fallbacks === undefined ? [request] : [request, ...request.fallbacks];
 }
 
 /** Claims one address from a pool or its fallbacks. A refusal names the pool that was tried last. */
 export function chooseAddress(
   context: PoolClaimContext,
-  first: PoolWish,
+  first: PoolRequest,
 ): Result<ChosenAddress, AttachRefusal> {
   const { files, place, attachment, onlyBlocks } = context;
   if (onlyBlocks === undefined) return chooseInAnyBlock(context, first);
@@ -52,7 +52,7 @@ export function chooseAddress(
 
 function chooseInAnyBlock(
   context: PoolClaimContext,
-  first: PoolWish,
+  first: PoolRequest,
 ): Result<ChosenAddress, AttachRefusal> {
   const chain = requestChain(first);
   const [request, other] = chain.filter(({ requested }) => requested !== undefined);
@@ -85,10 +85,10 @@ function chooseInAnyBlock(
 
 function claimInFirstFreePool(
   context: PoolClaimContext,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
 ): Result<HeldAddress, AttachRefusal> {
   for (let at = 0; ; at++) {
-    const claimed = claimAnyAddress(context, requests[at] as PoolWish);
+    const claimed = claimAnyAddress(context, requests[at] as PoolRequest);
     const isFull = !claimed.ok && claimed.error.code === 'no-space';
     if (!isFull || at === requests.length - 1 || context.isPausing?.()) return claimed;
   }

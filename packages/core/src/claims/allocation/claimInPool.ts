@@ -14,7 +14,7 @@ import type { HeldAddress } from '../layout/entry.ts';
 import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { forgetHolder, hasPreviousHolder, probeNetwork } from '../layout/previous.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import { type NameLookup, readStickyNames } from '../messages/namesFile.ts';
 import { type ClaimContext, claimFirstFreeCandidate } from './claim.ts';
 import { claimByHandover } from './handover.ts';
@@ -41,7 +41,7 @@ export interface PoolClaimContext extends ClaimContext {
    * Called when no address is available. Waits briefly and returns true to search again. If it returns false, the ADD
    * takes the address that has been in cooldown longest, or fails if there is none.
    */
-  readonly waitForSpace: (wish: PoolWish, shortage: Shortage) => boolean;
+  readonly waitForSpace: (wish: PoolRequest, shortage: Shortage) => boolean;
   /** Reads the pool again after a wait, because its exclusions may have changed. Default: the pool is unchanged. */
   readonly poolNow?: (pool: OpenPool) => OpenPool;
   /** False: fail instead of allocating an address in cooldown. Default: true. */
@@ -81,7 +81,7 @@ const shortageWithoutCooldowns: Shortage = { resting: 0, leftMs: 0 };
  */
 export function claimAnyAddress(
   context: PoolClaimContext,
-  first: PoolWish,
+  first: PoolRequest,
 ): Result<HeldAddress, AttachRefusal> {
   for (let request = first; ; request = refreshPool(context, request)) {
     const { pool } = request;
@@ -125,7 +125,7 @@ export function claimAnyAddress(
   }
 }
 
-function refreshPool<W extends PoolWish>({ poolNow }: PoolClaimContext, request: W): W {
+function refreshPool<W extends PoolRequest>({ poolNow }: PoolClaimContext, request: W): W {
   return poolNow === undefined ? request : { ...request, pool: poolNow(request.pool) };
 }
 
@@ -135,7 +135,7 @@ function refreshPool<W extends PoolWish>({ poolNow }: PoolClaimContext, request:
  */
 function claimFreeOrListReusable(
   context: PoolClaimContext,
-  { pool, excluded }: PoolWish,
+  { pool, excluded }: PoolRequest,
   names: NameLookup | undefined,
 ): Result<HeldAddress, AttachRefusal> | readonly ReuseCandidate[] {
   const { files, place } = context;
@@ -242,7 +242,7 @@ function clearReuseHints(
 /** Claims a requested address, even during its cooldown. Waits for its block if the agent may be able to open it. */
 export function claimRequested(
   context: PoolClaimContext,
-  first: PoolWish & { readonly requested: Address },
+  first: PoolRequest & { readonly requested: Address },
 ): Result<HeldAddress, AttachRefusal> {
   const { files, place } = context;
   const { requested } = first;

@@ -20,7 +20,7 @@ import {
   type PublishedBlock,
   type SearchArea,
 } from '../layout/usage.ts';
-import type { SpaceWish } from '../messages/blockRequests.ts';
+import type { SpaceRequest } from '../messages/blockRequests.ts';
 import type { Files } from '../types.ts';
 import { readPool } from './openPools.ts';
 
@@ -63,7 +63,7 @@ export function countFreeByBlock(
  * How many ADDs with this request the open blocks can serve now, counting addresses in cooldown. For a requested
  * address it is unlimited once the block is open: each ADD gets the address or a refusal.
  */
-export function countFreeForRequest(files: Files, place: RunPlace, request: SpaceWish): number {
+export function countFreeForRequest(files: Files, place: RunPlace, request: SpaceRequest): number {
   const pool = readPool(files, place, request.pool);
   if (pool === undefined) return 0;
   if (request.requested !== undefined) {

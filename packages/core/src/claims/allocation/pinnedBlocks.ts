@@ -2,11 +2,11 @@
 import { contains, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { HeldAddress } from '../layout/entry.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import type { Refused } from './refused.ts';
 
 /** Adds the rest of each pool to a request's exclusions. */
-export function confineToBlocks(request: PoolWish, blocks: readonly Prefix[]): PoolWish {
+export function confineToBlocks(request: PoolRequest, blocks: readonly Prefix[]): PoolRequest {
   const excluded = [...request.excluded, ...subtract(request.pool.prefix, blocks)];
   const fallbacks = request.fallbacks?.map((each) => confineToBlocks(each, blocks));
   return { ...request, excluded, ...(fallbacks && { fallbacks }) };
@@ -14,7 +14,7 @@ export function confineToBlocks(request: PoolWish, blocks: readonly Prefix[]): P
 
 /** Refuses a request with its fallbacks that no pinned block can serve, so that the ADD does not wait. */
 export function refuseRequestOutsidePins(
-  chain: readonly PoolWish[],
+  chain: readonly PoolRequest[],
   blocks: readonly Prefix[],
 ): Refused | undefined {
   const { requested } = chain.find((each) => each.requested !== undefined) ?? {};

@@ -17,7 +17,7 @@ import {
   readReuseOrder,
   rememberHolder,
 } from '../layout/previous.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import type { Files } from '../types.ts';
 import { type ClaimContext, claimFirstFreeCandidate } from './claim.ts';
 import { type AttachRefusal, refusalOf, refuseInPool, type Shortage } from './refused.ts';
@@ -26,7 +26,7 @@ import { blockSource } from './whyUnavailable.ts';
 /** The part of an ADD's `PoolClaimContext` that this module needs. */
 interface PreviousAddressContext extends ClaimContext {
   readonly previousKey?: string | undefined;
-  readonly waitForSpace: (request: PoolWish, shortage: Shortage) => boolean;
+  readonly waitForSpace: (request: PoolRequest, shortage: Shortage) => boolean;
   readonly isPausing?: () => boolean;
 }
 
@@ -36,7 +36,7 @@ interface PreviousAddressContext extends ClaimContext {
  */
 export function claimPreviousAddress(
   context: PreviousAddressContext,
-  request: PoolWish,
+  request: PoolRequest,
 ): Result<HeldAddress, AttachRefusal> | 'waited' | undefined {
   const { files, place, previousKey } = context;
   const { pool, excluded } = request;
@@ -76,7 +76,7 @@ export function rememberAddress(
 export function isNewBlockLikelyToServe(
   files: Files,
   place: RunPlace,
-  { pool, excluded }: PoolWish,
+  { pool, excluded }: PoolRequest,
 ): boolean {
   const excludedCount = [...(pool.excluded ?? []), ...excluded]
     .filter((prefix) => overlaps(prefix, pool.prefix))

@@ -16,7 +16,7 @@ import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
 import { cooldownPath, type RunPlace, stickyPath, wantedPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import { type NameLookup, readStickyNames, type StickyNameLine } from '../messages/namesFile.ts';
 import { findOwnerLine } from '../messages/owners.ts';
 import type { Files } from '../types.ts';
@@ -34,7 +34,7 @@ import { obstacleText, takenBy } from './whyUnavailable.ts';
 
 /** The address that a sticky name has in one pool. */
 interface StickyAddress {
-  readonly request: PoolWish;
+  readonly request: PoolRequest;
   readonly line: StickyNameLine;
   /** True if the pool's sticky addresses move between nodes with their names. */
   readonly isClusterWide: boolean;
@@ -51,7 +51,7 @@ interface StickyAddress {
  */
 export function claimStickyAddress(
   context: PoolClaimContext,
-  first: readonly PoolWish[],
+  first: readonly PoolRequest[],
 ): Result<HeldAddress, AttachRefusal> | 'second' | undefined {
   const { poolNow = (pool) => pool } = context;
   for (
@@ -80,7 +80,7 @@ export function claimStickyAddress(
 /** Looks up the sticky name's own address in these pools, without claiming it or waiting for it. */
 export function stickyAddressOf(
   context: PoolClaimContext,
-  chain: readonly PoolWish[],
+  chain: readonly PoolRequest[],
 ): Address | undefined {
   return findLatestSticky(context, chain)?.line.address;
 }
@@ -88,7 +88,7 @@ export function stickyAddressOf(
 /** True if a running container has this ADD's sticky name, and uses an address other than `address`. */
 export function nameUsesOtherAddress(
   context: PoolClaimContext,
-  chain: readonly PoolWish[],
+  chain: readonly PoolRequest[],
   address: Address,
 ): boolean {
   const sticky = findLatestSticky(context, chain);
@@ -130,7 +130,7 @@ function isStickyAddressAllowed({
  */
 function findLatestSticky(
   context: PoolClaimContext,
-  chain: readonly PoolWish[],
+  chain: readonly PoolRequest[],
 ): StickyAddress | undefined {
   let latest: StickyAddress | undefined;
   for (const request of chain) {
@@ -154,7 +154,10 @@ function releasedAtMs({ request, line: { untilMs } }: StickyAddress): number {
   return untilMs === 0 ? Number.POSITIVE_INFINITY : untilMs - (request.pool.stickyMs ?? 0);
 }
 
-function findStickyInPool(context: PoolClaimContext, request: PoolWish): StickyAddress | undefined {
+function findStickyInPool(
+  context: PoolClaimContext,
+  request: PoolRequest,
+): StickyAddress | undefined {
   const { files, place, nameKey: key } = context;
   const { pool } = request;
   if (key === undefined || !pool.stickyMs) return undefined;

@@ -10,7 +10,7 @@ import type { Address } from '../../address/types.ts';
 import { ok, type Result } from '../../result.ts';
 import { holderAt } from '../layout/list.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import { isStickyAcrossNodes, readStickyNames } from '../messages/namesFile.ts';
 import type { VmAddress, VmReport } from '../messages/vmLookups.ts';
 import { requestChain } from './choose.ts';
@@ -43,7 +43,7 @@ const unknownVmLocationMessages = {
 export function requiredAddresses(
   context: PoolClaimContext,
   guest: VmLocation | undefined,
-  requests: readonly PoolWish[],
+  requests: readonly PoolRequest[],
 ): Result<readonly Address[], AttachRefusal> {
   if (guest === undefined) return ok([]);
   const chains = requests.map(requestChain);

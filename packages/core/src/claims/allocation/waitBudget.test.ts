@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bookPool } from '../../book/index.ts';
-import type { PoolWish } from '../messages/blockRequests.ts';
+import type { PoolRequest } from '../messages/blockRequests.ts';
 import type { Host } from '../messages/host.ts';
 import { BlockRequester } from '../messages/tickets.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
@@ -17,7 +17,7 @@ test('fallback pools share waitMs, and leave time for a last attempt that may us
   );
   const wait = (name: string, isFreeOnly: boolean): number => {
     const pool = { ...bookPool(smallPool().pool), name, restMs: 0 };
-    const request: PoolWish = { pool, excluded: [], isFreeOnly };
+    const request: PoolRequest = { pool, excluded: [], isFreeOnly };
     const pause = () => patience.pause(bed.place, undefined, request, { resting: 0, leftMs: 0 });
     const leftMs = pause()?.leftMs ?? 0;
     bed.advanceClock(leftMs);

@@ -9,7 +9,7 @@
 import type { RunPlace } from '../layout/paths.ts';
 import type { AgentFile } from '../messages/agentFile.ts';
 import { isRunning } from '../messages/agentLiveness.ts';
-import { newBlockMs, type PoolWish } from '../messages/blockRequests.ts';
+import { newBlockMs, type PoolRequest } from '../messages/blockRequests.ts';
 import type { Host } from '../messages/host.ts';
 import type { BlockRequester, WakeupTicket } from '../messages/tickets.ts';
 import { readAgent } from './openRunDir.ts';
@@ -84,7 +84,7 @@ export class WaitBudget<T extends WakeupTicket> {
   pause(
     place: RunPlace,
     agent: AgentFile | undefined,
-    request: PoolWish,
+    request: PoolRequest,
     shortage: Shortage,
   ): SearchPause<T> | undefined {
     const key = shortage.isPreference ? `${keyOf(request)} preference` : keyOf(request);
@@ -127,13 +127,13 @@ export class WaitBudget<T extends WakeupTicket> {
   }
 
   /** Why no other node had a block for this request, if the agent found that out during the wait. */
-  shortageOf(place: RunPlace, request: PoolWish): string | undefined {
+  shortageOf(place: RunPlace, request: PoolRequest): string | undefined {
     const step = this.#steps.get(keyOf(request));
     return step && (step.shortage ?? readShortage(this.#host, place, request, step.wallMs));
   }
 
   /** Reads the agent's state afresh, because an ADD that began during a boot saw an agent that was not ready. */
-  #preferenceLimitMs(place: RunPlace, request: PoolWish): number {
+  #preferenceLimitMs(place: RunPlace, request: PoolRequest): number {
     const read = readAgent(this.#host, place);
     const agent = read.ok ? read.value : undefined;
     if (!isRunning(this.#host, agent)) return 0;
@@ -143,7 +143,7 @@ export class WaitBudget<T extends WakeupTicket> {
       : noAgentWaitMs;
   }
 
-  #limitMs(agent: AgentFile | undefined, request: PoolWish, shortage: Shortage): number {
+  #limitMs(agent: AgentFile | undefined, request: PoolRequest, shortage: Shortage): number {
     // Wait at most half of the limit for the name's own address, which leaves time to find another address.
     if (shortage.isInUse) return Math.min(releaseWaitMs, this.waitMs / 2);
     if (shortage.resting === 0 && !shortage.kept && !request.isFreeOnly) return this.waitMs;
@@ -154,6 +154,6 @@ export class WaitBudget<T extends WakeupTicket> {
   }
 }
 
-function keyOf({ pool, requested, isFreeOnly = false }: PoolWish): string {
+function keyOf({ pool, requested, isFreeOnly = false }: PoolRequest): string {
   return `${pool.name} ${requested?.value} ${isFreeOnly}`;
 }

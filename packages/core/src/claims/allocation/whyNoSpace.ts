@@ -10,7 +10,7 @@ import { unmarkedBlocks, unmarkedText } from '../layout/blockMarkers.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import { type OpenPool, withoutFence } from '../layout/poolFile.ts';
 import { isRunning } from '../messages/agentLiveness.ts';
-import { exclusionsHash, type PoolWish } from '../messages/blockRequests.ts';
+import { exclusionsHash, type PoolRequest } from '../messages/blockRequests.ts';
 import type { Host } from '../messages/host.ts';
 import { readPool } from './openPools.ts';
 import { readAgent } from './openRunDir.ts';
@@ -84,11 +84,11 @@ export function noSpaceMessage(
  * retry may help. `chains` lists each requested pool with its fallbacks.
  */
 export function noSpaceNotes(
-  chains: readonly (readonly PoolWish[])[],
+  chains: readonly (readonly PoolRequest[])[],
   name: string,
   shortage?: string,
 ): string {
-  const isFailedPool = ({ pool }: PoolWish): boolean => pool.name === name;
+  const isFailedPool = ({ pool }: PoolRequest): boolean => pool.name === name;
   const chain = chains.find((each) => each.some(isFailedPool)) ?? [];
   if (chain.some(({ requested }) => requested !== undefined)) return '';
   const earlierPoolNames = chain

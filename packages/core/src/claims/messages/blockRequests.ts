@@ -19,7 +19,7 @@ import type { OpenPool } from '../layout/poolFile.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 /** The address that a waiting ADD needs. */
-export interface SpaceWish {
+export interface SpaceRequest {
   readonly pool: string;
   /** Prefixes that the address must not be in. */
   readonly excluded?: readonly Cidr[];
@@ -30,12 +30,12 @@ export interface SpaceWish {
 }
 
 /** A request found in `wanted/`, with the file name to pass to `clearWanted`. */
-export interface ListedBlockRequest extends SpaceWish {
+export interface ListedBlockRequest extends SpaceRequest {
   readonly name: string;
 }
 
 /** How often a block request is repeated, in case the agent has restarted and lost it. Milliseconds. */
-export const renewWishMs = 1_000;
+export const renewRequestMs = 1_000;
 /**
  * The shorter interval for repeating a block request, for blocks so small that other containers may use up a new one at
  * once.
@@ -47,7 +47,7 @@ export function renewIntervalMs({
   prefix,
   blockLength,
 }: Pick<OpenPool, 'prefix' | 'blockLength'>): number {
-  return bitsOf(prefix.family) - blockLength <= 4 ? smallBlockRenewMs : renewWishMs;
+  return bitsOf(prefix.family) - blockLength <= 4 ? smallBlockRenewMs : renewRequestMs;
 }
 
 /** How long an ADD waits for a new block before it takes an address in cooldown. Opening one usually takes a few ms. */
@@ -139,7 +139,7 @@ export function readWanted(
   });
 }
 
-function parseLinkTarget(target: string): Omit<SpaceWish, 'pool'> {
+function parseLinkTarget(target: string): Omit<SpaceRequest, 'pool'> {
   const texts = target.slice(1).split('-');
   const prefixes = texts.flatMap((text) => {
     const parsed = parsePrefix(text);
@@ -158,7 +158,7 @@ export function clearWanted(files: Files, place: RunPlace, name: string): FileEr
 }
 
 /** A request for one address from one pool. */
-export interface PoolWish {
+export interface PoolRequest {
   readonly pool: OpenPool;
   /** Addresses that this network must not allocate. */
   readonly excluded: readonly Prefix[];
@@ -170,7 +170,7 @@ export interface PoolWish {
    */
   readonly preferred?: Address;
   /** Requests for the pools to try, in order, if this one has no free address. */
-  readonly fallbacks?: readonly PoolWish[];
+  readonly fallbacks?: readonly PoolRequest[];
   /**
    * True if the ADD must not get an address that is kept for another sticky name. `attach` sets it while it has other
    * pools to try.

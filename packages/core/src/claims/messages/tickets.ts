@@ -9,9 +9,9 @@ import type { RunPlace } from '../layout/paths.ts';
 import type { Files } from '../types.ts';
 import {
   askForBlock,
-  type PoolWish,
+  type PoolRequest,
   renewIntervalMs,
-  renewWishMs,
+  renewRequestMs,
   requestFileName,
 } from './blockRequests.ts';
 
@@ -77,7 +77,7 @@ export class BlockRequester<T extends WakeupTicket> {
    * Asks for a block if that is due. `sinceMs`: when the wait began, by the wall clock; undefined if the caller will not sleep, and
    * so needs no ticket.
    */
-  request(place: RunPlace, request: PoolWish, sinceMs?: number): PendingRequest<T> {
+  request(place: RunPlace, request: PoolRequest, sinceMs?: number): PendingRequest<T> {
     const { pool, excluded, requested, isFreeOnly } = request;
     const host = this.#host;
     const exclusions = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
@@ -94,7 +94,7 @@ export class BlockRequester<T extends WakeupTicket> {
       // The ADD can repeat its block request less often if the agent retries the request itself. The agent can do that
       // only for an ADD that has a ticket.
       const isRetriedByAgent = ticket && (!requested || request.isMoving);
-      dueAtMs = nowMs + (isRetriedByAgent ? renewWishMs : renewIntervalMs(pool));
+      dueAtMs = nowMs + (isRetriedByAgent ? renewRequestMs : renewIntervalMs(pool));
       this.#dueAtMs.set(name, dueAtMs);
     }
     return { ticket, dueInMs: dueAtMs - nowMs };

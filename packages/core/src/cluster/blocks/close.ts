@@ -20,7 +20,6 @@ import {
   isSticky,
   isStickyAwaited,
   type NodeState,
-  type State,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
@@ -187,7 +186,7 @@ export function blocksWithRoom({ blocks }: NodeState, name: string): readonly Ci
 }
 
 /** True for a block with an address that is live on this host without a claim. */
-export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
+export function isHeld({ held }: NodeState, pool: string, prefix: Cidr): boolean {
   return held.has(blockKey(pool, prefix));
 }
 

@@ -13,7 +13,7 @@ import {
   type BlockCooldown,
   blockKey,
   estateOf,
-  type State,
+  type NodeState,
   send,
   sliceOf,
   type Turn,
@@ -75,18 +75,18 @@ export function expireCooldowns({ state, env }: Turn): void {
 }
 
 /** When the next cooldown ends, in one pool or in all. */
-export function cooldownsWakeMs({ cooldowns }: State, onlyPool?: string): number {
+export function cooldownsWakeMs({ cooldowns }: NodeState, onlyPool?: string): number {
   let atMs = Number.POSITIVE_INFINITY;
   for (const { pool, untilMs } of cooldowns?.values() ?? [])
     if (onlyPool === undefined || pool === onlyPool) atMs = Math.min(atMs, untilMs);
   return atMs;
 }
 
-function listCooldowns({ cooldowns }: State): readonly BlockCooldown[] {
+function listCooldowns({ cooldowns }: NodeState): readonly BlockCooldown[] {
   return [...(cooldowns?.values() ?? [])];
 }
 
-function addCooldowns(state: State, added: readonly BlockCooldown[]): void {
+function addCooldowns(state: NodeState, added: readonly BlockCooldown[]): void {
   const all = new Map(state.cooldowns);
   for (const each of added) {
     const key = blockKey(each.pool, each.prefix);

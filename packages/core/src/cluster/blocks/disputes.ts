@@ -59,9 +59,9 @@ export function isContradictedByView(
   holding: Holding,
 ): boolean {
   if (view.hasBase !== true) return false;
-  if (view.ownerOf?.(holding) === state.member) return false;
+  if (view.ownerOf(holding) === state.member) return false;
   const status = view.status(holding.record);
-  if (status === 'fallen' || (status !== 'void' && view.isOld?.(holding) !== true)) return false;
+  if (status === 'fallen' || (status !== 'void' && view.isOld(holding) !== true)) return false;
   const owner = view.lookup(holding.pool, holding.prefix)?.owner;
   return owner === undefined ? status !== 'active' : owner !== state.member;
 }

@@ -15,15 +15,7 @@ import {
 import type { Cidr, Prefix } from '../../address/types.ts';
 import { containing, type Holding } from '../../estate/index.ts';
 import type { Input, Piece } from '../contract/index.ts';
-import {
-  blockKey,
-  estateOf,
-  internalState,
-  type NodeState,
-  type State,
-  sliceOf,
-  type Turn,
-} from '../state/index.ts';
+import { blockKey, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { createPinCheck, endHoldDown } from './pinned.ts';
 
 /** A hold-down lasts at least this many heartbeats from its start, and from each contact with the former owner. */
@@ -39,7 +31,7 @@ export function startHoldDowns({ state }: Turn, probes: boolean | undefined): vo
  * member needs no probe: the VM there would answer, and no other workload can get the address.
  */
 function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {
-  const { probesHoldDowns, handovers } = internalState(state);
+  const { probesHoldDowns, handovers } = state;
   if (!probesHoldDowns) return false;
   if (promisedTo === undefined) return true;
   return handovers?.earmarks.get(blockKey(pool, prefix))?.departedSinceMs !== undefined;
@@ -54,9 +46,9 @@ export function endExpiredHoldDowns(turn: Turn): void {
     const { pool, prefix, use } = holding;
     if (use !== 'resting' || needsProbe(state, holding)) continue;
     const key = blockKey(pool, prefix);
-    const atMs = state.rests.get(key);
+    const atMs = state.holdDownDeadlines.get(key);
     if (atMs === undefined || env.nowMs < atMs) continue;
-    sliceOf(state, 'blocks').rests.set(key, env.nowMs + state.tuning.persistRetryMs);
+    sliceOf(state, 'blocks').holdDownDeadlines.set(key, env.nowMs + state.tuning.persistRetryMs);
     endHoldDown(turn, holding);
   }
 }
@@ -64,20 +56,20 @@ export function endExpiredHoldDowns(turn: Turn): void {
 /** Stops the timers of holdings that another member pins, and resumes those whose pins have ended. */
 function syncTimersWithPins(turn: Turn): void {
   const { state, env } = turn;
-  const { rests, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
-  if (rests.size === 0 && pinnedHoldDowns.size === 0) return;
+  const { holdDownDeadlines, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
+  if (holdDownDeadlines.size === 0 && pinnedHoldDowns.size === 0) return;
   const isPinned = createPinCheck(turn);
   for (const holding of estateOf(state).holdings) {
     if (holding.use !== 'resting') continue;
     const key = blockKey(holding.pool, holding.prefix);
-    const untilMs = rests.get(key) ?? pinnedHoldDowns.get(key);
+    const untilMs = holdDownDeadlines.get(key) ?? pinnedHoldDowns.get(key);
     if (untilMs === undefined) continue;
     if (isPinned(holding)) {
       pinnedHoldDowns.set(key, untilMs);
-      rests.delete(key);
+      holdDownDeadlines.delete(key);
       holdDownExtensions.delete(key);
     } else if (pinnedHoldDowns.delete(key)) {
-      rests.set(key, Math.max(untilMs, env.nowMs + minHoldDownMs(state)));
+      holdDownDeadlines.set(key, Math.max(untilMs, env.nowMs + minHoldDownMs(state)));
     }
   }
 }
@@ -89,10 +81,10 @@ function syncTimersWithPins(turn: Turn): void {
 export function extendHoldDowns({ state, env }: Turn, onlyPiece?: Piece): void {
   const atMs = env.nowMs + minHoldDownMs(state);
   const slice = sliceOf(state, 'blocks');
-  for (const [key, untilMs] of slice.rests) {
+  for (const [key, untilMs] of slice.holdDownDeadlines) {
     if (untilMs >= atMs || (onlyPiece !== undefined && !holdingOverlaps(state, key, onlyPiece)))
       continue;
-    slice.rests.set(key, atMs);
+    slice.holdDownDeadlines.set(key, atMs);
     slice.holdDownExtensions.set(key, { cause: 'contact' });
   }
 }
@@ -117,9 +109,7 @@ function holdDownKeys(state: NodeState, name: string, area?: readonly Prefix[]):
 
 /** True if this node keeps the block unused because another member pins it. */
 export function isPinnedInHoldDown(state: NodeState, name: string, block: Prefix): boolean {
-  return holdDownKeys(state, name, [block]).some((key) =>
-    internalState(state).pinnedHoldDowns.has(key),
-  );
+  return holdDownKeys(state, name, [block]).some((key) => state.pinnedHoldDowns.has(key));
 }
 
 function timedHoldDownKeys(
@@ -127,7 +117,7 @@ function timedHoldDownKeys(
   name: string,
   area?: readonly Prefix[],
 ): readonly string[] {
-  return holdDownKeys(state, name, area).filter((key) => state.rests.has(key));
+  return holdDownKeys(state, name, area).filter((key) => state.holdDownDeadlines.has(key));
 }
 
 /**
@@ -140,7 +130,7 @@ export function isHoldDownExtended(
   area?: readonly Prefix[],
 ): boolean {
   const keys = timedHoldDownKeys(state, name, area);
-  return keys.length > 0 && keys.every((key) => internalState(state).holdDownExtensions.has(key));
+  return keys.length > 0 && keys.every((key) => state.holdDownExtensions.has(key));
 }
 
 /**
@@ -155,9 +145,9 @@ export function holdDownLeftMs(
 ): number | undefined {
   let earliestMs: number | undefined;
   const keys = timedHoldDownKeys(state, name, area);
-  const unextendedKeys = keys.filter((key) => !internalState(state).holdDownExtensions.has(key));
+  const unextendedKeys = keys.filter((key) => !state.holdDownExtensions.has(key));
   for (const key of unextendedKeys.length > 0 ? unextendedKeys : keys) {
-    const untilMs = state.rests.get(key);
+    const untilMs = state.holdDownDeadlines.get(key);
     if (untilMs !== undefined) earliestMs = Math.min(earliestMs ?? untilMs, untilMs);
   }
   return earliestMs === undefined ? undefined : Math.max(0, Math.ceil(earliestMs - nowMs));
@@ -167,7 +157,7 @@ export function holdDownLeftMs(
  * For a block that this node inherited during its hold-down, returns when the previous heir would have ended that
  * hold-down. Returns infinity if that time is unknown.
  */
-function inheritedHoldDownEndMs({ holdDowns }: State, record: string): number {
+function inheritedHoldDownEndMs({ holdDowns }: NodeState, record: string): number {
   for (const { inherited } of holdDowns.values()) {
     const untilMs = inherited?.get(record);
     if (untilMs !== undefined) return untilMs;
@@ -186,21 +176,21 @@ export function minHoldDownMs({ tuning }: NodeState): number {
  */
 export function updateHoldDownTimers(turn: Turn): void {
   const { state, env } = turn;
-  const { rests, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
+  const { holdDownDeadlines, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
   const keys = new Set<string>();
   for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
-    if (rests.has(key) || pinnedHoldDowns.has(key)) continue;
+    if (holdDownDeadlines.has(key) || pinnedHoldDowns.has(key)) continue;
     if (copyHoldDownToRemainder(state, env.nowMs, pool, prefix)) continue;
     const holdDownMs = Math.min(
       state.tuning.forgetRestMs,
       inheritedHoldDownEndMs(state, record) - env.nowMs,
     );
-    rests.set(key, env.nowMs + Math.max(holdDownMs, minHoldDownMs(state)));
+    holdDownDeadlines.set(key, env.nowMs + Math.max(holdDownMs, minHoldDownMs(state)));
   }
-  for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
+  for (const key of holdDownDeadlines.keys()) if (!keys.has(key)) holdDownDeadlines.delete(key);
   for (const key of holdDownExtensions.keys()) if (!keys.has(key)) holdDownExtensions.delete(key);
   for (const key of pinnedHoldDowns.keys()) if (!keys.has(key)) pinnedHoldDowns.delete(key);
   syncTimersWithPins(turn);
@@ -216,13 +206,13 @@ function copyHoldDownToRemainder(
   pool: string,
   prefix: Cidr,
 ): boolean {
-  const { rests, holdDownExtensions } = sliceOf(state, 'blocks');
-  for (const [key, untilMs] of rests) {
+  const { holdDownDeadlines, holdDownExtensions } = sliceOf(state, 'blocks');
+  for (const [key, untilMs] of holdDownDeadlines) {
     const extension = holdDownExtensions.get(key);
     if (extension === undefined && untilMs > nowMs) continue;
     const [name, parentPrefix = ''] = key.split(' ');
     if (name !== pool || !covers(prefixOf(parentPrefix), prefixOf(prefix))) continue;
-    rests.set(blockKey(pool, prefix), untilMs);
+    holdDownDeadlines.set(blockKey(pool, prefix), untilMs);
     if (extension !== undefined) holdDownExtensions.set(blockKey(pool, prefix), extension);
     return true;
   }
@@ -246,7 +236,7 @@ const maxHoldDownHoldings = 256;
 export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Holding[] {
   if (!state.booted || state.quarantined) return [];
   const endMs = ({ pool, prefix }: Holding): number =>
-    state.rests.get(blockKey(pool, prefix)) ?? Number.POSITIVE_INFINITY;
+    state.holdDownDeadlines.get(blockKey(pool, prefix)) ?? Number.POSITIVE_INFINITY;
   return estateOf(state)
     .holdings.filter((holding) => holding.use === 'resting' && endMs(holding) <= nowMs)
     .filter((holding) => needsProbe(state, holding))
@@ -267,10 +257,10 @@ export function onHoldDownProbed(turn: Turn, result: Extract<Input, { type: 'pro
   const isWholeHolding = holding.prefix === prefix;
   const blockLength = state.pools.get(pool)?.blockLength;
   // Check the deadline again, because the hold-down may have been extended while its addresses were probed.
-  const isExpired = (state.rests.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
+  const isExpired = (state.holdDownDeadlines.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
   if (!isExpired || blockLength === undefined || state.quarantined) return;
   const slice = sliceOf(state, 'blocks');
-  if (isWholeHolding) slice.rests.set(key, env.nowMs + state.tuning.heartbeatMs);
+  if (isWholeHolding) slice.holdDownDeadlines.set(key, env.nowMs + state.tuning.heartbeatMs);
   if (answered.length > 0)
     slice.holdDownExtensions.set(key, { cause: 'answers', addresses: answered });
   else if (failure !== undefined)

@@ -25,7 +25,8 @@ export function pinsOfOthers(
   pool: string,
   except: readonly MemberId[] = [],
 ): readonly Prefix[] {
-  return (env.replica.pins?.inForce() ?? [])
+  return env.replica.pins
+    .inForce()
     .filter(({ member }) => member !== state.member && !except.includes(member))
     .flatMap(({ blocks }) => blocks.filter((block) => block.pool === pool))
     .map(({ prefix }) => prefixOf(prefix))
@@ -34,7 +35,8 @@ export function pinsOfOthers(
 
 /** The statements of departed members whose pins have not ended, in the order of their ids. */
 export function departedPins({ replica }: Pick<Env, 'replica'>): readonly PinStatement[] {
-  return (replica.pins?.inForce() ?? [])
+  return replica.pins
+    .inForce()
     .filter(({ member }) => replica.registers.isGone(member))
     .sort((one, other) => (one.member < other.member ? -1 : 1));
 }
@@ -60,9 +62,9 @@ export function endHoldDown(turn: Turn, { pool, prefix }: Piece): void {
 /** Ends the hold-downs that an operator has waived after the `forget`. Called in every step. */
 export function applyHoldDownWaivers(turn: Turn): void {
   const { state, env } = turn;
-  if (state.rests.size === 0 && state.pinnedHoldDowns.size === 0) return;
+  if (state.holdDownDeadlines.size === 0 && state.pinnedHoldDowns.size === 0) return;
   if (!state.booted || state.quarantined) return;
-  const waivers = (env.replica.pins?.confirmations() ?? []).flatMap((each) => each.waivers);
+  const waivers = env.replica.pins.confirmations().flatMap((each) => each.waivers);
   if (waivers.length === 0 || isChangePending(state, 'rested')) return;
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
     if (use !== 'resting') continue;

@@ -5,7 +5,7 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
-import { internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** The most requests of other nodes that are remembered. */
 const maxRequestedBlocks = 64;
@@ -24,7 +24,7 @@ export function noteRequestedInHoldDown({ state }: Turn, block: Piece): void {
  * to which waiting containers on this node are restricted.
  */
 export function prefixesToProbeFirst(state: NodeState, pool: Pool): readonly Prefix[] {
-  const { requests, requestedInHoldDown = [], searches } = internalState(state);
+  const { requests, requestedInHoldDown = [], searches } = state;
   const localBlocks = [...requests.values()].map(({ pool, block }) => ({ pool, prefix: block }));
   const blocks = [...localBlocks, ...requestedInHoldDown].filter((each) => each.pool === pool.name);
   const ranges = [...searches.values()]

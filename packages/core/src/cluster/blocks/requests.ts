@@ -5,7 +5,7 @@
  * while a request to open it is under way.
  */
 import type { Effect, Input, Piece } from '../contract/index.ts';
-import { blockKey, type State, sliceOf, type Turn } from '../state/index.ts';
+import { blockKey, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 type BlockEffect = Extract<Effect, { readonly type: `${string}Block` }>;
 
@@ -31,12 +31,12 @@ export function amendBlockEffect({ state, effects }: Turn, effect: BlockEffect):
  * - `wiped`, because the block is lost whichever request found that out;
  * - `lent`, because a handover makes one check at a time and waits for its answer.
  */
-export function isStaleAnswer(state: State, input: Input): boolean {
+export function isStaleAnswer(state: NodeState, input: Input): boolean {
   if (input.type !== 'published' && input.type !== 'withdrawn') return false;
   const latest = latestRequest(state, input);
   return input.request !== undefined && latest !== undefined && input.request !== latest;
 }
 
-function latestRequest({ blockRequests }: State, { pool, prefix }: Piece): number | undefined {
+function latestRequest({ blockRequests }: NodeState, { pool, prefix }: Piece): number | undefined {
   return blockRequests.get(blockKey(pool, prefix));
 }

@@ -6,7 +6,7 @@ import { containing, type Estate, ofUse, without } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Env } from '../contract/index.ts';
-import { estateOf, internalState, type NodeState } from '../state/index.ts';
+import { estateOf, type NodeState } from '../state/index.ts';
 import { isContradictedByView } from './disputes.ts';
 import { capacityOf } from './usable.ts';
 
@@ -20,9 +20,8 @@ type HoldingsFilter = (holdings: Holdings, state: NodeState, view: OwnershipView
 
 /** Filters out blocks with an address that is live on this host without a claim. */
 const withoutHeldBlocks = createFilter(
-  (state) => internalState(state).held,
-  (state) =>
-    [...internalState(state).held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
+  (state) => state.held,
+  (state) => [...state.held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
 );
 
 /**
@@ -42,12 +41,9 @@ const withoutExcluded = createFilter(
 
 /** Filters out blocks that have left a draining node before the end of their cooldown. */
 const withoutCooldowns = createFilter(
-  (state) => internalState(state).cooldowns,
+  (state) => state.cooldowns,
   (state) =>
-    [...(internalState(state).cooldowns?.values() ?? [])].map(({ pool, prefix }) => [
-      pool,
-      prefixOf(prefix),
-    ]),
+    [...(state.cooldowns?.values() ?? [])].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
 );
 
 /** Filters out blocks in which no address is allocated automatically. */
@@ -78,7 +74,7 @@ const withoutFenced = createFilter(
   (state) => state.fences,
   ({ pools, fences }, holdings) =>
     [...pools.values()].flatMap((pool) => {
-      const fence = fences?.get(pool.name);
+      const fence = fences.get(pool.name);
       if (fence?.state !== 'ended') return [];
       const reserve = ofUse(holdings, pool.name, 'reserve').map(({ prefix }) => prefixOf(prefix));
       const fencedPrefixes = fence.fenced.filter((each) =>

@@ -119,7 +119,7 @@ export function hasSpaceNeedingCensus(
   const heir = registers.overridden.get(member)?.heir;
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
   if (hasGrantToRetired(turn, member)) return true;
-  const { pauseMs = 0 } = state.recoveries.get(member) ?? state.errands.get(member) ?? {};
+  const { pauseMs = 0 } = state.recoveries.get(member) ?? state.forwardedRequests.get(member) ?? {};
   const isStalled = pauseMs >= maxBackoffMs(turn) || hasRecoveryFailed(state, member);
   return isStalled || !seemsToHaveQuorum(turn, member);
 }

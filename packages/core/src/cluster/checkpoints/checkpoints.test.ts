@@ -289,7 +289,7 @@ describe('a checkpoint that takes many steps to compute', () => {
     node.receiveGossip(...announcements('f'), signLevel(fakeSigner('f'), network, 2));
     cluster.advance(1_000);
     expect(workOf(cluster, 'b').computed.size).toBe(1);
-    expect(node.replica.proposals?.roundOf('b')).toBe(0);
+    expect(node.replica.proposals.roundOf('b')).toBe(0);
   });
 
   it('is not computed again when the write to disk fails and is retried', () => {
@@ -346,7 +346,7 @@ describe('outdated checkpoint proposals', () => {
     const cached = vi.spyOn(checkpointState(node.turn()).computed, 'set');
     cluster.down('a', 'b', 'c', 'd');
     node.receiveGossip(...entries);
-    expect(node.replica.proposals?.all()).toHaveLength(6);
+    expect(node.replica.proposals.all()).toHaveLength(6);
     cluster.advance(600_000);
     return cached.mock.calls.length;
   }

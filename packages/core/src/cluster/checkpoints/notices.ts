@@ -36,8 +36,8 @@ export function maySendNotice({ env }: Turn, peer: MemberId): boolean {
 }
 
 /** True if the peer is connected, whether or not this node knows it as a member. */
-export function isConnected({ peers, strangers }: NodeState, peer: MemberId): boolean {
-  return peers.get(peer)?.connected === true || strangers.has(peer);
+export function isConnected({ peers, nonMembers }: NodeState, peer: MemberId): boolean {
+  return peers.get(peer)?.connected === true || nonMembers.has(peer);
 }
 
 /**
@@ -80,7 +80,7 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Checkpoin
   if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
   const slice = checkpointState(turn);
   const lastReport = slice.reports.get(from);
-  const isProposed = replica.proposals?.all().some((each) => each.id === id) === true;
+  const isProposed = replica.proposals.all().some((each) => each.id === id) === true;
   const earliestMs = isProposed
     ? nowMs + Math.min(downloadDelayMs, turn.state.tuning.heartbeatMs)
     : nowMs;
@@ -123,7 +123,7 @@ export function announceCheckpoint(turn: Turn): void {
   for (const peer of reports.keys()) if (!isConnected(state, peer)) reports.delete(peer);
   const id = env.replica.checkpoint?.id;
   if (id === undefined || isRetired(env.replica, state.member)) return;
-  for (const peer of [...state.peers.keys(), ...state.strangers]) {
+  for (const peer of [...state.peers.keys(), ...state.nonMembers]) {
     if (isForgottenPeerAhead(turn, peer)) continue;
     const needsNotice = isConnected(state, peer) && reports.get(peer)?.id !== id;
     if (needsNotice && maySendNotice(turn, peer)) sendNotice(turn, peer);

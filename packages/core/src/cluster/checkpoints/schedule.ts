@@ -12,7 +12,6 @@ import { currentMembers, seemsAlive } from '../members/index.ts';
 import {
   clearAlarm,
   findAlarm,
-  internalState,
   isSetOutdated,
   type NodeState,
   raiseAlarm,
@@ -59,7 +58,7 @@ export function advanceCheckpoints(turn: Turn, input: Input): void {
   }
   switchCheckpointIfStored(turn);
   const { proposals, size } = env.replica;
-  if (slice.taking !== undefined || proposals === undefined || isComputing(turn)) return;
+  if (slice.taking !== undefined || isComputing(turn)) return;
   if (slice.lookedAtSize !== size) slice.lookAtMs = Math.min(slice.lookAtMs, slice.pausedUntilMs);
   if (env.nowMs < slice.lookAtMs) return;
   slice.lookedAtSize = size;
@@ -76,7 +75,7 @@ export function advanceCheckpoints(turn: Turn, input: Input): void {
 
 /** When `advanceCheckpoints` must run again. */
 export function checkpointsWakeMs(state: NodeState): number {
-  const { checkpoints } = internalState(state);
+  const { checkpoints } = state;
   if (!supportsCheckpoints(state) || checkpoints === undefined) return Number.POSITIVE_INFINITY;
   if (checkpoints.jobs.length > 0) return 0;
   return checkpoints.taking === undefined ? checkpoints.lookAtMs : Number.POSITIVE_INFINITY;

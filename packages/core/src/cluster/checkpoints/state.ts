@@ -1,8 +1,8 @@
 import { checkpointTuning } from '../contract/index.ts';
-import { type CheckpointWork, sliceOf, type Turn } from '../state/index.ts';
+import { type CheckpointState, sliceOf, type Turn } from '../state/index.ts';
 
 /** This module's writable state, created at its first use. */
-export function checkpointState({ state, env }: Turn): CheckpointWork {
+export function checkpointState({ state, env }: Turn): CheckpointState {
   const slice = sliceOf(state, 'checkpoints');
   slice.checkpoints ??= {
     reports: new Map(),

@@ -51,7 +51,7 @@ export function isCheckpointDue(node: NodeContext): boolean {
 export function membersTooOldForCheckpoints(node: NodeContext): readonly MemberId[] {
   const { checkpoint, levels } = node.env.replica;
   if (checkpoint !== undefined) return [];
-  return currentMembers(node).filter((member) => (levels?.of(member) ?? 0) < checkpointLevel);
+  return currentMembers(node).filter((member) => levels.of(member) < checkpointLevel);
 }
 
 /** The members that voted for a checkpoint or report that they have it. */

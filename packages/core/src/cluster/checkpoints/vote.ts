@@ -112,7 +112,7 @@ function verifyFeatureLevels(turn: Turn): void {
   if (checkpoint !== undefined || slice.areLevelsVerified) return;
   function* lookUpLevels(members: readonly MemberId[]): Work<void> {
     for (const member of members) {
-      levels?.of(member);
+      levels.of(member);
       yield jobItemsPerSignature;
     }
   }

@@ -60,7 +60,7 @@ export const maxOfferedBlocks = 16;
 /** The most prefixes that one `survey` message may exclude. */
 export const maxSurveyExclusions = 512;
 
-/** A member's statement that a start with its key belongs to a clone. This type is not a stable API. */
+/** A member's statement that a start with its key belongs to a clone. */
 export interface DisownedStart {
   readonly member: MemberId;
   /** The clone's boot nonce. */

@@ -4,7 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import type { BlockStock } from '../../claims/allocation/freeAddresses.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
-import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
+import type { SpaceRequest } from '../../claims/messages/blockRequests.ts';
 import type { VmQuestion } from '../../claims/messages/vmLookups.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { DrainLists } from '../../entries/drainOrder.ts';
@@ -72,7 +72,7 @@ export interface OfflineMarks {
   readonly seenAtMs: number;
 }
 
-/** What a node stores about clones. This type is not a stable API. */
+/** What a node stores about clones. */
 export interface CloneRecord {
   readonly disowned: readonly DisownedStart[];
   /** A start of this state directory was disowned. */
@@ -106,9 +106,9 @@ export type Input =
        * withholds its votes during this start.
        */
       readonly suspicion?: string;
-      /** The boot nonces that this state directory created itself, oldest first. This field is not a stable API. */
+      /** The boot nonces that this state directory created itself, oldest first. */
       readonly earlierStarts?: readonly string[];
-      /** The record of the last `clones` event. This field is not a stable API. */
+      /** The record of the last `clones` event. */
       readonly clones?: CloneRecord;
       /** The operator confirms that no other machine runs with this state directory (`--adopt`). */
       readonly isAdopted?: boolean;
@@ -129,7 +129,7 @@ export type Input =
       readonly fitsOfflineBlocks?: boolean;
       /** If true, the node pins its offline blocks, and then uses them without a time limit. */
       readonly pinsBlocks?: boolean;
-      /** If present, a program chooses the offline blocks, and has chosen these. This field is not a stable API. */
+      /** If present, a program chooses the offline blocks, and has chosen these. */
       readonly chosenBlocks?: readonly Piece[];
       /**
        * The record of offline blocks that the last `persistOffline` effect stored. The shell must pass it even if
@@ -144,7 +144,7 @@ export type Input =
        */
       readonly probesHoldDowns?: boolean;
     }
-  /** Reports which addresses of a holding answered a hold-down probe. This input is not a stable API. */
+  /** Reports which addresses of a holding answered a hold-down probe. */
   | ({
       readonly type: 'probed';
       readonly answered: readonly string[];
@@ -157,7 +157,7 @@ export type Input =
   | { readonly type: 'isolated'; readonly afterMs: number }
   /**
    * Reports the used and released addresses at the wall-clock time `atMs`, for all pools whose sticky addresses move
-   * between nodes. The shell sends this input when those addresses change. It is not a stable API.
+   * between nodes. The shell sends this input when those addresses change.
    */
   | {
       readonly type: 'namesSeen';
@@ -166,11 +166,10 @@ export type Input =
       readonly questions?: readonly VmQuestion[];
     }
   /**
-   * An operator removes the binding of this sticky address. This input is not a stable API: programs call
-   * `Agent.dropName`.
+   * An operator removes the binding of this sticky address.
    */
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
-  /** Replaces the `chosenBlocks` of the start. This input is not a stable API: programs call `openRanges`. */
+  /** Replaces the `chosenBlocks` of the start. */
   | { readonly type: 'chosen'; readonly blocks: readonly Piece[] }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }
@@ -222,7 +221,7 @@ export type Input =
    * the end.
    */
   | { readonly type: 'leave' }
-  /** Issues or renews the drain order. This input is not a stable API: programs call `Agent.orderDrains`. */
+  /** Issues or renews the drain order. */
   | ({ readonly type: 'orderDrains'; readonly cordoned?: readonly MemberId[] } & DrainLists)
   /** A `persist` effect is durable. Each is answered by either this input or `onPersistFailed`. */
   | { readonly type: 'persisted'; readonly write: number }
@@ -250,14 +249,13 @@ export type Input =
   | {
       readonly type: 'announce';
       readonly body: Omit<MemberBody, 'network' | 'member' | 'sequence'>;
-      /** This agent's feature level, which the node publishes once. This field is not a stable API. */
+      /** This agent's feature level, which the node publishes once. */
       readonly level?: number;
     }
   /** Signed entries to publish, about membership, pools, dispute resolutions or a former member's pins. */
   | { readonly type: 'membership'; readonly entries: readonly (ClusterEntry | SignedRegister)[] }
   /**
-   * Requests a step in the migration of a pool from another allocator. This input is not a stable API: programs call
-   * `Agent.migrate`.
+   * Requests a step in the migration of a pool from another allocator.
    */
   | { readonly type: 'migration'; readonly pool: string; readonly step: FenceStep }
   /** Reports the usage of all non-empty blocks. The shell sends it when the usage changes, at most once a second. */
@@ -277,10 +275,10 @@ export type Input =
    * Reports that an ADD found no free address in this pool, and waits. `count` is the number of ADDs that wait with the
    * same request (default: 1). `vm` identifies the VM whose pod needs the `requested` address: see `vmInterfaceId`.
    */
-  | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
+  | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceRequest)
   /**
    * Answers a `closeBlock` effect that closes a block for a handover. `isUsedByVm` means that the block is closed, and
-   * that a pod of the migrating VM has its address. This input is not a stable API.
+   * that a pod of the migrating VM has its address.
    */
   | {
       readonly type: 'lent';

@@ -13,7 +13,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { maxPredecessors } from '../../entries/index.ts';
 import { containing, type Estate, reservedBlock } from '../../estate/index.ts';
 import { type Message, maxOfferedBlocks } from '../contract/index.ts';
-import { estateOf, type Intent, type State, type Turn } from '../state/index.ts';
+import { estateOf, type Intent, type NodeState, type Turn } from '../state/index.ts';
 import { grantPartnerState } from './partners.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
@@ -43,7 +43,7 @@ export function addToBatch(turn: Turn, from: MemberId, { batch: position, block 
  * Returns the time until which the queued writes may be postponed, so that more can join them. That time is in the past
  * if any of the writes is urgent.
  */
-export function writesPostponedUntilMs(state: State, intents: readonly Intent[]): number {
+export function writesPostponedUntilMs(state: NodeState, intents: readonly Intent[]): number {
   const limits = { grantsMs: grantsDueMs(state, intents), acceptsMs: acceptsDueMs(state, intents) };
   return intents.reduce(
     (atMs, each) => Math.min(atMs, intentDeadlineMs(state, each, limits)),
@@ -52,7 +52,7 @@ export function writesPostponedUntilMs(state: State, intents: readonly Intent[])
 }
 
 function intentDeadlineMs(
-  state: State,
+  state: NodeState,
   intent: Intent,
   { grantsMs, acceptsMs }: { readonly grantsMs: number; readonly acceptsMs: number },
 ): number {
@@ -78,7 +78,7 @@ function intentDeadlineMs(
  * Returns the time until which this donor may postpone its queued grants. It waits up to `grantBatchWaitMs` for the rest of
  * a requester's batch of requests, and for the requested blocks to close. The earliest time of all requesters applies.
  */
-function grantsDueMs(state: State, intents: readonly Intent[]): number {
+function grantsDueMs(state: NodeState, intents: readonly Intent[]): number {
   const deadlines = intents
     .filter((each) => isBatched(state, each))
     .map(({ to }) => {
@@ -90,7 +90,7 @@ function grantsDueMs(state: State, intents: readonly Intent[]): number {
 }
 
 /** The deadline for accepting grants, while a batched request has no answer. */
-function acceptsDueMs(state: State, intents: readonly Intent[]): number {
+function acceptsDueMs(state: NodeState, intents: readonly Intent[]): number {
   const granted = intents.flatMap((each) =>
     each.kind === 'change' && each.change.kind === 'accept'
       ? [prefixOf(each.change.record.body.prefix)]
@@ -108,7 +108,7 @@ function acceptsDueMs(state: State, intents: readonly Intent[]): number {
     : Math.min(...batchedRequests.map(({ atMs }) => atMs)) + acceptBatchWaitMs;
 }
 
-function awaitsBatchFrom({ sought }: State, member: MemberId): boolean {
+function awaitsBatchFrom({ sought }: NodeState, member: MemberId): boolean {
   return [...sought.values()].some(({ donor, isBatched }) => isBatched && donor === member);
 }
 
@@ -116,12 +116,12 @@ function awaitsBatchFrom({ sought }: State, member: MemberId): boolean {
  * Returns the deadline by which a donor must remove a batch's acknowledged grants from its outbox, to avoid resending
  * them. The donor postpones that write, because no container waits for it and the guardians are busy with the burst.
  */
-export function ackDeadlineMs({ partners, tuning }: State, to: MemberId): number {
+export function ackDeadlineMs({ partners, tuning }: NodeState, to: MemberId): number {
   return (partners.get(to)?.batch?.atMs ?? -Infinity) + tuning.resendMs;
 }
 
 /** True for the grant of a block that was requested in a batch. */
-export function isBatched({ partners }: State, intent: Intent): intent is BlockGrant {
+export function isBatched({ partners }: NodeState, intent: Intent): intent is BlockGrant {
   if (intent.kind !== 'grant' || intent.prefix === undefined) return false;
   if (intent.promisedTo !== undefined || intent.keepsDurable) return false;
   return partners.get(intent.to)?.batch?.blocks.includes(intent.prefix) === true;
@@ -133,7 +133,11 @@ export function isBatched({ partners }: State, intent: Intent): intent is BlockG
  * A grant is not merged if its block is outside the reserve of `usable`, or goes to an earlier requester. Such a grant
  * will be refused, and the refusal must name the requested block.
  */
-export function mergeGrants(state: State, usable: Estate, intents: readonly Intent[]): Intent[] {
+export function mergeGrants(
+  state: NodeState,
+  usable: Estate,
+  intents: readonly Intent[],
+): Intent[] {
   const groups = new Map<string, [BlockGrant, ...BlockGrant[]]>();
   const grantedPrefixes = new Set<Cidr>();
   const others: Intent[] = [];

@@ -53,7 +53,7 @@ export function mayCoalesce({ state, env }: Turn): boolean {
   // would contradict that record.
   if (storesRegisterAlone(state)) return false;
   const guardians = state.register.proposing?.proposer.set.members ?? [];
-  return guardians.every(({ member }) => (env.replica.levels?.of(member) ?? 0) >= coalesceLevel);
+  return guardians.every(({ member }) => env.replica.levels.of(member) >= coalesceLevel);
 }
 
 /**

@@ -428,7 +428,7 @@ export function isQuotaWaived(state: NodeState, pool: Pool): boolean {
 }
 
 function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
-  return pool.quota === undefined && state.said.quota === undefined;
+  return pool.quota === undefined && state.explicitTuning.quota === undefined;
 }
 
 /**

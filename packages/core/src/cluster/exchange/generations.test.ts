@@ -86,7 +86,7 @@ it.each([
   for (let beat = 0; beat < 3; beat += 1) node.advance(70_000);
   expect(node.estate.outbox.length).toBe(left);
   expect(node.estate.holdings).toEqual(holdings);
-  expect(node.turn().state.errands.size).toBe(0);
+  expect(node.turn().state.forwardedRequests.size).toBe(0);
 });
 
 describe('a recipient', () => {

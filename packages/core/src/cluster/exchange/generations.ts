@@ -68,5 +68,5 @@ export function clearGrantTooOldAlarms(turn: Turn): void {
 export function isGrantTooNewForOldAgents(turn: Turn, { generation }: Stamped): boolean {
   const { checkpoint, levels } = turn.env.replica;
   if (generation === undefined || checkpoint !== undefined) return false;
-  return currentMembers(turn).some((member) => (levels?.of(member) ?? 0) < checkpointLevel);
+  return currentMembers(turn).some((member) => levels.of(member) < checkpointLevel);
 }

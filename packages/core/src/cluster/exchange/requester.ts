@@ -301,8 +301,8 @@ export function completeRound(turn: Turn, pool: string): void {
   const demand = poolDemand(turn.state, pool);
   const { round } = demand;
   demand.answers = new Map();
-  demand.inVain = round?.isChoosy ? demand.inVain + 1 : 0;
-  if (round !== undefined && demand.inVain > maxUnhelpfulGrants)
+  demand.unhelpfulGrants = round?.isChoosy ? demand.unhelpfulGrants + 1 : 0;
+  if (round !== undefined && demand.unhelpfulGrants > maxUnhelpfulGrants)
     return backOff(turn, demand, round);
   demand.round = undefined;
   demand.pauseMs = 0;
@@ -335,7 +335,7 @@ export function endBackoff({ state, env }: Turn, pool?: string): void {
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
     if (pool !== undefined && name !== pool) continue;
     demand.pausedUntilMs = Math.min(demand.pausedUntilMs, env.nowMs);
-    if (pool !== undefined) demand.inVain = 0;
+    if (pool !== undefined) demand.unhelpfulGrants = 0;
   }
 }
 

@@ -26,7 +26,7 @@ import { isEntryPending, isIntentPending, queueIntent } from '../writes/index.ts
 export function applyFences(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'fences');
-  const fences = env.replica.fences?.of(state.member) ?? noFences;
+  const fences = env.replica.fences.of(state.member);
   if (fences !== state.fences) {
     slice.fences = fences;
     slice.confirmedFor = undefined;
@@ -76,8 +76,6 @@ export function migrationState(
 ): MigrationFacts {
   const { member: self, pools, blocks } = state;
   const pool = pools.get(name);
-  if (replica.fences === undefined)
-    throw new Error('a migration needs a replica with fences: make its ledger with createLedger');
   const { standings } = replica.fences;
   const listMembersAndOwners = (): readonly string[] => [
     ...replica.present.keys(),

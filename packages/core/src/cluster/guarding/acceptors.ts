@@ -261,26 +261,26 @@ type EnlistRequest = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 /** Keeps an owner's latest `enlist` request until the proof of its current guardians arrives. */
 function deferEnlist(turn: Turn, ask: EnlistRequest): void {
   const { state, env } = turn;
-  const { early } = sliceOf(state, 'guarding');
-  const previousEnlist = early.get(ask.owner);
+  const { earlyEnlists } = sliceOf(state, 'guarding');
+  const previousEnlist = earlyEnlists.get(ask.owner);
   const isWaiting = previousEnlist !== undefined && env.nowMs < previousEnlist.untilMs;
   // Sync only once, or an owner could trigger a sync with every repeated request.
   if (!isWaiting) requestDiff(turn, ask.owner, true);
-  early.delete(ask.owner);
-  early.set(ask.owner, {
+  earlyEnlists.delete(ask.owner);
+  earlyEnlists.set(ask.owner, {
     ask,
     untilMs: isWaiting ? previousEnlist.untilMs : env.nowMs + enlistTimeoutMs,
   });
-  if (early.size <= maxDeferredEnlists) return;
-  const [oldest] = early.keys();
-  if (oldest !== undefined) early.delete(oldest);
+  if (earlyEnlists.size <= maxDeferredEnlists) return;
+  const [oldest] = earlyEnlists.keys();
+  if (oldest !== undefined) earlyEnlists.delete(oldest);
 }
 
 /** Removes and returns the owner's waiting `enlist` request, unless it has expired. */
 function takeDeferredEnlist({ state, env }: Turn, owner: MemberId): EnlistRequest | undefined {
-  const deferredEnlist = state.early.get(owner);
+  const deferredEnlist = state.earlyEnlists.get(owner);
   if (deferredEnlist === undefined) return undefined;
-  sliceOf(state, 'guarding').early.delete(owner);
+  sliceOf(state, 'guarding').earlyEnlists.delete(owner);
   return env.nowMs < deferredEnlist.untilMs ? deferredEnlist.ask : undefined;
 }
 
@@ -295,11 +295,11 @@ function chargeEpochAllowance(
   { state, env }: Pick<Turn, 'state' | 'env'>,
   owner: MemberId,
 ): boolean {
-  const { begun } = sliceOf(state, 'guarding');
-  const { left = maxEpochBurst, atMs = env.nowMs } = begun.get(owner) ?? {};
+  const { epochAllowances } = sliceOf(state, 'guarding');
+  const { left = maxEpochBurst, atMs = env.nowMs } = epochAllowances.get(owner) ?? {};
   const allowance = Math.min(maxEpochBurst, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
   if (allowance < 1) return false;
-  begun.set(owner, { left: allowance - 1, atMs: env.nowMs });
+  epochAllowances.set(owner, { left: allowance - 1, atMs: env.nowMs });
   return true;
 }
 
@@ -314,16 +314,19 @@ const epochRefundFraction = 7 / 8;
  * refund, an owner in a cluster with much churn could not replace its guardians.
  */
 export function refundEpochAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
-  const { begun } = sliceOf(state, 'guarding');
-  const epochAllowance = begun.get(owner);
+  const { epochAllowances } = sliceOf(state, 'guarding');
+  const epochAllowance = epochAllowances.get(owner);
   if (epochAllowance !== undefined)
-    begun.set(owner, { ...epochAllowance, left: epochAllowance.left + epochRefundFraction });
+    epochAllowances.set(owner, {
+      ...epochAllowance,
+      left: epochAllowance.left + epochRefundFraction,
+    });
 }
 
 /** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */
 export function pruneFullEpochAllowances({ state, env }: Pick<Turn, 'state' | 'env'>): void {
-  for (const [owner, { left, atMs }] of state.begun) {
+  for (const [owner, { left, atMs }] of state.epochAllowances) {
     const isRefilled = env.nowMs - atMs >= (maxEpochBurst - left) * state.tuning.reclaimMs;
-    if (isRefilled) sliceOf(state, 'guarding').begun.delete(owner);
+    if (isRefilled) sliceOf(state, 'guarding').epochAllowances.delete(owner);
   }
 }

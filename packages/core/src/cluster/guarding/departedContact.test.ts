@@ -6,7 +6,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { minHoldDownMs } from '../blocks/index.ts';
 import { markConnected, markDisconnected, recordNonMember } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, internalState, sliceOf } from '../state/index.ts';
+import { createNode, sliceOf } from '../state/index.ts';
 import {
   onBlockStillUsed,
   onDepartedContact,
@@ -34,8 +34,8 @@ beforeEach(() => {
   kept = new Set([early, late, other]);
   vi.spyOn(registers, 'hasKept').mockImplementation((by, of) => of === owner && kept.has(by));
   const env = { nowMs, random: () => 0.5, signer: fakeSigner(here), verify, replica };
-  const state = internalState(createNode({ member: here, genesis, register, store: 's' }));
-  sliceOf(state, 'blocks').rests.set(key, nowMs + 1);
+  const state = createNode({ member: here, genesis, register, store: 's' });
+  sliceOf(state, 'blocks').holdDownDeadlines.set(key, nowMs + 1);
   turn = { state, env, effects: [], localMessages: [], emit: () => {} };
 });
 
@@ -49,7 +49,7 @@ describe("the hold-down of a departed member's block", () => {
     ['of an earlier epoch', early],
   ])('is extended when a guardian %s reports contact with that member', (_which, from) => {
     onDepartedContact(turn, from, owner);
-    expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
   it.each([
@@ -57,22 +57,22 @@ describe("the hold-down of a departed member's block", () => {
     ['a guardian about a member that has not departed', late, other],
   ])('is not extended by a report from %s', (_whose, from, about) => {
     onDepartedContact(turn, from, about);
-    expect(turn.state.rests.get(key)).toBe(nowMs + 1);
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + 1);
   });
 
   it('is never shortened by a report of contact', () => {
-    sliceOf(turn.state, 'blocks').rests.set(key, nowMs + 1e9);
+    sliceOf(turn.state, 'blocks').holdDownDeadlines.set(key, nowMs + 1e9);
     onDepartedContact(turn, late, owner);
-    expect(turn.state.rests.get(key)).toBe(nowMs + 1e9);
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + 1e9);
   });
 
   it('is extended while the heir itself is connected to that member', () => {
     connect(other);
     reportDepartedContact(turn);
-    expect(turn.state.rests.get(key)).toBe(nowMs + 1);
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + 1);
     connect(owner);
     reportDepartedContact(turn);
-    expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 });
 
@@ -113,14 +113,14 @@ describe('a revoked and forgotten member', () => {
     recordNonMember(turn, owner);
     markDisconnected(turn, owner);
     reportDepartedContact(turn);
-    expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
   it('no longer extends the hold-down some minutes after its last connection attempt', () => {
     recordNonMember(turn, owner);
     markDisconnected(turn, owner);
     reportDepartedContact({ ...turn, env: { ...turn.env, nowMs: nowMs + 300_000 } });
-    expect(turn.state.rests.get(key)).toBe(nowMs + 1);
+    expect(turn.state.holdDownDeadlines.get(key)).toBe(nowMs + 1);
   });
 });
 
@@ -147,8 +147,8 @@ describe('a machine that rejoins as a new member while its old containers run', 
   );
 
   it('extends the hold-down of only the block that they use', () => {
-    const { rests } = sliceOf(turn.state, 'blocks');
-    rests.set('default 10.0.0.64/26', nowMs + 1);
+    const { holdDownDeadlines } = sliceOf(turn.state, 'blocks');
+    holdDownDeadlines.set('default 10.0.0.64/26', nowMs + 1);
     const { estate } = turn.state.register.value;
     const holdings = ['10.0.0.0/26', '10.0.0.64/26'].map((prefix) => {
       return { pool: 'default', prefix, version: 1, record: 'r', use: 'resting' } as const;
@@ -157,6 +157,6 @@ describe('a machine that rejoins as a new member while its old containers run', 
       estate: { ...estate, holdings },
     });
     onBlockStillUsed(turn, piece);
-    expect([...rests.values()]).toEqual([nowMs + minHoldDownMs(turn.state), nowMs + 1]);
+    expect([...holdDownDeadlines.values()]).toEqual([nowMs + minHoldDownMs(turn.state), nowMs + 1]);
   });
 });

@@ -25,13 +25,15 @@ const shortRecordId = (record: RecordId): string => record.slice(0, 16);
  * hold-down.
  */
 export function ownHoldDownReport({ state, env }: Turn): HoldDownReport | undefined {
-  if (state.rests.size === 0) return undefined;
+  if (state.holdDownDeadlines.size === 0) return undefined;
   const leftMsByRecord = new Map<string, number>();
   const endingSoon = new Set<string>();
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
     if (use !== 'resting' || state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
     const key = shortRecordId(record);
-    const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
+    const leftMs = Math.ceil(
+      (state.holdDownDeadlines.get(blockKey(pool, prefix)) ?? 0) - env.nowMs,
+    );
     // Leave out a hold-down that is about to end: it may have been extended because its former owner still runs, so the
     // next heir must wait in full.
     if (leftMs <= minHoldDownMs(state) + 1) endingSoon.add(key);

@@ -76,7 +76,7 @@ function recordsOf(change: Change): readonly SignedRecord[] {
 /** True if the owner and all its guardians can read a partial reclaim. Any of them may have to complete that write. */
 export function supportsPartialReclaims({ env }: Turn, owner: MemberId, set: GuardianSet): boolean {
   return [owner, ...set.members.map(({ member }) => member)].every(
-    (member) => (env.replica.levels?.of(member) ?? 0) >= partialReclaimLevel,
+    (member) => env.replica.levels.of(member) >= partialReclaimLevel,
   );
 }
 

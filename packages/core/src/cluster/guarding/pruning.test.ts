@@ -140,7 +140,7 @@ describe('the registers of departed members', () => {
     expect(kept()).toEqual(owners);
     for (let hour = 0; hour < 3 * retentionInReclaimDelays; hour += 1) node.advance(hourMs);
     expect(kept()).toEqual(owners.slice(2));
-    expect(node.turn().state.begun.size).toBe(0);
+    expect(node.turn().state.epochAllowances.size).toBe(0);
     expect(enlist(node, 'm0')).toEqual([]);
   });
 });

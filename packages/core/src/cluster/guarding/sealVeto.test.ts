@@ -11,7 +11,7 @@ import {
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { markConnected, markDisconnected } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, internalState } from '../state/index.ts';
+import { createNode } from '../state/index.ts';
 import { reportedContact, sealsReachableOwner, withOwnerContact } from './sealVeto.ts';
 
 const [owner, guardian, heir] = ['x', 'g', 'h'];
@@ -74,9 +74,7 @@ beforeEach(() => {
     replica,
   };
   const tuning = { heartbeatMs };
-  const state = internalState(
-    createNode({ member: guardian, genesis, register, store: 's', tuning }),
-  );
+  const state = createNode({ member: guardian, genesis, register, store: 's', tuning });
   turn = { state, env, effects: [], localMessages: [], emit: () => {} };
   markConnected(turn, owner);
 });

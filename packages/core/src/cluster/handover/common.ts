@@ -47,7 +47,7 @@ export function isStateTrusted(state: NodeState): boolean {
 export function whyNoHandover(turn: Turn): HandoverRefusal | undefined {
   if (!isStateTrusted(turn.state)) return 'not-ready';
   const { levels } = turn.env.replica;
-  const isOldAgent = (member: MemberId): boolean => (levels?.of(member) ?? 0) < handoverLevel;
+  const isOldAgent = (member: MemberId): boolean => levels.of(member) < handoverLevel;
   return currentMembers(turn).some(isOldAgent) ? 'old-agent' : undefined;
 }
 

@@ -2,7 +2,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
 import type { Input, Waiting } from '../contract/index.ts';
-import { estateOf, type NodeState, type State, type Turn } from '../state/index.ts';
+import { estateOf, type NodeState, type Turn } from '../state/index.ts';
 import {
   blockKeyOf,
   type HandoverMessage,
@@ -58,7 +58,7 @@ export function advanceHandovers(turn: Turn, input: Input): void {
 }
 
 /** The earliest time at which `advanceHandovers` has work. */
-export function handoversWakeMs(state: State): number {
+export function handoversWakeMs(state: NodeState): number {
   if (state.handovers === undefined) return Number.POSITIVE_INFINITY;
   const { requests, incomingBlocks, receivedRequests, earmarks } = state.handovers;
   const times = [...requests.values()].map(({ untilMs }) => untilMs);

@@ -8,7 +8,7 @@ import {
   type NodeContext,
 } from '../members/index.ts';
 import { minMembersForGuardians } from '../register/index.ts';
-import { internalState, type NodeState } from '../state/index.ts';
+import type { NodeState } from '../state/index.ts';
 
 /**
  * True if this node keeps its reserve of the pool, which would otherwise all be on the one member that stays. That
@@ -16,7 +16,7 @@ import { internalState, type NodeState } from '../state/index.ts';
  * moves anyway, because the evicted containers need those very addresses.
  */
 export function keepsReserve(node: NodeState, pool: Pool): boolean {
-  const state = internalState(node);
+  const state = node;
   if (state.small.has(pool.name) || pool.stickyMs) return false;
   return isCordoned(state) && isOnlyOneMemberStaying(state) && hasGuardians(state);
 }
@@ -26,7 +26,7 @@ export function keepsReserve(node: NodeState, pool: Pool): boolean {
  * staying member, so that the name log depends on the same three machines.
  */
 export function drainEndsNameLogVote(node: NodeContext): boolean {
-  const state = internalState(node.state);
+  const state = node.state;
   if (!isCordoned(state) || (state.drains?.staying ?? 0) >= minMembersForGuardians)
     return isDraining(state);
   const [staying] = currentMembers(node)

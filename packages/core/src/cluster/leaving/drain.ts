@@ -14,7 +14,7 @@ import {
 import { markPeersStale } from '../peering/index.ts';
 import { recoverDuringDrain } from '../recovery/index.ts';
 import { confirmIfOthersDeleted, markGuardiansStale } from '../register/index.ts';
-import { type DrainState, type State, sliceOf, type Turn } from '../state/index.ts';
+import { type DrainState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** The first pause between two checks. It doubles up to one heartbeat. Milliseconds. */
 const firstPauseMs = 500;
@@ -90,7 +90,7 @@ export function reviewDrainGuardians(turn: Turn): void {
 }
 
 /** The next time at which a drain needs a tick. */
-export function drainsWakeMs({ drains }: State, nowMs: number): number {
+export function drainsWakeMs({ drains }: NodeState, nowMs: number): number {
   if (drains === undefined) return Number.POSITIVE_INFINITY;
   const { checkAtMs, handOverAtMs } = drains;
   return handOverAtMs > nowMs ? Math.min(checkAtMs, handOverAtMs) : checkAtMs;

@@ -162,7 +162,7 @@ it.each([
       if (use === 'committed') node.applyRaw({ type: 'withdrawn', pool: pool.name, prefix });
     }
     node.advance(1_000);
-    expect([receivers(), node.turn().state.called.has('f')]).toEqual([[], true]);
+    expect([receivers(), node.turn().state.pendingDials.has('f')]).toEqual([[], true]);
     if (comes) node.connect('f');
     else node.advance(15_000);
     node.advance(1_000);

@@ -135,7 +135,7 @@ function dialIfAlive(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   if (isReachable(state, member) || env.replica.registers.isGone(member)) return false;
   if (!isLargeCluster(state) || !seemsAlive(turn, member)) return false;
-  if (!state.called.has(member)) {
+  if (!state.pendingDials.has(member)) {
     send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
   }
   return true;

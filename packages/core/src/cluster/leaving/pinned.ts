@@ -15,9 +15,7 @@ export function grantPinnedBlocks(
   if (state.pinnedHoldDowns.size === 0) return;
   for (const { pool, prefix } of usableEstate(turn, 'transfer').holdings) {
     if (!state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
-    const recipients = recipientsOf(pool).filter(
-      (each) => (env.replica.levels?.of(each) ?? 0) >= pinLevel,
-    );
+    const recipients = recipientsOf(pool).filter((each) => env.replica.levels.of(each) >= pinLevel);
     const [to] = recipients.sort();
     if (to === undefined) continue;
     const { length } = prefixOf(prefix);

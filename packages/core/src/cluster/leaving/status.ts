@@ -3,7 +3,7 @@ import { waiting } from '../../diagnostics/index.ts';
 import type { Env, Waiting } from '../contract/index.ts';
 import { countHeldAddresses } from '../fences/index.ts';
 import { seemsAlive } from '../members/index.ts';
-import { estateOf, internalState, type NodeState } from '../state/index.ts';
+import { estateOf, type NodeState } from '../state/index.ts';
 
 type StatusEnv = Pick<Env, 'replica' | 'nowMs'>;
 
@@ -17,7 +17,7 @@ export function waitingToLeave(state: NodeState, env?: StatusEnv): Waiting {
   const { holdings } = estateOf(state);
   const inUse = holdings.filter(({ use }) => use === 'committed').length;
   if (inUse > 0) return waiting('leaving', 'containers', { blocks: inUse });
-  const holdDownCount = state.rests.size;
+  const holdDownCount = state.holdDownDeadlines.size;
   if (holdDownCount > 0) return waiting('leaving', 'hold-down', { blocks: holdDownCount });
   const hasRecipient = [...state.peers.values()].some((peer) => peer.connected && !peer.isLeaving);
   if (!hasRecipient) return waiting('leaving', 'no-recipient', {});
@@ -26,7 +26,7 @@ export function waitingToLeave(state: NodeState, env?: StatusEnv): Waiting {
 
 /** Names a member that keeps this node as a guardian. An unreachable one comes first, because others may wait for it too. */
 function waitingAsGuardian(state: NodeState, env: StatusEnv): Waiting | undefined {
-  const { members = [], sinceMs = env.nowMs } = internalState(state).awaitedByLeave ?? {};
+  const { members = [], sinceMs = env.nowMs } = state.awaitedByLeave ?? {};
   const [member] = members;
   if (member === undefined || env.nowMs - sinceMs < overdueAfterMs) return undefined;
   const { registers } = env.replica;

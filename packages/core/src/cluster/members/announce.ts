@@ -28,11 +28,11 @@ const earlyAnnounceDelayMs = 10_000;
  */
 function mayAnnounceEarly({ state, env }: Turn, isCutOff: boolean): boolean {
   if (!isCutOff || state.isInDoubt || state.quarantined) return false;
-  const { startedAtMs, toldEarlyMs } = state;
-  const isFirst = toldEarlyMs < startedAtMs;
+  const { startedAtMs, earlyAnnouncedAtMs } = state;
+  const isFirst = earlyAnnouncedAtMs < startedAtMs;
   const earliestMs = isFirst
     ? startedAtMs + earlyAnnounceDelayMs
-    : toldEarlyMs + 4 * (toldEarlyMs - startedAtMs);
+    : earlyAnnouncedAtMs + 4 * (earlyAnnouncedAtMs - startedAtMs);
   return env.nowMs >= earliestMs;
 }
 
@@ -50,7 +50,7 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
   const durableCountField = newDurableCountField ?? published?.durable;
   const isAnnounced =
     published !== undefined && isSameAnnouncement(published, announcement) && !newDurableCountField;
-  const isLevelKnown = level === 0 || (env.replica.levels?.of(state.member) ?? level) >= level;
+  const isLevelKnown = level === 0 || env.replica.levels.of(state.member) >= level;
   if (isAnnounced && isLevelKnown) return;
   if (state.queue.some((intent) => intent.kind === 'publish')) return;
   const body: MemberBody = {
@@ -60,8 +60,8 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
     member: state.member,
     sequence: (published?.sequence ?? 0) + 1,
   };
-  if (!state.booted) sliceOf(state, 'members').toldEarlyMs = env.nowMs;
-  if (newDurableCountField) sliceOf(state, 'members').toldDurableMs = env.nowMs;
+  if (!state.booted) sliceOf(state, 'members').earlyAnnouncedAtMs = env.nowMs;
+  if (newDurableCountField) sliceOf(state, 'members').durableAnnouncedAtMs = env.nowMs;
   const entries: SignedEntry[] = isLevelKnown ? [] : [signLevel(env.signer, state.network, level)];
   if (!isAnnounced) entries.push(signMember(env.signer, body));
   queueIntent(turn, { kind: 'publish', entries });

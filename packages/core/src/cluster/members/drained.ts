@@ -2,7 +2,7 @@
  * What the drain order says about each member. It decides where guardian roles and space go, never who owns an address.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { internalState, type NodeState } from '../state/index.ts';
+import type { NodeState } from '../state/index.ts';
 import {
   currentMembers,
   isReachable,
@@ -13,30 +13,28 @@ import {
 
 /** True while a drain order names any current member. */
 export function hasActiveDrainOrder(state: NodeState): boolean {
-  return (internalState(state).drains?.listed.size ?? 0) > 0;
+  return (state.drains?.listed.size ?? 0) > 0;
 }
 
 /** True if the member should hand over its guardian roles and space. No member drains unless another one stays. */
 export function isDraining(state: NodeState, member: MemberId = state.member): boolean {
-  const { drains } = internalState(state);
+  const { drains } = state;
   return drains !== undefined && drains.staying > 0 && drains.listed.has(member);
 }
 
 /** True if the member drains only because it is cordoned. Unlike other draining members, it may stay for long. */
 export function isCordoned(state: NodeState, member: MemberId = state.member): boolean {
-  return isDraining(state, member) && internalState(state).drains?.cordoned.has(member) === true;
+  return isDraining(state, member) && state.drains?.cordoned.has(member) === true;
 }
 
 /** True if this node is cordoned, or is connected to a cordoned member. */
 export function reachesCordonedMember(state: NodeState): boolean {
-  return [...(internalState(state).drains?.cordoned ?? [])].some((each) =>
-    isReachable(state, each),
-  );
+  return [...(state.drains?.cordoned ?? [])].some((each) => isReachable(state, each));
 }
 
 /** True if the member is reported as deleted, and does not answer this node. */
 export function isMemberDeleted(state: NodeState, member: MemberId): boolean {
-  const { drains } = internalState(state);
+  const { drains } = state;
   if (!drains?.deleted.has(member)) return false;
   return !isReachable(state, member) || drains.unresponsive.has(member);
 }
@@ -64,5 +62,5 @@ export function activeMembers(node: NodeContext): readonly MemberId[] {
 
 /** True if all members but one drain or are deleted. */
 export function isOnlyOneMemberStaying(state: NodeState): boolean {
-  return hasActiveDrainOrder(state) && internalState(state).drains?.staying === 1;
+  return hasActiveDrainOrder(state) && state.drains?.staying === 1;
 }

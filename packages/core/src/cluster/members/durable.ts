@@ -7,7 +7,7 @@ import type { MemberBody } from '../../entries/types.ts';
 import { countBindings, durableAddressCount } from '../../estate/durable.ts';
 import { durableInheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
-import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.ts';
+import { estateOf, mayOpenBlocks, type NodeState, type Turn } from '../state/index.ts';
 
 /**
  * True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all members need
@@ -15,7 +15,6 @@ import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.t
  */
 export function canInheritDurableAddresses({ replica }: Pick<Env, 'replica'>): boolean {
   const { admissions, registers, levels } = replica;
-  if (levels === undefined) return false;
   if (levels.needed >= durableInheritanceLevel) return true;
   return admissions
     .members()
@@ -27,7 +26,7 @@ export function canInheritDurableAddresses({ replica }: Pick<Env, 'replica'>): b
  * address is announced at once. Later pauses grow with the square of the number of entries that this node has published
  * (1 s at 300 entries), so that constant changes never reach the publishing limit.
  */
-export function durableCountAnnounceAtMs(state: State, { replica }: Env): number {
+export function durableCountAnnounceAtMs(state: NodeState, { replica }: Env): number {
   const { durableSerial } = estateOf(state);
   if (durableSerial === undefined || !mayOpenBlocks(state)) return Number.POSITIVE_INFINITY;
   const { count = 0, serial = 0 } = replica.members.get(state.member)?.durable ?? {};
@@ -36,8 +35,8 @@ export function durableCountAnnounceAtMs(state: State, { replica }: Env): number
   // this node would lose the transfer.
   if (countBindings(estateOf(state).outbox) > 0) return Number.POSITIVE_INFINITY;
   const isFirst = count === 0 && durableAddressCount(estateOf(state)) > 0;
-  if (isFirst || state.toldDurableMs === undefined) return 0;
-  return state.toldDurableMs + replica.published(state.member).entries ** 2 / 90;
+  if (isFirst || state.durableAnnouncedAtMs === undefined) return 0;
+  return state.durableAnnouncedAtMs + replica.published(state.member).entries ** 2 / 90;
 }
 
 /** Returns the new `durable` field of this node's announcement, if an update is due. */

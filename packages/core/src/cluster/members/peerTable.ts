@@ -28,11 +28,11 @@ export function recordPeerStart(turn: Turn, member: MemberId, bootNonce: string)
 
 /** Records a connected peer that this node does not know as a member. */
 export function recordNonMember({ state, env }: Turn, member: MemberId): void {
-  const { strangers, knocks } = sliceOf(state, 'members');
-  strangers.add(member);
+  const { nonMembers, refusedDialsAtMs } = sliceOf(state, 'members');
+  nonMembers.add(member);
   // Remember contact with a revoked or retired member, because its containers may still use blocks in hold-down.
   const isRemoved = env.replica.admissions.isRevoked(member) || isRetired(env.replica, member);
-  if (isRemoved) knocks.set(member, env.nowMs);
+  if (isRemoved) refusedDialsAtMs.set(member, env.nowMs);
 }
 
 /** Members that are connected. */
@@ -51,13 +51,13 @@ export function connectedSinceMs({ peers }: Pick<NodeState, 'peers'>): number | 
 /** Revoked or retired members that are connected or recently tried to connect, which shows that they are running. */
 export function turnedAway({ state, env }: NodeWithClock): readonly MemberId[] {
   const isRunning = ([member, atMs]: readonly [MemberId, number]): boolean =>
-    state.strangers.has(member) || env.nowMs - atMs <= 4 * redialMs;
-  return [...state.knocks].filter(isRunning).map(([member]) => member);
+    state.nonMembers.has(member) || env.nowMs - atMs <= 4 * redialMs;
+  return [...state.refusedDialsAtMs].filter(isRunning).map(([member]) => member);
 }
 
 /** Records in the table of peers that a member has connected. */
 export function markConnected(turn: Turn, member: MemberId, roundTripMs?: number): void {
-  sliceOf(turn.state, 'members').strangers.delete(member);
+  sliceOf(turn.state, 'members').nonMembers.delete(member);
   const peer = peerOf(turn, member);
   peer.connected = true;
   peer.connectedAtMs = turn.env.nowMs;
@@ -69,8 +69,8 @@ export function markConnected(turn: Turn, member: MemberId, roundTripMs?: number
 
 /** Records that the last connection to a member has ended. `isSilent` means that it timed out instead of closing. */
 export function markDisconnected(turn: Turn, member: MemberId, isSilent = false): void {
-  const { strangers, peers } = sliceOf(turn.state, 'members');
-  strangers.delete(member);
+  const { nonMembers, peers } = sliceOf(turn.state, 'members');
+  nonMembers.delete(member);
   // A non-member has no entry in the table of peers.
   const peer = peers.get(member);
   if (peer === undefined) return;
@@ -124,18 +124,18 @@ export function pruneStalePeers(turn: Turn): void {
   const { state, env } = turn;
   const { reclaimMs, heartbeatMs } = state.tuning;
   const sinceMs = env.nowMs - Math.max(reclaimMs, dialExpiryHeartbeats * heartbeatMs);
-  for (const [member, { lastMs }] of state.called) {
+  for (const [member, { lastMs }] of state.pendingDials) {
     if (lastMs < sinceMs) clearDial(turn, member);
   }
   const runningRemovedMembers = new Set(turnedAway(turn));
-  for (const member of state.knocks.keys())
+  for (const member of state.refusedDialsAtMs.keys())
     if (isRetired(env.replica, member) && !runningRemovedMembers.has(member))
-      sliceOf(state, 'members').knocks.delete(member);
+      sliceOf(state, 'members').refusedDialsAtMs.delete(member);
   if (state.peers.size <= state.tuning.meshUpTo) return;
   for (const [member, { connected: isUp, lastHeardMs, lostAtMs }] of state.peers) {
     if (isUp || Math.max(lastHeardMs ?? 0, lostAtMs ?? 0) >= sinceMs) continue;
     const isWanted = state.stayConnectedTo?.has(member) ?? !env.replica.registers.isGone(member);
-    if (isWanted || state.keptEpochs.has(member) || state.called.has(member)) continue;
+    if (isWanted || state.keptEpochs.has(member) || state.pendingDials.has(member)) continue;
     sliceOf(state, 'members').peers.delete(member);
   }
 }

@@ -36,7 +36,7 @@ export function silentMs({ state, env }: NodeWithClock, member: MemberId): numbe
  * end of a connection counts as contact, because a connected member may send nothing for hours.
  */
 export function unreachableMs(turn: NodeWithClock, member: MemberId): number {
-  const { stayConnectedTo, called, peers } = turn.state;
+  const { stayConnectedTo, pendingDials, peers } = turn.state;
   const { connected = false, lastHeardMs, lostAtMs } = peers.get(member) ?? {};
   const lastMs = Math.max(
     lastHeardMs ?? Number.NEGATIVE_INFINITY,
@@ -44,7 +44,7 @@ export function unreachableMs(turn: NodeWithClock, member: MemberId): number {
   );
   if (stayConnectedTo === undefined)
     return Math.min(silentMs(turn, member), turn.env.nowMs - lastMs);
-  const dialledAtMs = called.get(member)?.sinceMs ?? Number.POSITIVE_INFINITY;
+  const dialledAtMs = pendingDials.get(member)?.sinceMs ?? Number.POSITIVE_INFINITY;
   const sinceMs = Math.min(dialledAtMs, stayConnectedTo.get(member) ?? Number.POSITIVE_INFINITY);
   if (connected || sinceMs === Number.POSITIVE_INFINITY) return 0;
   return turn.env.nowMs - Math.max(sinceMs, lastMs);
@@ -78,7 +78,7 @@ const typicalConnectMs = 3_000;
 
 /** True for a member that this node began to dial a moment ago, so it may connect soon. */
 export function mayConnectSoon({ state, env }: NodeWithClock, member: MemberId): boolean {
-  const sinceMs = state.called.get(member)?.sinceMs ?? Number.NEGATIVE_INFINITY;
+  const sinceMs = state.pendingDials.get(member)?.sinceMs ?? Number.NEGATIVE_INFINITY;
   return env.nowMs - sinceMs < typicalConnectMs;
 }
 
@@ -89,10 +89,10 @@ export function mayConnectSoon({ state, env }: NodeWithClock, member: MemberId):
  */
 export function mayBeReachable(turn: Turn, member: MemberId): boolean {
   if (seemsAlive(turn, member)) return true;
-  const { stayConnectedTo, called } = turn.state;
+  const { stayConnectedTo, pendingDials } = turn.state;
   // Permanent peers are redialled anyway, so they need no message to trigger a dial.
   if (stayConnectedTo === undefined || stayConnectedTo.has(member)) return false;
-  const triedMs = called.get(member)?.triedMs ?? Number.NEGATIVE_INFINITY;
+  const triedMs = pendingDials.get(member)?.triedMs ?? Number.NEGATIVE_INFINITY;
   return isRedialDue(turn, member) || turn.env.nowMs - triedMs < dialTimeoutMs;
 }
 

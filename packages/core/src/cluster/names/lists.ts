@@ -8,7 +8,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Env, NameBinding } from '../contract/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
-import { internalState, type NodeState } from '../state/index.ts';
+import type { NodeState } from '../state/index.ts';
 import { expiresAtMs, isClusterSticky, keyOf } from './table.ts';
 
 interface NameListContext {
@@ -48,7 +48,7 @@ function toNameLine(context: NameListContext, binding: NameBinding): StickyNameL
   const useState = isUsed ? 'used' : 'released';
   const isHeldDown = binding.isHeldDown === true || registers.isGone(owner);
   const ownerState = isUnreachable(context, owner, binding) ? 'unreachable' : useState;
-  const { refusal } = internalState(context.state).handovers?.requests.get(keyOf(binding)) ?? {};
+  const { refusal } = context.state.handovers?.requests.get(keyOf(binding)) ?? {};
   return {
     address: { family, value },
     key: binding.key,

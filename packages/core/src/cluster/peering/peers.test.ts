@@ -48,7 +48,7 @@ describe('a node stays connected', () => {
     const node = drawing();
     node.receiveGossip(...announcements('a', ...many));
     node.advance(1_200);
-    const called = [...node.turn().state.called.keys()];
+    const called = [...node.turn().state.pendingDials.keys()];
     expect(called).toHaveLength(6);
     node.connect(...called);
     node.advance(3_000);
@@ -64,10 +64,10 @@ describe('the guardians that a node draws in a large cluster', () => {
     const node = drawing();
     node.receiveGossip(...announcements('a', ...many));
     node.advance(1_200);
-    const called = [...node.turn().state.called.keys()];
+    const called = [...node.turn().state.pendingDials.keys()];
     const said = newcomers.flatMap((each) => node.receiveGossip(...announcements(each)));
     expect(said.filter((text) => text.endsWith('syncHash'))).toEqual([]);
-    expect([...node.turn().state.called.keys()]).toEqual(called);
+    expect([...node.turn().state.pendingDials.keys()]).toEqual(called);
   });
 });
 

@@ -85,7 +85,7 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
     const record = registers.isGone(owner) ? undefined : currentAcceptor(turn, owner)?.record;
     if (record !== undefined && isGuardian(record.set, state)) needed.add(owner);
   }
-  if (state.rests.size > 0) {
+  if (state.holdDownDeadlines.size > 0) {
     const departedDonors = Object.keys(estateOf(state).in).filter((member) =>
       registers.isGone(member),
     );

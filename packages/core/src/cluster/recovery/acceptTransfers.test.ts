@@ -8,7 +8,7 @@ import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, internalState } from '../state/index.ts';
+import { createNode } from '../state/index.ts';
 import { ensureInReplica } from './acceptTransfers.ts';
 
 const heir = 'heir';
@@ -50,7 +50,7 @@ beforeEach(() => {
   );
   const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(heir), verify, replica };
   turn = {
-    state: internalState(createNode({ member: heir, genesis, register, store: 's' })),
+    state: createNode({ member: heir, genesis, register, store: 's' }),
     env,
     effects: [],
     localMessages: [],

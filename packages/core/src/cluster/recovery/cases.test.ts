@@ -30,7 +30,10 @@ describe('a recovery case', () => {
     const turn = knowing([], 'g').turn();
     const isOpen = (['reclaim', 'settle', 'collect'] as const).map((kind) => openCase(turn, kind));
     expect([isOpen, openCaseKind(turn)]).toEqual([[false, false, true], undefined]);
-    expect([state.errands.size, turn.state.errands.get(owner)?.kind]).toEqual([0, 'collect']);
+    expect([state.forwardedRequests.size, turn.state.forwardedRequests.get(owner)?.kind]).toEqual([
+      0,
+      'collect',
+    ]);
   });
 
   it('for a member that left without ever having guardians opens to look up its grant counters, but not to settle its grants', () => {

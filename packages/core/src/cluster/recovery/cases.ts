@@ -122,9 +122,9 @@ function forwardToGuardian(
   }: Partial<Pick<RecoveryCase, 'now' | 'order' | 'releaseDurable'>>,
 ): boolean {
   const { state, env } = turn;
-  const { errands } = sliceOf(state, 'recovery');
+  const { forwardedRequests } = sliceOf(state, 'recovery');
   if (kind === 'reclaim' || kind === 'settle') return false;
-  const existing = errands.get(owner);
+  const existing = forwardedRequests.get(owner);
   if (kind === 'forget' && existing?.kind === 'forget') {
     existing.now &&= now;
     existing.order ??= order;
@@ -132,7 +132,7 @@ function forwardToGuardian(
   if (existing !== undefined && releaseDurable !== undefined)
     existing.releaseDurable = releaseDurable;
   if (existing !== undefined && (kind !== 'forget' || existing.kind === 'forget')) return true;
-  errands.set(owner, {
+  forwardedRequests.set(owner, {
     owner,
     kind,
     now,
@@ -155,7 +155,10 @@ function forwardToGuardian(
  * cases.
  */
 export function dropRecovery({ state }: Turn, owner?: MemberId): void {
-  for (const cases of [sliceOf(state, 'recovery').recoveries, sliceOf(state, 'recovery').errands]) {
+  for (const cases of [
+    sliceOf(state, 'recovery').recoveries,
+    sliceOf(state, 'recovery').forwardedRequests,
+  ]) {
     if (owner === undefined) cases.clear();
     else cases.delete(owner);
   }
@@ -210,12 +213,19 @@ export function maxBackoffMs({ state: { tuning } }: Pick<NodeContext, 'state'>):
  */
 export function dropRetiredMembersState({ state, env }: Turn): void {
   if (env.replica.checkpoint === undefined) return;
-  const { endedRegisters, accepted, seen, failedForgets, knownStarts, recoveries, errands } =
-    sliceOf(state, 'recovery');
+  const {
+    endedRegisters,
+    accepted,
+    seen,
+    failedForgets,
+    knownStarts,
+    recoveries,
+    forwardedRequests,
+  } = sliceOf(state, 'recovery');
   for (const cache of [endedRegisters, accepted, seen, failedForgets, knownStarts]) {
     for (const member of cache.keys()) if (isRetired(env.replica, member)) cache.delete(member);
   }
-  for (const cases of [recoveries, errands]) {
+  for (const cases of [recoveries, forwardedRequests]) {
     for (const { owner, kind } of cases.values()) {
       if (kind !== 'forget' && isRetired(env.replica, owner)) cases.delete(owner);
     }

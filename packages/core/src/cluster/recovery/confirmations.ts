@@ -45,7 +45,7 @@ export function publishForgetConfirmations(turn: Turn): void {
   for (const [member, { order, wasGone: hadDeparted, isForgotten }] of pendingConfirmations) {
     if (!isForgotten || !env.replica.registers.isGone(member)) continue;
     pendingConfirmations.delete(member);
-    const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
+    const pins = env.replica.pins.inForce().find((each) => each.member === member)?.blocks ?? [];
     const holdDownWaivers = hadDeparted
       ? [...pinWaivers(turn, pins), ...waiversForReclaimedSpace(turn, member)]
       : [];
@@ -91,7 +91,7 @@ function reclaimsBy(
   { replica }: Pick<Env, 'replica'>,
   heir: MemberId,
 ): readonly (HoldDownWaiver & { readonly from: MemberId })[] {
-  return (replica.recordsBy?.(heir) ?? []).flatMap((id) => {
+  return replica.recordsBy(heir).flatMap((id) => {
     const entry = replica.get(id);
     if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') return [];
     const { body, certificate } = entry;

@@ -124,11 +124,15 @@ describe('a node that is not a guardian of a register', () => {
       const node = cluster.node(outsider);
       node.applyRaw({ type: 'forget', member: 'e', now: false });
       node.applyRaw({ type: 'tick' });
-      const { errands, failedForgets } = node.turn().state;
-      expect(errands.has('e')).toBe(true);
+      const { forwardedRequests, failedForgets } = node.turn().state;
+      expect(forwardedRequests.has('e')).toBe(true);
       const result = { outcome: 'refused', ...refusal } as const;
-      node.receive(errands.get('e')?.asked ?? '', { type: 'errandDone', owner: 'e', result });
-      expect([errands.has('e'), failedForgets.has('e')]).toEqual([false, mayFollow]);
+      node.receive(forwardedRequests.get('e')?.asked ?? '', {
+        type: 'errandDone',
+        owner: 'e',
+        result,
+      });
+      expect([forwardedRequests.has('e'), failedForgets.has('e')]).toEqual([false, mayFollow]);
     },
   );
 

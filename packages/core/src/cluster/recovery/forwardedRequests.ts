@@ -34,7 +34,7 @@ const maxFailures = 5;
 export function sendForwardedRequests(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
-  for (const request of [...sliceOf(state, 'recovery').errands.values()]) {
+  for (const request of [...sliceOf(state, 'recovery').forwardedRequests.values()]) {
     if (env.nowMs >= request.nextAtMs) sendRequest(turn, request);
   }
 }
@@ -108,7 +108,7 @@ function tryForgetLocally(
   if (set === undefined || !isSelfGuardian(turn.state, set)) return false;
   if (!startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway: true }))
     return false;
-  sliceOf(turn.state, 'recovery').errands.delete(owner);
+  sliceOf(turn.state, 'recovery').forwardedRequests.delete(owner);
   sliceOf(turn.state, 'recovery').recoveries.get(owner)?.operators.add(turn.state.member);
   return true;
 }
@@ -144,7 +144,7 @@ export function onForwardedResult(
   from: MemberId,
   { owner, result }: Extract<Message, { type: 'errandDone' }>,
 ): void {
-  const request = sliceOf(turn.state, 'recovery').errands.get(owner);
+  const request = sliceOf(turn.state, 'recovery').forwardedRequests.get(owner);
   if (request === undefined || request.asked !== from) return;
   switch (result.outcome) {
     case 'failed':
@@ -210,8 +210,8 @@ function closeRequest(
   problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {
-  const { errands, failedForgets } = sliceOf(turn.state, 'recovery');
-  errands.delete(owner);
+  const { forwardedRequests, failedForgets } = sliceOf(turn.state, 'recovery');
+  forwardedRequests.delete(owner);
   if (kind !== 'forget') return;
   if (problem === undefined) failedForgets.delete(owner);
   else failedForgets.add(owner);

@@ -90,12 +90,12 @@ it('a node attaches a signed order to a forget that it forwards to a guardian', 
   node.preload(guardiansProof(owner, setOf(2, 'h', 'i', 'j')));
   startRecovery(node.turn(), owner, 'forget');
   openCase(node.turn(), 'forget');
-  expect(sliceOf(node.turn().state, 'recovery').errands.get(owner)?.order).toBeDefined();
+  expect(sliceOf(node.turn().state, 'recovery').forwardedRequests.get(owner)?.order).toBeDefined();
 });
 
 it('a forget keeps its options when this node stops being a guardian', () => {
   const node = guardian({});
-  const { recoveries, errands } = sliceOf(node.turn().state, 'recovery');
+  const { recoveries, forwardedRequests } = sliceOf(node.turn().state, 'recovery');
   const options = { now: true, releaseDurable: 2 };
   startRecovery(node.turn(), owner, 'forget', { ...options, anyway: true });
   const recovery = recoveries.get(owner);
@@ -107,5 +107,5 @@ it('a forget keeps its options when this node stops being a guardian', () => {
   restartRecovery(node.turn(), recovery);
   node.clock.nowMs = recovery.nextAtMs ?? 0;
   advanceRecoveries(node.turn());
-  expect(errands.get(owner)).toMatchObject(options);
+  expect(forwardedRequests.get(owner)).toMatchObject(options);
 });

@@ -172,6 +172,6 @@ describe('if a register moves to other guardians during a recovery case', () => 
     operators.clear();
     operators.add('d');
     expect(afterMove(cluster)).toContain('d: errandDone');
-    expect(cluster.node('a').turn().state.errands.size).toBe(0);
+    expect(cluster.node('a').turn().state.forwardedRequests.size).toBe(0);
   });
 });

@@ -62,7 +62,7 @@ export function onForwardedRequest(
   // Drop an invalid order, or the running `forget` would keep it in place of a later valid one.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
   // The sender repeats its request while it waits, which is no new confirmation that the owner is off.
-  const isWaiting = [state.recoveries, state.errands].some(
+  const isWaiting = [state.recoveries, state.forwardedRequests].some(
     (work) => work.get(owner)?.kind === 'forget',
   );
   if (!isWaiting) noteKnownStarts(turn, owner);

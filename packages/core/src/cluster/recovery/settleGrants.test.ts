@@ -8,7 +8,7 @@ import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, internalState, sliceOf } from '../state/index.ts';
+import { createNode, sliceOf } from '../state/index.ts';
 import { canSettleGrant, settleGrant } from './settleGrants.ts';
 
 const donor = 'giver';
@@ -43,7 +43,7 @@ function turnWith(told: readonly OutboxEntry[], accepted: number): Turn {
     ids.includes(id) ? 'active' : undefined,
   );
   const register = { ballot: seedBallot, estate };
-  const state = internalState(createNode({ member: donor, genesis, register, store: 's' }));
+  const state = createNode({ member: donor, genesis, register, store: 's' });
   sliceOf(state, 'recovery').endedRegisters.set(gone, {
     in: { [donor]: accepted },
     certificate: Uint8Array.of(1),

@@ -38,7 +38,7 @@ type Hello = Extract<Message, { type: 'hello' }>;
 /** A connection is up: sends `hello` and, to a member, its unacknowledged grants. */
 export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   const { admissions } = turn.env.replica;
-  const wasDialled = turn.state.called.has(member);
+  const wasDialled = turn.state.pendingDials.has(member);
   if (admissions.isAdmitted(member)) resetFailedForgets(turn, member);
   if (!admissions.isAdmitted(member)) recordNonMember(turn, member);
   else markConnected(turn, member, roundTripMs);
@@ -144,9 +144,9 @@ function shouldEndBackoff({ state }: Turn, member: MemberId, wasDialled: boolean
 
 /** Reclassifies connected peers as members or non-members, after the membership may have changed. */
 export function reclassifyPeers(turn: Turn): void {
-  const { peers, strangers } = turn.state;
+  const { peers, nonMembers } = turn.state;
   const { admissions } = turn.env.replica;
-  for (const member of [...strangers].filter((each) => admissions.isAdmitted(each))) {
+  for (const member of [...nonMembers].filter((each) => admissions.isAdmitted(each))) {
     markConnected(turn, member);
     resumeWithMember(turn, member, false);
   }

@@ -8,7 +8,7 @@ import { censusProblem } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
 import { hasRecentlyTimedOut, hasSynchronized, msUntilPresumedStopped } from '../members/index.ts';
 import { forgetProblem, knownGuardians } from '../recovery/index.ts';
-import { internalState, type NodeState, type Turn } from '../state/index.ts';
+import type { NodeState, Turn } from '../state/index.ts';
 import { planRemoval } from './removalPlan.ts';
 
 /** The predicted outcome of a `forget`. The guardians may still refuse one for which the preview shows no obstacle. */
@@ -33,7 +33,7 @@ export function previewForget(
   live: readonly MemberId[] = [],
 ): ForgetPreview {
   const turn: Turn = {
-    state: internalState(state),
+    state: state,
     env,
     effects: [],
     localMessages: [],

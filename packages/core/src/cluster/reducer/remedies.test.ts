@@ -26,6 +26,6 @@ it('the only survivor of a cluster too large for a full mesh advises a force-for
 
 it('a starting node that reaches one member does not dial all others', () => {
   const { state, env } = restarted(['b']).turn();
-  expect(state.called.size).toBe(0);
+  expect(state.pendingDials.size).toBe(0);
   expect(remediesOf(state, env)).toEqual([]);
 });

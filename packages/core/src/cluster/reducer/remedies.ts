@@ -18,12 +18,7 @@ import {
   unreachableMs,
 } from '../members/index.ts';
 import { awaitsConfirmation, missingGuardians, needsOperator } from '../register/index.ts';
-import {
-  hasUnadoptedCheckpoint,
-  internalState,
-  isSetOutdated,
-  type NodeState,
-} from '../state/index.ts';
+import { hasUnadoptedCheckpoint, isSetOutdated, type NodeState } from '../state/index.ts';
 import {
   assessLoss,
   barredMembers,
@@ -71,7 +66,7 @@ function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remed
     absent.filter((member) => unreachableMs(node, member) >= ms);
   const silentMembers = membersAbsentFor(silentHeartbeats * heartbeatMs);
   // Joining again would lead to the same offered checkpoint. The alarm `checkpoint` says how to take it.
-  if (!hasSynchronized(node) && hasUnadoptedCheckpoint(internalState(state))) return [];
+  if (!hasSynchronized(node) && hasUnadoptedCheckpoint(state)) return [];
   if (!hasSynchronized(node)) return remedyStep('synchronize', silentMembers);
   const isStalledByAbsence =
     isBlocked ||

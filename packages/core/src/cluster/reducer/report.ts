@@ -42,7 +42,6 @@ import {
   type BlockPhase,
   type BlockState,
   estateOf,
-  internalState,
   isOfflineBlock,
   isOutsideZone,
   isSetOutdated,
@@ -68,7 +67,7 @@ export function phaseOf(state: NodeState, knownMembers: number): Phase {
   // A node with the alarm `isolated` reports `joining`, because it allocates nothing until its guardians confirm its
   // register.
   if (isIsolated(state)) return 'joining';
-  const needsNoBlock = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
+  const needsNoBlock = [...state.pools.keys()].every((pool) => state.onDemand.has(pool));
   if (!state.booted || !(needsNoBlock || [...state.blocks.values()].some(isReadyBlock)))
     return 'joining';
   const isAlone = ![...state.peers.values()].some((peer) => peer.connected);
@@ -199,7 +198,7 @@ function waitingForRegister(
   for (const recovery of state.recoveries.values()) {
     if (recovery.kind === 'forget') all.push(waitingToForget(state, recovery));
   }
-  for (const { owner: member, kind, asked: guardian } of state.errands.values()) {
+  for (const { owner: member, kind, asked: guardian } of state.forwardedRequests.values()) {
     if (kind !== 'forget') continue;
     const args = guardian === undefined ? { member } : { member, guardian };
     all.push(waiting('forget', 'forwarded', args));
@@ -283,8 +282,8 @@ function waitingForSpace(
   if (isOutsideZone(state, name)) return [];
   const { round } = demand;
   const free = countFreeAddresses(state, pool);
-  const searches = [...(state.searches?.values() ?? [])].filter((each) => each.pool === name);
-  const latestSearch = searches.sort((a, b) => a.wishedAtMs - b.wishedAtMs).at(-1);
+  const searches = [...state.searches.values()].filter((each) => each.pool === name);
+  const latestSearch = searches.sort((a, b) => a.requestedAtMs - b.requestedAtMs).at(-1);
   const isLowOnAddresses =
     state.wanted.has(name) ||
     latestSearch !== undefined ||
@@ -299,7 +298,7 @@ function waitingForSpace(
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
   if (!hasOwnQuorum(state)) return [waiting('space', 'no-quorum', { pool: name, free })];
-  if (state.fences?.get(name)?.state === 'open')
+  if (state.fences.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const hasConnectedPeer = [...state.peers.values()].some((peer) => peer.connected);
   const owners = env?.replica.view.shares(name);
@@ -313,7 +312,7 @@ function waitingForSpace(
   )
     return [shortageWaitingCode(state, pool, latestSearch, latestSearch.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
-  if (ownsAll && free > 0 && isOpeningBlock(internalState(state), name)) return [];
+  if (ownsAll && free > 0 && isOpeningBlock(state, name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
   const holdDownWaitingCode =
     isUsedUp && waitingForHoldDown(state, pool, latestSearch?.excluded ?? [], env.nowMs, env);
@@ -332,7 +331,7 @@ function waitingForSpace(
 
 /** True for a small pool that this node shares with others: having few free addresses of it, or none, is normal. */
 function isOnDemandPool({ small, onDemand, peers }: NodeState, pool: string): boolean {
-  return small?.has(pool) === true && onDemand?.has(pool) === true && peers.size > 0;
+  return small.has(pool) === true && onDemand.has(pool) === true && peers.size > 0;
 }
 
 /** True if a container waits, and not just for the moment that a block takes to arrive. */
@@ -463,7 +462,7 @@ export function holdingsToProbe(state: NodeState, nowMs: number): readonly Holdi
 
 /** Returns the waiting codes that explain extended hold-downs, one for each pool and cause. */
 export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
-  const { holdDownExtensions, pools } = internalState(state);
+  const { holdDownExtensions, pools } = state;
   if (holdDownExtensions.size === 0) return [];
   return [...pools.keys()].flatMap((pool) => {
     const all = [...holdDownExtensions].flatMap(([key, each]) =>

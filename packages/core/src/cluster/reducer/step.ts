@@ -47,7 +47,7 @@ import {
   rewriteRegisterIfRequested,
 } from '../register/index.ts';
 import { expireRequests } from '../requests/index.ts';
-import { findAlarm, internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import { findAlarm, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import {
   advancePinning,
   ensureSupply,
@@ -69,7 +69,7 @@ export interface StepResult {
 /** Processes one input. Never throws for bad input, only for a bug in Hedgerow. */
 export function step(state: NodeState, input: Input, env: Env): StepResult {
   const turn: Turn = {
-    state: internalState(state),
+    state: state,
     env,
     effects: [],
     localMessages: [],

@@ -14,14 +14,7 @@ import type { PlainReplica } from '../../replica/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Effect, Env, Input, Message, Tuning, Waiting } from '../contract/index.ts';
 import { latestAcceptor } from '../guarding/index.ts';
-import {
-  createNode,
-  estateOf,
-  type Intent,
-  internalState,
-  type NodeState,
-  type Turn,
-} from '../state/index.ts';
+import { createNode, estateOf, type Intent, type NodeState, type Turn } from '../state/index.ts';
 import { dispatchEvent } from './internalEvents.ts';
 import { alarmsOf, waitingOf } from './report.ts';
 import { step } from './step.ts';
@@ -155,7 +148,7 @@ export class TestNode {
   /** Creates the context of a reducer step, for tests that call a module's functions directly. */
   turn(): Turn {
     return {
-      state: internalState(this.#state),
+      state: this.#state,
       env: this.#env(),
       effects: [],
       localMessages: [],

@@ -44,7 +44,7 @@ import {
 } from '../register/index.ts';
 import { firstSyncDeadlineMs, pruneSyncState, unsentGossipAtMs } from '../replication/index.ts';
 import { requestsWakeMs } from '../requests/index.ts';
-import { estateOf, type State, type Turn } from '../state/index.ts';
+import { estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
 import { requestHellos } from './connections.ts';
 
@@ -85,7 +85,7 @@ export function runRegisterTimers(turn: Turn): void {
 }
 
 /** Returns the earliest deadline of any work on registers. Work that is blocked has none, and waits for an input. */
-function registersWakeMs(state: State, nowMs: number): number {
+function registersWakeMs(state: NodeState, nowMs: number): number {
   const { proposing, isSetStale, moveAtMs, lookAtMs } = state.register;
   let atMs = Math.min(state.heartbeatAtMs, proposing?.timeoutAtMs ?? Number.POSITIVE_INFINITY);
   atMs = Math.min(atMs, censusWakeMs(state), checkpointsWakeMs(state));
@@ -101,17 +101,18 @@ function registersWakeMs(state: State, nowMs: number): number {
       recovery.nextAtMs ?? recovery.proposing.timeoutAtMs ?? Number.POSITIVE_INFINITY,
     );
   }
-  for (const { nextAtMs } of state.errands.values()) atMs = Math.min(atMs, nextAtMs);
+  for (const { nextAtMs } of state.forwardedRequests.values()) atMs = Math.min(atMs, nextAtMs);
   // Hold-downs need no tick if the shell probes them, because it then checks for expired ones itself.
   if (state.probesHoldDowns) return atMs;
-  for (const holdDownEndMs of state.rests.values()) atMs = Math.min(atMs, holdDownEndMs);
+  for (const holdDownEndMs of state.holdDownDeadlines.values())
+    atMs = Math.min(atMs, holdDownEndMs);
   return atMs;
 }
 
 /**
  * The time of the next tick, in monotonic milliseconds: the earliest deadline or, after a failed persist, its retry.
  */
-export function nextWakeMs(state: State, env: Env): number {
+export function nextWakeMs(state: NodeState, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const earliestMs = env.nowMs + 1;
   const registersWakeAtMs = registersWakeMs(state, env.nowMs);
@@ -120,7 +121,7 @@ export function nextWakeMs(state: State, env: Env): number {
   let atMs = Math.min(state.syncAtMs, registersWakeAtMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));
-  atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, unsentGossipAtMs(state));
+  atMs = Math.min(atMs, state.relayTimer.atMs ?? atMs, unsentGossipAtMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
   atMs = Math.min(atMs, state.proposeAtMs ?? atMs);
@@ -142,7 +143,7 @@ export function nextWakeMs(state: State, env: Env): number {
 }
 
 /** The next tick of a node that has not booted. It boots as soon as it has finished listening for peers. */
-function startingWakeMs({ listensUntilMs, tuning }: State, { nowMs }: Env): number {
+function startingWakeMs({ listensUntilMs, tuning }: NodeState, { nowMs }: Env): number {
   const nextRetryAtMs = nowMs + tuning.persistRetryMs;
   return listensUntilMs > nowMs ? Math.min(listensUntilMs, nextRetryAtMs) : nextRetryAtMs;
 }
@@ -151,14 +152,14 @@ function startingWakeMs({ listensUntilMs, tuning }: State, { nowMs }: Env): numb
  * The next tick of a leaving node. It finishes its grants to departed members only on ticks, so other inputs must not
  * postpone the tick.
  */
-function leavingWakeMs(state: State, { nowMs, replica }: Env): number {
+function leavingWakeMs(state: NodeState, { nowMs, replica }: Env): number {
   const intervalMs = state.tuning.persistRetryMs;
   const isSettling = estateOf(state).outbox.some(({ to }) => replica.registers.isGone(to));
   return isSettling ? (Math.floor(nowMs / intervalMs) + 1) * intervalMs : nowMs + intervalMs;
 }
 
 /** The time at which a node that needs space stops waiting for guardians. */
-function guardianWaitEndMs(state: State, env: Env): number {
+function guardianWaitEndMs(state: NodeState, env: Env): number {
   const waitMs = state.isExchangeDeferred ? guardiansWaitMs({ state, env }) : 0;
   return waitMs > 0 ? env.nowMs + waitMs : Number.POSITIVE_INFINITY;
 }
@@ -167,7 +168,7 @@ function guardianWaitEndMs(state: State, env: Env): number {
  * The next time at which an empty block may be withdrawn, an opening block is late, or a write of the offline blocks is
  * retried.
  */
-function blocksWakeMs(state: State, env: Env): number {
+function blocksWakeMs(state: NodeState, env: Env): number {
   let atMs = state.offline?.retryAtMs ?? Number.POSITIVE_INFINITY;
   const { withdrawAfterMs } = state.tuning;
   for (const block of state.blocks.values()) {

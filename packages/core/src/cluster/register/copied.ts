@@ -11,13 +11,7 @@ import { type Ask, sameBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { acceptorKey, isBarredByCensus } from '../guarding/index.ts';
 import { currentMembers, type NodeContext } from '../members/index.ts';
-import {
-  internalState,
-  mayOpenBlocks,
-  type NodeState,
-  sliceOf,
-  type Turn,
-} from '../state/index.ts';
+import { mayOpenBlocks, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { readOwnRegister } from './own.ts';
 import { guardiansOf, storesRegisterAlone } from './quorum.ts';
 import { markCopyConfirmed } from './unconfirmed.ts';
@@ -27,12 +21,12 @@ const fragileQuorumGuardianCount = 3;
 
 /** True until peers or an operator have confirmed a state directory that may be a copy. */
 export function isUnconfirmedCopy(state: NodeState): boolean {
-  return internalState(state).copied !== undefined;
+  return state.copied !== undefined;
 }
 
 /** True while too few peers have sent `hello` to a copied state directory. */
 export function awaitsHellos(state: NodeState): boolean {
-  return internalState(state).copied?.hasEnoughHellos === false;
+  return state.copied?.hasEnoughHellos === false;
 }
 
 function hasDeparted({ state, env }: NodeContext, member: MemberId): boolean {
@@ -44,7 +38,7 @@ function hasDeparted({ state, env }: NodeContext, member: MemberId): boolean {
 
 /** The peers that have not sent `hello`, or none if enough have: two, and a quorum of the guardians. */
 function silentPeers(node: NodeContext): readonly MemberId[] {
-  const { member, copied } = internalState(node.state);
+  const { member, copied } = node.state;
   const { members, quorum } = guardiansOf(node.state);
   const all = storesRegisterAlone(node.state) ? currentMembers(node) : members;
   const peers = all.filter((each) => each !== member && !hasDeparted(node, each));
@@ -58,7 +52,7 @@ function silentPeers(node: NodeContext): readonly MemberId[] {
 
 /** The other guardians of a register, if this node's acceptor may be outdated and they cannot outvote it. */
 function requiredGuardians(node: NodeContext, key: string): readonly MemberId[] {
-  const { acceptors, copied, member } = internalState(node.state);
+  const { acceptors, copied, member } = node.state;
   const record = acceptors.get(key)?.record;
   const ballotAtStart = copied?.ballots.get(key);
   if (ballotAtStart === undefined || record?.accepted === undefined) return [];
@@ -76,7 +70,7 @@ function requiredGuardians(node: NodeContext, key: string): readonly MemberId[] 
 
 /** The members that this node's copied state directory still waits for. */
 export function membersAwaitedToConfirmCopy(node: NodeContext): readonly MemberId[] {
-  const { copied, acceptors, member } = internalState(node.state);
+  const { copied, acceptors, member } = node.state;
   if (copied === undefined) return [];
   if (!copied.hasEnoughHellos) return silentPeers(node);
   const awaited = [...acceptors].flatMap(([key, { record }]) => {

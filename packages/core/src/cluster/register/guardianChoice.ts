@@ -159,7 +159,7 @@ function isWorthDialling(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   if (state.stayConnectedTo === undefined) return false;
   if (unreachableMs(turn, member) < connectTimeoutMs) return true;
-  const dialledAtMs = state.called.get(member)?.lastMs ?? env.nowMs;
+  const dialledAtMs = state.pendingDials.get(member)?.lastMs ?? env.nowMs;
   const isDialExpired = env.nowMs - dialledAtMs > dialExpiryHeartbeats * state.tuning.heartbeatMs;
   return isDialExpired && !state.stayConnectedTo.has(member);
 }

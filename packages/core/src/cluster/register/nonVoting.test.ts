@@ -5,7 +5,7 @@ import { type Answer, seedBallot, silentHeartbeats } from '../../register/index.
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, internalState } from '../state/index.ts';
+import { createNode } from '../state/index.ts';
 import { hasNonVoter, recordVotingStatus } from './nonVoting.ts';
 
 const owner = 'x';
@@ -61,7 +61,7 @@ beforeEach(() => {
     replica,
   };
   const tuning = { heartbeatMs };
-  const state = internalState(createNode({ member: owner, genesis, register, store: 's', tuning }));
+  const state = createNode({ member: owner, genesis, register, store: 's', tuning });
   turn = { state, env, effects: [], localMessages: [], emit: dispatchEvent };
 });
 

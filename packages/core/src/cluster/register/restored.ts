@@ -122,7 +122,7 @@ function stillOwnedEstate(view: OwnershipView, estate: Estate): Estate {
 /** True if the view has applied the holding's record. A checkpoint removes a record once others have replaced it. */
 function hasTakenEffect(view: OwnershipView, holding: Holding): boolean {
   const status = view.status(holding.record);
-  if (status === undefined) return view.isOld?.(holding) === true;
+  if (status === undefined) return view.isOld(holding) === true;
   return status === 'active' || status === 'dominated';
 }
 

@@ -39,7 +39,7 @@ export function checkRollbackAtStart(turn: Turn): void {
   if (!isRegisterOnlyLocal(turn)) return;
   const { replica } = turn.env;
   // Load only the records that this node signed. No others prove a rollback, and each entry may cost a disk read.
-  const ids = replica.recordsBy?.(turn.state.member) ?? replica.ids();
+  const ids = replica.recordsBy(turn.state.member);
   const entries = ids.map((id) => replica.get(id));
   checkRecordsForRollback(
     turn,

@@ -173,7 +173,7 @@ export function confirmIfOthersDeleted(turn: Turn): void {
   const { state, env } = turn;
   if (!awaitsConfirmation(state) || state.register.doubtedBy.size > 0) return;
   // A connected peer confirms or contradicts this start itself.
-  if (connectedPeers(turn).length > 0 || state.strangers.size > 0) return;
+  if (connectedPeers(turn).length > 0 || state.nonMembers.size > 0) return;
   const isOnlyGuardianOf = (owner: MemberId): boolean =>
     env.replica.registers.latest(owner)?.members.every(({ member }) => member === state.member) ===
     true;

@@ -9,7 +9,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import { seedBallot } from '../../register/index.ts';
 import { quarantine } from '../blocks/index.ts';
 import type { Alarm, CloneRecord, Input } from '../contract/index.ts';
-import { internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** Decides whether this start's state directory is unconfirmed, and who can confirm it. */
 export function checkForCopiedState(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
@@ -56,12 +56,12 @@ export function storeCloneRecord(turn: Turn, record: CloneRecord): void {
 
 /** True if only an operator can confirm this node's state directory. */
 export function needsOperator(state: NodeState): boolean {
-  return internalState(state).copied?.needsOperator === true;
+  return state.copied?.needsOperator === true;
 }
 
 /** True if a changed machine id is the only reason for this node's quarantine. */
 export function isQuarantinedForMachineId(state: NodeState): boolean {
-  if (!needsOperator(state) || internalState(state).clones.record.isClone) return false;
+  if (!needsOperator(state) || state.clones.record.isClone) return false;
   return [...state.alarms.values()].every(
     ({ countsLive, cause }) => !countsLive || cause === 'machine-changed',
   );

@@ -70,6 +70,7 @@ export function missingGuardians(node: NodeContext): readonly MemberId[] {
   if (!state.booted || state.quarantined || state.isLeaving || !lacksGuardians(node)) return [];
   // In a large cluster, a member is missing only if it was dialled without success.
   return activeMembers(node).filter(
-    (member) => !isReachable(state, member) && (!isLargeCluster(state) || state.called.has(member)),
+    (member) =>
+      !isReachable(state, member) && (!isLargeCluster(state) || state.pendingDials.has(member)),
   );
 }

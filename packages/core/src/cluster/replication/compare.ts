@@ -5,14 +5,7 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { connectedSinceMs, ensurePeer, isReachable } from '../members/index.ts';
-import {
-  internalState,
-  isLargeCluster,
-  type NodeState,
-  send,
-  sliceOf,
-  type Turn,
-} from '../state/index.ts';
+import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 
 /**
  * A peer loses its turn to sync if it sends no further part within this time. A large cluster also pauses this long
@@ -80,7 +73,7 @@ const firstSyncTimeoutMs = 1_000;
 export function firstSyncDeadlineMs(state: NodeState): number | undefined {
   const connectedAtMs = state.isNew ? connectedSinceMs(state) : undefined;
   // Do not end the wait while a downloaded checkpoint is being verified or adopted.
-  if (connectedAtMs !== undefined && internalState(state).checkpoints?.jobs.length)
+  if (connectedAtMs !== undefined && state.checkpoints?.jobs.length)
     return Number.POSITIVE_INFINITY;
   // Extend the wait while parts of a large replicated set or checkpoint are still arriving.
   const nextPartDeadlineMs = Math.max(
@@ -163,13 +156,13 @@ export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
  * all those positions.
  */
 export function recordLogLengthForPeer({ state, env }: Turn, peer: MemberId): void {
-  sliceOf(state, 'replication').shared.set(peer, env.replica.ownPlaces);
+  sliceOf(state, 'replication').comparedPlaces.set(peer, env.replica.ownPlaces);
 }
 
 /** Drops the sync state of members that are no longer peers. */
 export function pruneSyncState({ state }: Turn): void {
-  const { diffsAskedAtMs, shared } = sliceOf(state, 'replication');
-  for (const byPeer of [diffsAskedAtMs, shared]) {
+  const { diffsAskedAtMs, comparedPlaces } = sliceOf(state, 'replication');
+  for (const byPeer of [diffsAskedAtMs, comparedPlaces]) {
     for (const member of byPeer.keys()) if (!state.peers.has(member)) byPeer.delete(member);
   }
 }

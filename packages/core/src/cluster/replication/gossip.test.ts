@@ -35,7 +35,7 @@ it('a retired node can still encode a pending update after a checkpoint has remo
   toldSince(node, 'one');
   toldSince(node, 'two');
   const { state, env } = node.turn();
-  if (state.untold === undefined) throw new Error('no update is pending');
+  if (state.ungossiped === undefined) throw new Error('no update is pending');
   moveToGeneration(env.replica as PlainReplica, 1, [state.member]);
-  expect(env.replica.sent(state.untold, 0)).toEqual(state.untold);
+  expect(env.replica.sent(state.ungossiped, 0)).toEqual(state.ungossiped);
 });

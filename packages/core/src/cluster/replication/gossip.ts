@@ -14,28 +14,28 @@ const firstGossipDelayMs = 1_000;
 
 /** Gossips a stored update, or keeps it until a member is connected. */
 export function gossipUpdate(turn: Turn, update: Update): void {
-  sliceOf(turn.state, 'replication').untold = update;
+  sliceOf(turn.state, 'replication').ungossiped = update;
   if (connectedSinceMs(turn.state) !== undefined) emitGossip(turn, update);
 }
 
 /** Gossips entries that were published while no member was connected, unless a later update has included them. */
 export function gossipUnsentIfDue(turn: Turn): void {
-  const { untold } = turn.state;
-  if (untold !== undefined && turn.env.nowMs >= unsentGossipAtMs(turn.state))
-    emitGossip(turn, untold);
+  const { ungossiped } = turn.state;
+  if (ungossiped !== undefined && turn.env.nowMs >= unsentGossipAtMs(turn.state))
+    emitGossip(turn, ungossiped);
 }
 
 /** When `gossipUnsentIfDue` must gossip the unsent entries; infinite if there are none or no member is connected. */
 export function unsentGossipAtMs(state: NodeState): number {
-  const sinceMs = state.untold === undefined ? undefined : connectedSinceMs(state);
+  const sinceMs = state.ungossiped === undefined ? undefined : connectedSinceMs(state);
   return sinceMs === undefined ? Number.POSITIVE_INFINITY : sinceMs + firstGossipDelayMs;
 }
 
 function emitGossip({ state, env, effects }: Turn, update: Update): void {
-  effects.push({ type: 'gossip', update, since: state.toldPlaces });
+  effects.push({ type: 'gossip', update, since: state.gossipedPlaces });
   const slice = sliceOf(state, 'replication');
-  slice.toldPlaces = env.replica.ownPlaces;
-  slice.untold = undefined;
+  slice.gossipedPlaces = env.replica.ownPlaces;
+  slice.ungossiped = undefined;
 }
 
 // Passes entries that arrived by sync on to this node's other peers. Example: after a partition, the halves of a large
@@ -60,21 +60,26 @@ const maxSyncNoticeDelayMs = 10_000;
  */
 export function scheduleSyncNotice({ state, env }: Turn, source: 'gossip' | 'comparing'): void {
   if (!isLargeCluster(state) || state.isNew) return;
-  const { tellOn } = state;
+  const { relayTimer } = state;
   const { nowMs } = env;
-  if (tellOn.atMs === undefined && source === 'gossip') return;
-  const deadlineMs = tellOn.atMs === undefined ? nowMs + maxSyncNoticeDelayMs : tellOn.lastMs;
-  const earliestMs = tellOn.toldMs + maxSyncNoticeDelayMs;
+  if (relayTimer.atMs === undefined && source === 'gossip') return;
+  const deadlineMs =
+    relayTimer.atMs === undefined ? nowMs + maxSyncNoticeDelayMs : relayTimer.deadlineMs;
+  const earliestMs = relayTimer.previousAtMs + maxSyncNoticeDelayMs;
   const atMs = Math.max(earliestMs, Math.min(nowMs + gossipSettleMs, deadlineMs));
-  sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs: deadlineMs };
+  sliceOf(state, 'replication').relayTimer = { ...relayTimer, atMs, deadlineMs: deadlineMs };
 }
 
 /** Sends this node's hash to all connected peers, when the time that `scheduleSyncNotice` set has come. */
 export function sendSyncNoticeIfDue(turn: Turn): void {
   const { state, env } = turn;
-  const { atMs = Number.POSITIVE_INFINITY, lastMs: deadlineMs } = state.tellOn;
+  const { atMs = Number.POSITIVE_INFINITY, deadlineMs } = state.relayTimer;
   if (env.nowMs < atMs) return;
-  sliceOf(state, 'replication').tellOn = { atMs: undefined, lastMs: deadlineMs, toldMs: env.nowMs };
+  sliceOf(state, 'replication').relayTimer = {
+    atMs: undefined,
+    deadlineMs: deadlineMs,
+    previousAtMs: env.nowMs,
+  };
   const hash = env.replica.mark();
   for (const member of connectedPeers(turn)) send(turn, member, { type: 'syncHash', hash });
 }

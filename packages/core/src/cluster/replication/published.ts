@@ -12,7 +12,7 @@ import type { Turn } from '../state/index.ts';
 export function isPublished(turn: Turn, record: SignedRecord): boolean {
   const { view } = turn.env.replica;
   const status = view.status(recordId(record.body));
-  return status === 'active' || status === 'dominated' || view.isOld?.(record.body) === true;
+  return status === 'active' || status === 'dominated' || view.isOld(record.body) === true;
 }
 
 /** True if a record is complete. A reclaim also needs its certificate, which has the guardians' votes. */

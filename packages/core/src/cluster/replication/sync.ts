@@ -109,7 +109,7 @@ export function onSyncIds(turn: Turn, from: MemberId, message: MessageOfType<'sy
   const peerIds = new Set(message.ids);
   const { replica } = turn.env;
   const missing = replica.ids(message.slice).filter((id) => !peerIds.has(id));
-  replica.doubt(missing, turn.state.shared.get(from) ?? 0);
+  replica.doubt(missing, turn.state.comparedPlaces.get(from) ?? 0);
   if (missing.length > 0)
     queueIntent(turn, { kind: 'republish', ids: missing.slice(0, maxIdsPerMessage) });
   if (message.reply) sendIds(turn, from, message.slice, false);
@@ -125,7 +125,7 @@ export function initSync({ state, env }: Turn, isAlone: boolean): void {
   const { members, ownPlaces } = env.replica;
   const knowsOthers = members.size > 1;
   slice.isNew = !isAlone && !knowsOthers && estateOf(state).holdings.length === 0;
-  slice.toldPlaces = knowsOthers ? ownPlaces : 0;
+  slice.gossipedPlaces = knowsOthers ? ownPlaces : 0;
 }
 
 /** Compares hashes with a random connected peer, once a period. */

@@ -25,7 +25,7 @@ import {
   isOutsideZone,
   isStickyAwaited,
   mayOpenBlocks,
-  type State,
+  type NodeState,
   send,
   sliceOf,
   type Turn,
@@ -133,7 +133,7 @@ export function expireRequests({ state, env }: Turn): void {
 }
 
 /** Returns the earliest time at which a container's request for a specific address expires. */
-export function requestsWakeMs({ requests }: State): number {
+export function requestsWakeMs({ requests }: NodeState): number {
   let wakeMs = Number.POSITIVE_INFINITY;
   for (const { atMs } of requests.values()) wakeMs = Math.min(wakeMs, atMs + requestLifetimeMs);
   return wakeMs;

@@ -102,13 +102,6 @@ export interface CheckpointState {
    */
   lookedAtSize: number;
   lookAtMs: number;
-}
-
-/** A long computation. Its result is what the step in which it ends must do. */
-export type CheckpointJob<Turn> = Work<(turn: Turn) => void>;
-
-/** `CheckpointState` with its private fields. */
-export interface CheckpointWork extends CheckpointState {
   /** The unfinished computations, oldest first. Their type cannot name `Turn`, which contains this state. */
   readonly jobs: CheckpointJob<never>[];
   /** How many entries a job handles in one step. More stall the agent for longer, and fewer cost more steps. */
@@ -131,6 +124,9 @@ export interface CheckpointWork extends CheckpointState {
   /** What is being stored with that checkpoint. While it is set, no `persist` starts. */
   carried?: CheckpointCarryOver | undefined;
 }
+
+/** A long computation. Its result is what the step in which it ends must do. */
+export type CheckpointJob<Turn> = Work<(turn: Turn) => void>;
 
 /**
  * True while this node has downloaded, but not adopted, a checkpoint with several independent voters. A sponsor and the

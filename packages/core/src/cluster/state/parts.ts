@@ -251,7 +251,7 @@ export interface PoolDemand {
    */
   pausesAll: boolean;
   /** How many grants in a row arrived for a waiting ADD that excludes addresses. Above a limit, request rounds pause. */
-  inVain: number;
+  unhelpfulGrants: number;
   /** Each donor's answer in the last round of requests: its remaining reserve, and why it refused. */
   answers: Map<MemberId, DonorAnswer>;
 }
@@ -320,7 +320,7 @@ export interface GrantPartner {
 export interface AddressSearch {
   readonly pool: string;
   readonly excluded: readonly Cidr[];
-  wishedAtMs: number;
+  requestedAtMs: number;
   /**
    * True if the owners must be surveyed again, because an ADD repeated its request after the last survey began, or
    * because that survey was inconclusive.

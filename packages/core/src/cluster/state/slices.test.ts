@@ -1,7 +1,7 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { firstEstate } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
-import { createNode, type NodeState, type State, type StateSlices, sliceOf } from './index.ts';
+import { createNode, type NodeState, type StateSlices, sliceOf } from './index.ts';
 
 /** True for two types between which the compiler sees no difference, `readonly` included. */
 type IsSame<A, B> =
@@ -16,19 +16,12 @@ type Each<T> = T extends ReadonlyMap<string, infer Value> ? Value : never;
 
 describe("a node's state", () => {
   it('is read-only at every depth for the compiler', () => {
-    expectTypeOf<Assignable<State>>().toBeNever();
     expectTypeOf<Assignable<NodeState>>().toBeNever();
     expectTypeOf<Assignable<NodeState['register']>>().toBeNever();
     expectTypeOf<Assignable<Each<NodeState['blocks']>>>().toBeNever();
     expectTypeOf<Assignable<Each<NodeState['recoveries']>>>().toBeNever();
     expectTypeOf<NodeState['blocks']>().not.toHaveProperty('set');
     expectTypeOf<NodeState['queue']>().not.toHaveProperty('push');
-  });
-
-  it('has private fields that its public type does not show', () => {
-    expectTypeOf<State>().toExtend<NodeState>();
-    expectTypeOf<State>().toHaveProperty('requests');
-    expectTypeOf<NodeState>().not.toHaveProperty('requests');
   });
 
   it('is writable through sliceOf, for the fields of that slice', () => {

@@ -25,7 +25,7 @@ import type {
   RecoveryCase,
   SealedRegister,
 } from './cases.ts';
-import type { CheckpointState, CheckpointWork } from './checkpoints.ts';
+import type { CheckpointState } from './checkpoints.ts';
 import type { CloneDetection, UnconfirmedCopy } from './copies.ts';
 import type { BlockCooldown, DrainState } from './drains.ts';
 import type { HandoverState } from './handovers.ts';
@@ -46,13 +46,61 @@ import type {
   PoolDemand,
 } from './parts.ts';
 
-/**
- * The writable parts ("slices") of a node's state, one for each module. New fields go here, where no public type shows
- * them.
- */
-export interface StateSlices extends PublicSlices {
-  readonly fences: WithRequired<'fences', 'fences'>;
-  readonly blocks: PublicSlices['blocks'] & {
+/** The writable parts ("slices") of a node's state, one for each module. */
+export interface StateSlices {
+  /** The alarms and on-demand dials. Only `raise`, `lower`, `send` and `clearDial` write them. */
+  readonly state: {
+    /** The raised alarms, keyed by code and subject with a space between them. */
+    readonly alarms: Map<string, Alarm>;
+    /** Members that were dialled on demand and have not connected yet. Empty in a fully connected cluster. */
+    readonly pendingDials: Map<MemberId, PendingDial>;
+  };
+  readonly writes: {
+    /** The pending writes, in order. */
+    queue: Intent[];
+  };
+  readonly members: {
+    /** This node's announcement, as the shell supplied it. */
+    announcement: Extract<Input, { type: 'announce' }>['body'] | undefined;
+    /** The feature level to publish with the announcement. */
+    level?: number;
+    /** When this start last published its announcement without having booted. */
+    earlyAnnouncedAtMs: number;
+    /** When this start last announced a change of its durable addresses. */
+    durableAnnouncedAtMs?: number;
+    /** The members that this node has had contact with, in the order of first contact. */
+    readonly peers: Map<MemberId, Peer>;
+    /** Connected peers that this node does not know as members. Their messages are ignored. */
+    readonly nonMembers: Set<MemberId>;
+    /**
+     * Revoked or retired members that tried to connect, with the time of the last attempt. It shows that they still
+     * run.
+     */
+    readonly refusedDialsAtMs: Map<MemberId, number>;
+  };
+  readonly pools: {
+    /** The pools, with the properties that this node currently applies. */
+    pools: PoolsByName;
+  };
+  readonly fences: {
+    /** The migration fences that this node currently applies. */
+    fences: FencesByPool;
+    /** The pools that existed when this node last confirmed `fences`; undefined until it has. */
+    confirmedFor?: PoolsByName | undefined;
+  };
+  readonly blocks: {
+    /** The blocks in this node's run directory, by `blockKey`. */
+    readonly blocks: Map<string, BlockState>;
+    /** When each hold-down ends, by `pool prefix`. */
+    readonly holdDownDeadlines: Map<string, number>;
+    /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
+    withheld?: ReadonlyMap<string, readonly Prefix[]>;
+    quarantined: boolean;
+    /**
+     * The node is quarantined because its space is uncertain or belongs to others, not just for a wiped run directory.
+     * This quarantine continues even if an operator accepts the loss of wiped blocks.
+     */
+    isInDoubt: boolean;
     /** The causes of extended hold-downs, by `blockKey`. */
     readonly holdDownExtensions: Map<
       string,
@@ -76,113 +124,6 @@ export interface StateSlices extends PublicSlices {
     /** The cooldowns that travel with their blocks, by `blockKey`. Replaced at each change. */
     cooldowns?: ReadonlyMap<string, BlockCooldown>;
   };
-  readonly leaving: PublicSlices['leaving'] & {
-    /** It is absent until this start learns of a drain order. */
-    drains?: DrainState;
-    /** A drain order whose signer this node does not know as an operator yet, as before its first sync. */
-    unverifiedDrains?:
-      | { readonly from: MemberId; readonly message: Extract<Message, { type: 'drains' }> }
-      | undefined;
-  };
-  readonly register: PublicSlices['register'] & {
-    readonly clones: CloneDetection;
-    /** Present until peers have confirmed a copied state directory. */
-    copied?: UnconfirmedCopy | undefined;
-    /** The next read writes the value again, so that every guardian accepts a new ballot. */
-    wantsRewrite?: boolean;
-  };
-  readonly checkpoints: { checkpoints?: CheckpointWork };
-  readonly guarding: WithRequired<'guarding', 'holdDowns'>;
-  readonly exchange: WithRequired<'exchange', 'promised'>;
-  readonly supply: WithRequired<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'> & {
-    /** The earliest time of the next unrequested grant to another zone. */
-    zoneGrantsAtMs: number;
-    /** Present while this node's latest pin statement has blocks that its disk does not pin yet. */
-    pinPoll?: PinPoll | undefined;
-  };
-  readonly recovery: PublicSlices['recovery'] & {
-    /** For each member that this node was ordered to forget, the starts that the order covers. */
-    readonly knownStarts: Map<MemberId, KnownStarts>;
-    /** The blocks that this guardian was asked to reclaim for requested addresses, by `blockKey`. */
-    readonly blockReclaims: Map<string, BlockReclaim>;
-    /** The members that an operator forgets here with `--now`, until that confirmation is published. */
-    readonly pendingConfirmations: Map<
-      MemberId,
-      { readonly order: Order | undefined; readonly wasGone: boolean; isForgotten: boolean }
-    >;
-  };
-  readonly requests: {
-    /** The blocks of requested addresses that containers here wait for, by `blockKey`. */
-    readonly requests: Map<string, AddressRequest>;
-  };
-  readonly handover: {
-    /** The state of VM address handovers. It is absent until this node first takes part in one. */
-    handovers?: HandoverState;
-  };
-}
-
-/** A public slice with fields that were released as optional, and that `createNode` always sets. */
-type WithRequired<
-  Module extends keyof PublicSlices,
-  Field extends keyof PublicSlices[Module],
-> = PublicSlices[Module] & Required<Pick<PublicSlices[Module], Field>>;
-
-/** The fields that were released as part of `NodeState`. Add new fields to `StateSlices` instead. */
-export interface PublicSlices {
-  /** The alarms and on-demand dials. Only `raise`, `lower`, `send` and `clearDial` write them. */
-  readonly state: {
-    /** The raised alarms, keyed by code and subject with a space between them. */
-    readonly alarms: Map<string, Alarm>;
-    /** Members that were dialled on demand and have not connected yet. Empty in a fully connected cluster. */
-    readonly called: Map<MemberId, PendingDial>;
-  };
-  readonly writes: {
-    /** The pending writes, in order. */
-    queue: Intent[];
-  };
-  readonly members: {
-    /** This node's announcement, as the shell supplied it. */
-    announcement: Extract<Input, { type: 'announce' }>['body'] | undefined;
-    /** The feature level to publish with the announcement. */
-    level?: number;
-    /** When this start last published its announcement without having booted. */
-    toldEarlyMs: number;
-    /** When this start last announced a change of its durable addresses. */
-    toldDurableMs?: number;
-    /** The members that this node has had contact with, in the order of first contact. */
-    readonly peers: Map<MemberId, Peer>;
-    /** Connected peers that this node does not know as members. Their messages are ignored. */
-    readonly strangers: Set<MemberId>;
-    /**
-     * Revoked or retired members that tried to connect, with the time of the last attempt. It shows that they still
-     * run.
-     */
-    readonly knocks: Map<MemberId, number>;
-  };
-  readonly pools: {
-    /** The pools, with the properties that this node currently applies. */
-    pools: PoolsByName;
-  };
-  readonly fences: {
-    /** The migration fences that this node currently applies. */
-    fences?: FencesByPool;
-    /** The pools that existed when this node last confirmed `fences`; undefined until it has. */
-    confirmedFor?: PoolsByName | undefined;
-  };
-  readonly blocks: {
-    /** The blocks in this node's run directory, by `blockKey`. */
-    readonly blocks: Map<string, BlockState>;
-    /** When each hold-down ends, by `pool prefix`. */
-    readonly rests: Map<string, number>;
-    /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
-    withheld?: ReadonlyMap<string, readonly Prefix[]>;
-    quarantined: boolean;
-    /**
-     * The node is quarantined because its space is uncertain or belongs to others, not just for a wiped run directory.
-     * This quarantine continues even if an operator accepts the loss of wiped blocks.
-     */
-    isInDoubt: boolean;
-  };
   readonly replication: {
     /** When this node next compares the hash of its replicated set with a peer's. */
     syncAtMs: number;
@@ -191,7 +132,7 @@ export interface PublicSlices {
     /** When each peer was last asked for what this node lacks. */
     readonly diffsAskedAtMs: Map<MemberId, number>;
     /** The length of this node's own log when it last compared vectors with each peer. */
-    readonly shared: Map<MemberId, number>;
+    readonly comparedPlaces: Map<MemberId, number>;
     /**
      * The peer whose turn it is to sync: when the turn began, until when other peers wait, and whether it has sent
      * everything.
@@ -207,17 +148,17 @@ export interface PublicSlices {
     /** The peers that are queued for a sync, each with the differing hash that it reported. */
     readonly differing: Map<MemberId, string>;
     /** How many positions of this node's own log have been gossiped. */
-    toldPlaces: number;
+    gossipedPlaces: number;
     /** The last update that was published while no member was connected, until it is gossiped. */
-    untold: Update | undefined;
+    ungossiped: Update | undefined;
     /**
      * The timer for notifying peers of entries that arrived by sync: the next time, if any; its deadline; and the
      * previous time.
      */
-    tellOn: {
+    relayTimer: {
       readonly atMs: number | undefined;
-      readonly lastMs: number;
-      readonly toldMs: number;
+      readonly deadlineMs: number;
+      readonly previousAtMs: number;
     };
   };
   readonly guarding: {
@@ -228,12 +169,12 @@ export interface PublicSlices {
     /** For each departed member, since when its register has needed no more work. The oldest comes first. */
     readonly endedAtMs: Map<MemberId, number>;
     /** Each owner's remaining allowance of new epochs on this node, and when it was computed. */
-    readonly begun: Map<MemberId, { readonly left: number; readonly atMs: number }>;
+    readonly epochAllowances: Map<MemberId, { readonly left: number; readonly atMs: number }>;
     /**
      * The hold-down deadlines that each guarded owner has reported, converted to this node's clock. If this node has
      * proposed the owner's seal, `inherited` has the same deadlines under the ids of the new records.
      */
-    holdDowns?: Map<
+    holdDowns: Map<
       MemberId,
       {
         readonly epoch: number;
@@ -250,7 +191,7 @@ export interface PublicSlices {
       { readonly owner: MemberId; readonly seed: Seed<Estate>; readonly dueMs: number }
     >;
     /** `enlist` requests that wait for the proof of their owner's current guardians, by owner. */
-    readonly early: Map<
+    readonly earlyEnlists: Map<
       MemberId,
       {
         readonly ask: Extract<Ask<Estate, Change>, { type: 'enlist' }>;
@@ -272,6 +213,11 @@ export interface PublicSlices {
     listensUntilMs: number;
     /** Set once the boot nonce of this start is in the register. */
     booted: boolean;
+    readonly clones: CloneDetection;
+    /** Present until peers have confirmed a copied state directory. */
+    copied?: UnconfirmedCopy | undefined;
+    /** The next read writes the value again, so that every guardian accepts a new ballot. */
+    wantsRewrite?: boolean;
   };
   readonly peering: {
     /** The members that this node stays connected to, and since when. Undefined means all members. */
@@ -293,7 +239,7 @@ export interface PublicSlices {
     /** Until when each pool counts as out of reserve. */
     readonly scarceUntilMs: Map<string, number>;
     /** Blocks that are being closed for another node's container, by `blockKey`. */
-    readonly promised?: Map<string, { readonly to: MemberId; readonly atMs: number }>;
+    readonly promised: Map<string, { readonly to: MemberId; readonly atMs: number }>;
   };
   readonly supply: {
     /** The state of the offline blocks. It is absent on a node that neither wants nor has any. */
@@ -301,7 +247,7 @@ export interface PublicSlices {
     /** Pools in which an ADD found no free address, and no block has opened since. */
     readonly wanted: Set<string>;
     /** The exclusions of the latest waiting ADD, by pool. */
-    readonly wishes: Map<string, BlockRequest>;
+    readonly waitingRequests: Map<string, BlockRequest>;
     /**
      * Specific blocks that this node has requested from other members, by `blockKey`. `donor` is set if it offered the
      * block in a survey.
@@ -318,21 +264,25 @@ export interface PublicSlices {
       }
     >;
     /** By pool: how many more blocks the waiting ADDs needed at their last request, if several. */
-    readonly backlogs?: Map<string, { readonly blocks: number; readonly atMs: number }>;
+    readonly backlogs: Map<string, { readonly blocks: number; readonly atMs: number }>;
     /** The searches for waiting containers' addresses, by pool and exclusions. */
-    readonly searches?: Map<string, AddressSearch>;
+    readonly searches: Map<string, AddressSearch>;
     /** The small pools, each with the number of free addresses that this node keeps open by default. */
-    readonly small?: Map<string, number>;
+    readonly small: Map<string, number>;
     /** Pools of which this node needs no block to be ready. */
-    readonly onDemand?: Set<string>;
+    readonly onDemand: Set<string>;
     /** The recent allocation rate, by pool. */
-    readonly paces: Map<string, AllocationRate>;
+    readonly allocationRates: Map<string, AllocationRate>;
+    /** The earliest time of the next unrequested grant to another zone. */
+    zoneGrantsAtMs: number;
+    /** Present while this node's latest pin statement has blocks that its disk does not pin yet. */
+    pinPoll?: PinPoll | undefined;
   };
   readonly recovery: {
     /** The open recovery cases on other members' registers, by owner. */
     readonly recoveries: Map<MemberId, RecoveryCase>;
     /** The requests that this node has forwarded to other members' guardians, by owner. */
-    readonly errands: Map<MemberId, ForwardedRequest>;
+    readonly forwardedRequests: Map<MemberId, ForwardedRequest>;
     nextRecovery: number;
     /** The final state of the departed members' registers that this node has had to read. */
     readonly endedRegisters: Map<MemberId, SealedRegister>;
@@ -344,6 +294,15 @@ export interface PublicSlices {
     readonly seen: Map<MemberId, { readonly epoch: number; readonly seen: Seen<Estate> }>;
     /** Members whose last `forget` failed, although a quorum of their guardians may seem reachable. */
     readonly failedForgets: Set<MemberId>;
+    /** For each member that this node was ordered to forget, the starts that the order covers. */
+    readonly knownStarts: Map<MemberId, KnownStarts>;
+    /** The blocks that this guardian was asked to reclaim for requested addresses, by `blockKey`. */
+    readonly blockReclaims: Map<string, BlockReclaim>;
+    /** The members that an operator forgets here with `--now`, until that confirmation is published. */
+    readonly pendingConfirmations: Map<
+      MemberId,
+      { readonly order: Order | undefined; readonly wasGone: boolean; isForgotten: boolean }
+    >;
   };
   readonly names: {
     /** The table of sticky names. It is absent unless a pool's addresses follow names between nodes. */
@@ -352,6 +311,14 @@ export interface PublicSlices {
   readonly checkpoints: {
     /** The state of the work on checkpoints, which is created on first use. */
     checkpoints?: CheckpointState;
+  };
+  readonly requests: {
+    /** The blocks of requested addresses that containers here wait for, by `blockKey`. */
+    readonly requests: Map<string, AddressRequest>;
+  };
+  readonly handover: {
+    /** The state of VM address handovers. It is absent until this node first takes part in one. */
+    handovers?: HandoverState;
   };
   readonly census: { readonly censuses: CensusState };
   readonly leaving: {
@@ -363,6 +330,12 @@ export interface PublicSlices {
     /** After the seal: the members for which this node stays as a guardian, and when that list last changed. */
     awaitedByLeave?: { readonly members: readonly MemberId[]; readonly sinceMs: number };
     hasLeft: boolean;
+    /** It is absent until this start learns of a drain order. */
+    drains?: DrainState;
+    /** A drain order whose signer this node does not know as an operator yet, as before its first sync. */
+    unverifiedDrains?:
+      | { readonly from: MemberId; readonly message: Extract<Message, { type: 'drains' }> }
+      | undefined;
   };
   readonly commit: {
     inFlight: InFlightWrite | undefined;

@@ -18,7 +18,7 @@ import { listsBlock } from './blockLists.ts';
 import { initialCensusState } from './cases.ts';
 import { initialCloneDetection } from './copies.ts';
 import type { OwnRegister, PoolDemand } from './parts.ts';
-import type { MergedSlices, PublicSlices, ReadOnly, StateSlices } from './slices.ts';
+import type { MergedSlices, ReadOnly, StateSlices } from './slices.ts';
 
 /** The fields of a node's state that never change while it runs. */
 interface FixedState {
@@ -27,27 +27,15 @@ interface FixedState {
   readonly genesis: Genesis;
   readonly tuning: Tuning;
   /** The tuning that was set explicitly on this node. It overrides pool properties. */
-  readonly said: Partial<Tuning>;
+  readonly explicitTuning: Partial<Tuning>;
   /** The random id of this node's database, which identifies it as a guardian together with the member id. */
   readonly store: string;
-}
-
-/** A node's state. Any code may read it; only the reducer's modules write it, each its own slice. */
-export interface NodeState extends FixedState, ReadOnly<MergedSlices<PublicSlices>> {}
-
-/** A `NodeState` with its private fields. No public type may refer to it. */
-export interface State extends FixedState, ReadOnly<MergedSlices<StateSlices>> {
   /** The node's zone until its first `announce` input. */
   readonly startZone: string;
 }
 
-/**
- * Casts a public `NodeState` to the type with its private fields. This is safe because every `NodeState` comes from
- * `createNode`, which sets them.
- */
-export function internalState(state: NodeState): State {
-  return state as State;
-}
+/** A node's state. Any code may read it; only the reducer's modules write it, each its own slice. */
+export interface NodeState extends FixedState, ReadOnly<MergedSlices<StateSlices>> {}
 
 /** Makes a module's slice writable. Only that module may call it. */
 export function sliceOf<Module extends keyof StateSlices>(
@@ -81,7 +69,7 @@ export interface NodeOptions {
 export function createNode(options: NodeOptions): NodeState {
   const { genesis, member, register, store, tuning, rules } = options;
   const genesisPools = new Map(genesis.pools.map((pool) => [pool.name, pool]));
-  const state: State = {
+  const state: NodeState = {
     member,
     network: networkIdOf(genesis),
     genesis,
@@ -89,7 +77,7 @@ export function createNode(options: NodeOptions): NodeState {
     tuning: completeTuning(tuning),
     fences: noFences,
     confirmedFor: undefined,
-    said: tuning ?? {},
+    explicitTuning: tuning ?? {},
     startZone: options.zone ?? '',
     store,
     register: initialRegister(register),
@@ -117,7 +105,7 @@ export function createNode(options: NodeOptions): NodeState {
     ...initialPeerAndSyncState(),
     ...initialPeering(),
     alarms: new Map(),
-    called: new Map(),
+    pendingDials: new Map(),
     ...initialSupply(),
     wakeAtMs: Number.POSITIVE_INFINITY,
   };
@@ -127,7 +115,7 @@ export function createNode(options: NodeOptions): NodeState {
 function initialRecovery(): StateSlices['recovery'] {
   return {
     recoveries: new Map(),
-    errands: new Map(),
+    forwardedRequests: new Map(),
     nextRecovery: 1,
     blockReclaims: new Map(),
     pendingConfirmations: new Map(),
@@ -142,7 +130,7 @@ function initialRecovery(): StateSlices['recovery'] {
 function initialBlocks(): StateSlices['blocks'] {
   return {
     blocks: new Map(),
-    rests: new Map(),
+    holdDownDeadlines: new Map(),
     pinnedHoldDowns: new Map(),
     holdDownExtensions: new Map(),
     probesHoldDowns: false,
@@ -171,13 +159,13 @@ function initialExchange({ pools }: Genesis): StateSlices['exchange'] {
 function initialSupply(): StateSlices['supply'] {
   return {
     wanted: new Set(),
-    wishes: new Map(),
+    waitingRequests: new Map(),
     sought: new Map(),
     backlogs: new Map(),
     searches: new Map(),
     small: new Map(),
     onDemand: new Set(),
-    paces: new Map(),
+    allocationRates: new Map(),
     zoneGrantsAtMs: 0,
   };
 }
@@ -188,10 +176,10 @@ function initialGuarding(rules: Rules<Estate, Change> | undefined): StateSlices[
     acceptors: new Map(),
     keptEpochs: new Map(),
     endedAtMs: new Map(),
-    begun: new Map(),
+    epochAllowances: new Map(),
     holdDowns: new Map(),
     seeds: new Map(),
-    early: new Map(),
+    earlyEnlists: new Map(),
     rules,
   };
 }
@@ -208,15 +196,15 @@ function initialPeerAndSyncState(): StateSlices['members'] & StateSlices['replic
     syncAtMs: 0,
     isNew: false,
     peers: new Map(),
-    knocks: new Map(),
-    strangers: new Set(),
+    refusedDialsAtMs: new Map(),
+    nonMembers: new Set(),
     diffsAskedAtMs: new Map(),
-    shared: new Map(),
+    comparedPlaces: new Map(),
     diffFrom: undefined,
-    toldEarlyMs: Number.NEGATIVE_INFINITY,
-    toldPlaces: 0,
-    untold: undefined,
-    tellOn: { atMs: undefined, lastMs: 0, toldMs: Number.NEGATIVE_INFINITY },
+    earlyAnnouncedAtMs: Number.NEGATIVE_INFINITY,
+    gossipedPlaces: 0,
+    ungossiped: undefined,
+    relayTimer: { atMs: undefined, deadlineMs: 0, previousAtMs: Number.NEGATIVE_INFINITY },
     differing: new Map(),
   };
 }
@@ -252,7 +240,7 @@ export function newPoolDemand(): PoolDemand {
     pausedUntilMs: 0,
     pauseMs: 0,
     pausesAll: false,
-    inVain: 0,
+    unhelpfulGrants: 0,
     answers: new Map(),
   };
 }
@@ -261,7 +249,7 @@ export function newPoolDemand(): PoolDemand {
 const backlogLifetimeMs = 1_000;
 
 /** How many more blocks of a pool the waiting ADDs need: 1 unless the agent has counted more. */
-export function backlogBlocks({ backlogs }: State, pool: string, nowMs: number): number {
+export function backlogBlocks({ backlogs }: NodeState, pool: string, nowMs: number): number {
   const backlog = backlogs.get(pool);
   return backlog !== undefined && nowMs - backlog.atMs < backlogLifetimeMs ? backlog.blocks : 1;
 }
@@ -271,14 +259,15 @@ export function backlogBlocks({ backlogs }: State, pool: string, nowMs: number):
  * a small pool.
  */
 export function watermarksOf(
-  { said, tuning, small }: Pick<NodeState, 'said' | 'tuning' | 'small'>,
+  { explicitTuning, tuning, small }: Pick<NodeState, 'explicitTuning' | 'tuning' | 'small'>,
   pool: Pool,
 ): Pick<Tuning, 'lowFree' | 'highFree' | 'reserveBlocks'> {
-  const spareAddressLimit = small?.get(pool.name) ?? Number.POSITIVE_INFINITY;
+  const spareAddressLimit = small.get(pool.name) ?? Number.POSITIVE_INFINITY;
   return {
-    lowFree: said.lowFree ?? pool.lowFree ?? Math.min(spareAddressLimit, tuning.lowFree),
-    highFree: said.highFree ?? pool.highFree ?? Math.min(2 * spareAddressLimit, tuning.highFree),
-    reserveBlocks: said.reserveBlocks ?? pool.reserveBlocks ?? tuning.reserveBlocks,
+    lowFree: explicitTuning.lowFree ?? pool.lowFree ?? Math.min(spareAddressLimit, tuning.lowFree),
+    highFree:
+      explicitTuning.highFree ?? pool.highFree ?? Math.min(2 * spareAddressLimit, tuning.highFree),
+    reserveBlocks: explicitTuning.reserveBlocks ?? pool.reserveBlocks ?? tuning.reserveBlocks,
   };
 }
 
@@ -306,12 +295,12 @@ export function isOutsideZone(state: NodeState, name: string): boolean {
   const pool = state.pools.get(name);
   if (pool === undefined) return false;
   if (pool.durable || (state.offline?.chosen === undefined && hasLargeBlocks(pool))) return true;
-  return !servesZone(pool, state.announcement?.zone ?? internalState(state).startZone);
+  return !servesZone(pool, state.announcement?.zone ?? state.startZone);
 }
 
 /** True if this state directory knows that it is a clone. */
 export function isClone(state: NodeState): boolean {
-  return internalState(state).clones.record.isClone === true;
+  return state.clones.record.isClone === true;
 }
 
 /** The estate that the register decided last. */
@@ -321,7 +310,7 @@ export function estateOf(state: NodeState): Estate {
 
 /** The addresses of a pool that a migration keeps this node from allocating. */
 export function fencedPrefixes(state: Pick<NodeState, 'fences'>, pool: string): readonly Prefix[] {
-  return state.fences?.get(pool)?.fenced ?? [];
+  return state.fences.get(pool)?.fenced ?? [];
 }
 
 /**

@@ -3,7 +3,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Refusal } from '../../result.ts';
 import type { Alarm, BlockUsage, Effect, Env, Message } from '../contract/index.ts';
-import { isClone, isLargeCluster, type NodeState, type State, sliceOf } from './state.ts';
+import { isClone, isLargeCluster, type NodeState, sliceOf } from './state.ts';
 
 /** A message between this node's own proposers and acceptors, which is delivered before the step ends. */
 export type LocalMessage = Extract<Message, { type: 'register' | 'registerAnswer' }>;
@@ -35,7 +35,7 @@ export type InternalEvent =
 
 /** The context of one running step: the state, the environment, and the effects so far. */
 export interface Turn {
-  readonly state: State;
+  readonly state: NodeState;
   readonly env: Env;
   readonly effects: Effect[];
   readonly localMessages: LocalMessage[];
@@ -66,11 +66,11 @@ export function send(turn: Turn, to: string, message: Message): void {
   if (isClone(state)) return;
   if (isLargeCluster(state) && state.peers.get(to)?.connected !== true) {
     const lastMs = env.nowMs;
-    const previous = state.called.get(to) ?? { sinceMs: lastMs, triedMs: lastMs, lastMs };
+    const previous = state.pendingDials.get(to) ?? { sinceMs: lastMs, triedMs: lastMs, lastMs };
     const isExpired = lastMs - previous.lastMs > dialExpiryHeartbeats * state.tuning.heartbeatMs;
     const sinceMs = isExpired ? lastMs : previous.sinceMs;
     const triedMs = isExpired || isRedialDue(turn, to) ? lastMs : previous.triedMs;
-    sliceOf(state, 'state').called.set(to, { sinceMs, triedMs, lastMs });
+    sliceOf(state, 'state').pendingDials.set(to, { sinceMs, triedMs, lastMs });
   }
   const checkpointId = env.replica.checkpoint?.id;
   const needsCheckpointId = checkpointId !== undefined && carriesCheckpointId(message);
@@ -96,13 +96,13 @@ export function carriesCheckpointId(
 
 /** True if this node has not dialled the member for `dialRetryMs`, so the next message starts a new attempt. */
 export function isRedialDue({ state, env }: Turn, member: MemberId): boolean {
-  const lastMs = state.called.get(member)?.lastMs ?? Number.NEGATIVE_INFINITY;
+  const lastMs = state.pendingDials.get(member)?.lastMs ?? Number.NEGATIVE_INFINITY;
   return env.nowMs - lastMs >= dialRetryMs;
 }
 
 /** Drops the record of an on-demand dial, because the member has connected or the dial is old. */
 export function clearDial({ state }: Turn, member: MemberId): void {
-  sliceOf(state, 'state').called.delete(member);
+  sliceOf(state, 'state').pendingDials.delete(member);
 }
 
 /** Raises an alarm, once for each code and subject. */

@@ -80,7 +80,7 @@ test('a block request that excludes the whole pool opens nothing, even if repeat
   for (let round = 0; round < 20; round++) expect(wish({ excluded })).toEqual([]);
   expect(state.wanted.size).toBe(1);
   for (let round = 0; round < 6; round++) wish({ requested: '10.0.0.3/32' });
-  expect([state.wanted.size, state.wishes.size]).toEqual([0, 0]);
+  expect([state.wanted.size, state.waitingRequests.size]).toEqual([0, 0]);
 });
 
 test('a request for a fixed address opens its block once, and opens nothing outside the pool', () => {

@@ -15,7 +15,7 @@ import {
   type BlockRequest,
   backlogBlocks,
   isSticky,
-  type State,
+  type NodeState,
   sliceOf,
   type Turn,
   unusablePrefixes,
@@ -27,23 +27,27 @@ const requestLifetimeMs = 10_000;
 
 /** Records the exclusions of the latest waiting ADD in a pool. */
 export function recordBlockRequest(
-  state: State,
+  state: NodeState,
   pool: string,
   excluded: readonly Cidr[],
   atMs: number,
 ): void {
-  sliceOf(state, 'supply').wishes.set(pool, { excluded: excluded.map(prefixOf), atMs });
+  sliceOf(state, 'supply').waitingRequests.set(pool, { excluded: excluded.map(prefixOf), atMs });
 }
 
 /** The exclusions of the pool's waiting ADD. Drops its request if that has expired. */
-export function requestExclusions(state: State, pool: string, nowMs: number): readonly Prefix[] {
-  const request: BlockRequest | undefined = state.wishes.get(pool);
+export function requestExclusions(
+  state: NodeState,
+  pool: string,
+  nowMs: number,
+): readonly Prefix[] {
+  const request: BlockRequest | undefined = state.waitingRequests.get(pool);
   if (request === undefined) return [];
   if (nowMs - request.atMs < requestLifetimeMs) return request.excluded;
   // Keep the ADD's expired request if it excludes no addresses, because this node then asks donors less and less often.
   // Under a migration fence there is no such backoff, so the ADD's request must be dropped.
   if (request.excluded.length === 0 && state.fences.get(pool)?.state !== 'open') return [];
-  sliceOf(state, 'supply').wishes.delete(pool);
+  sliceOf(state, 'supply').waitingRequests.delete(pool);
   sliceOf(state, 'supply').wanted.delete(pool);
   return [];
 }
@@ -96,7 +100,7 @@ export function excludesMostBlocks(pool: Pool, excluded: readonly Prefix[]): boo
  * were opened after `sinceMs`.
  */
 export function countFreeNotExcluded(
-  state: State,
+  state: NodeState,
   pool: Pool,
   excluded: readonly Prefix[],
   sinceMs: number = Number.NEGATIVE_INFINITY,
@@ -118,7 +122,7 @@ export function countFreeNotExcluded(
 }
 
 /** True while a block of the pool is being committed or opened. */
-export function isOpeningBlock(state: State, pool: string): boolean {
+export function isOpeningBlock(state: NodeState, pool: string): boolean {
   if (isChangePending(state, 'commit', (change) => change.pool === pool)) return true;
   for (const block of state.blocks.values()) {
     if (block.phase === 'opening' && block.pool === pool) return true;
@@ -158,7 +162,7 @@ const burstWindowMs = 1_000;
  * misses plugins of older releases, and a burst may continue. So if blocks are small, the node gets at least as many as
  * just came into use. With single-address blocks that number doubles while a burst lasts.
  */
-export function blockBatchSize(state: State, pool: Pool, nowMs: number): number {
+export function blockBatchSize(state: NodeState, pool: Pool, nowMs: number): number {
   const maxBlocks =
     maxBatchAddresses / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let recentlyUsed = 0;

@@ -14,7 +14,6 @@ import { isReachable, mayBeReachable, type NodeContext } from '../members/index.
 import { guardiansOf, storesRegisterAlone } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
-  internalState,
   isLargeCluster,
   listsBlock,
   mayOpenBlocks,
@@ -49,7 +48,7 @@ function membersWithoutPinSupport(node: NodeContext): readonly MemberId[] {
   const heirs = possibleHeirs(node).filter(
     (each) => !node.state.offline?.chosen || members.has(each),
   );
-  return heirs.filter((member) => (levels?.of(member) ?? 0) < pinLevel);
+  return heirs.filter((member) => levels.of(member) < pinLevel);
 }
 
 /**
@@ -58,7 +57,7 @@ function membersWithoutPinSupport(node: NodeContext): readonly MemberId[] {
  */
 function blocksToPin({ state, env }: NodeContext): readonly Piece[] {
   const { stored, writing, pins, chosen, awaitsChoice } = state.offline ?? {};
-  const published = env.replica.pins?.of(state.member)?.blocks ?? [];
+  const published = env.replica.pins.of(state.member)?.blocks ?? [];
   if (awaitsChoice && !state.isLeaving) return published;
   const all = new Map<string, Piece>();
   const keptBlocks = published.filter((block) => listsBlock(chosen, block));
@@ -79,7 +78,7 @@ function isPublishingPins(state: NodeState): boolean {
 export function advancePinning(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'supply');
-  const latest = env.replica.pins?.of(state.member);
+  const latest = env.replica.pins.of(state.member);
   const publishedPins = latest?.blocks ?? [];
   if (!state.offline?.pins && publishedPins.length === 0) return;
   const previousPoll = slice.pinPoll;
@@ -136,9 +135,9 @@ function pollPinsIfDue(turn: Turn): void {
 
 /** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */
 export function membersBlockingPins(node: NodeContext): readonly MemberId[] {
-  const { member, pinPoll, offline } = internalState(node.state);
+  const { member, pinPoll, offline } = node.state;
   if (!offline?.pins || (!offline.awaitsChoice && blocksToPin(node).length === 0)) return [];
-  if (node.env.replica.pins?.of(member) === undefined)
+  if (node.env.replica.pins.of(member) === undefined)
     return membersWithoutPinSupport(node).filter((each) => each !== member);
   if (pinPoll === undefined || pinPoll.isComplete) return [];
   const others = possibleHeirs(node).filter(
@@ -154,8 +153,8 @@ export function membersBlockingPins(node: NodeContext): readonly MemberId[] {
 
 /** This node's pin statement, once the poll of this start has confirmed that no later one exists. */
 export function confirmedStatement({ state, env }: NodeContext): PinStatement | undefined {
-  const { member, pinPoll } = internalState(state);
-  const latest = env.replica.pins?.of(member);
+  const { member, pinPoll } = state;
+  const latest = env.replica.pins.of(member);
   return pinPoll?.isComplete && pinPoll.id === latest?.id ? latest : undefined;
 }
 
@@ -176,7 +175,7 @@ export function pollPinsSoon({ state, env }: Turn): void {
 
 /** When the poll next has work to do, in monotonic milliseconds. */
 export function pinsWakeMs(state: NodeState): number {
-  const { pinPoll } = internalState(state);
+  const { pinPoll } = state;
   return pinPoll?.isComplete === false ? pinPoll.askAtMs : Number.POSITIVE_INFINITY;
 }
 
@@ -186,7 +185,7 @@ export function onPinPollRequest(
   from: MemberId,
   { id, members }: Extract<Message, { type: 'pins' }>,
 ): void {
-  const isKnown = turn.env.replica.pins?.of(from)?.id === id;
+  const isKnown = turn.env.replica.pins.of(from)?.id === id;
   if (!isKnown || members !== memberListHash(possibleHeirs(turn)))
     return void requestDiff(turn, from);
   const message = { type: 'pinsStored', id } as const;
@@ -206,7 +205,7 @@ export function onPinsStored(turn: Turn, from: MemberId, id: string): void {
 export function pinnableBlocks({ state, env }: Turn, blocks: readonly Piece[]): readonly Piece[] {
   if (!state.offline?.pins) return [];
   const publishedPins = state.pinPoll?.isComplete
-    ? env.replica.pins?.of(state.member)?.blocks
+    ? env.replica.pins.of(state.member)?.blocks
     : undefined;
   const { pinned } = state.offline.stored ?? {};
   return blocks.filter((block) => listsBlock(pinned, block) || listsBlock(publishedPins, block));

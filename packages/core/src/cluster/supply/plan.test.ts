@@ -3,14 +3,14 @@ import { prefixOf } from '../../address/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
-import type { State } from '../state/index.ts';
+import type { NodeState } from '../state/index.ts';
 import { planSupply } from './plan.ts';
 
 const node = bootedNode({ tuning: { reserveBlocks: 1 } });
 const { nowMs } = node.clock;
 
 /** The plan of a node with one empty open block, this reserve, and these changes to its state. */
-function plan(reserve: string[], changes: Partial<State> = {}, excluded: string[] = []) {
+function plan(reserve: string[], changes: Partial<NodeState> = {}, excluded: string[] = []) {
   const origin = { pool: pool.name, use: 'reserve', record: '', version: 1 } as const;
   const spare = { ...node.estate, holdings: reserve.map((prefix) => ({ ...origin, prefix })) };
   const state = { ...node.turn().state, ...changes };
@@ -42,21 +42,24 @@ describe('the supply plan', () => {
   });
 
   it('2: one write opens all blocks up to the low watermark, but at most 64', () => {
-    expect(plan([half], { said: { lowFree: 200 } }).open).toHaveLength(3);
-    expect(plan([half], { said: { lowFree: 10_000 } }).open).toHaveLength(64);
+    expect(plan([half], { explicitTuning: { lowFree: 200 } }).open).toHaveLength(3);
+    expect(plan([half], { explicitTuning: { lowFree: 10_000 } }).open).toHaveLength(64);
   });
 
   it('2: the spare blocks of a small pool open one by one', () => {
     const small = new Map([[pool.name, 200]]);
-    expect(plan([half], { small, said: { lowFree: 200 } }).open).toHaveLength(1);
+    expect(plan([half], { small, explicitTuning: { lowFree: 200 } }).open).toHaveLength(1);
   });
 
   it('2: a node that keeps no reserve still requests space for offline blocks', () => {
     const said = { reserveBlocks: 0 };
     const offline = { count: 2, stored: undefined, withdrawn: new Map() };
-    expect(plan([], { said }).request).toBe('none');
-    expect(plan([], { said, offline }).request).toBe('refill');
-    expect(plan([block], { said, offline })).toEqual({ open: [block], request: 'none' });
+    expect(plan([], { explicitTuning: said }).request).toBe('none');
+    expect(plan([], { explicitTuning: said, offline }).request).toBe('refill');
+    expect(plan([block], { explicitTuning: said, offline })).toEqual({
+      open: [block],
+      request: 'none',
+    });
   });
 
   it('3: under a fence, a node that already has an open block requests a specific unfenced one', () => {
@@ -69,7 +72,7 @@ describe('the supply plan', () => {
   });
 
   it('4: a node sends no urgent request during a survey, unless an owner does not answer the survey', () => {
-    const times = { wishedAtMs: nowMs, nextAtMs: nowMs, isRepeated: true };
+    const times = { requestedAtMs: nowMs, nextAtMs: nowMs, isRepeated: true };
     const search = { pool: pool.name, excluded: [], slow: new Map(), hasSilent: false, ...times };
     const state = { ...waiting, searches: ofPool(search) };
     expect(plan([block], state, [block])).toEqual({ open: [], request: 'none' });

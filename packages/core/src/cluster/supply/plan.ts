@@ -21,7 +21,12 @@ import type { Pool } from '../../pool/types.ts';
 import { countFreeAddresses, hasOpenOrOpeningBlock } from '../blocks/index.ts';
 import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { fencedPrefixes, type State, watermarksOf, zeroAllocationRate } from '../state/index.ts';
+import {
+  fencedPrefixes,
+  type NodeState,
+  watermarksOf,
+  zeroAllocationRate,
+} from '../state/index.ts';
 import { lowWatermark } from './allocationRate.ts';
 import {
   blockBatchSize,
@@ -36,7 +41,7 @@ import { isSearching } from './survey.ts';
 
 /** The inputs from which `planSupply` decides whether to open blocks or request space. */
 export interface SupplyContext {
-  readonly state: State;
+  readonly state: NodeState;
   readonly pool: Pool;
   readonly nowMs: number;
   /** The space that this node may open for any container. */
@@ -119,7 +124,7 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
   const needsBlockNow = state.wanted.has(pool.name) || !hasOpenOrOpeningBlock(state, pool);
   const isShortOfAddresses = needsBlockNow || (mayOpenAhead && hasFewFree);
   const threshold = lowWatermark(
-    state.paces.get(pool.name) ?? zeroAllocationRate,
+    state.allocationRates.get(pool.name) ?? zeroAllocationRate,
     watermarks,
     nowMs,
   );

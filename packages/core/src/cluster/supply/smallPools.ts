@@ -24,7 +24,8 @@ export function updateSmallPools({ state, env }: Turn): void {
     const memberCount = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : activeMemberCount);
     const { blocks, addresses } = capacityOf(pool);
     const sparePerMember = Math.max(1, Math.floor((addresses * maxSpareShareOfPool) / memberCount));
-    const isLowFreeDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
+    const isLowFreeDefault =
+      state.explicitTuning.lowFree === undefined && pool.lowFree === undefined;
     if (blocks < memberCount || (isLowFreeDefault && sparePerMember < state.tuning.lowFree))
       small.set(pool.name, sparePerMember);
     else small.delete(pool.name);

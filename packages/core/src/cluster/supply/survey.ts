@@ -30,8 +30,8 @@ import {
   fencedPrefixes,
   isOutsideZone,
   mayOpenBlocks,
+  type NodeState,
   type Shortage,
-  type State,
   type Survey,
   send,
   sliceOf,
@@ -75,7 +75,7 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
   const key = [pool.name, ...excluded].join(' ');
   const existing = searches.get(key);
   if (existing !== undefined) {
-    existing.wishedAtMs = env.nowMs;
+    existing.requestedAtMs = env.nowMs;
     existing.isRepeated = true;
     return;
   }
@@ -84,7 +84,7 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
   searches.set(key, {
     pool: pool.name,
     excluded,
-    wishedAtMs: env.nowMs,
+    requestedAtMs: env.nowMs,
     isRepeated: true,
     nextAtMs: env.nowMs + (surveysImmediately ? 0 : offerWaitMs),
     hasSilent: false,
@@ -93,7 +93,7 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
 }
 
 /** True while a search for a free address in this pool runs and all owners in reach answer it. */
-export function isSearching({ searches }: State, pool: string): boolean {
+export function isSearching({ searches }: NodeState, pool: string): boolean {
   const all = [...searches.values()].filter((search) => search.pool === pool);
   return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
 }
@@ -103,7 +103,7 @@ export function isSearching({ searches }: State, pool: string): boolean {
  * for a sticky name.
  */
 export function hasOnlyStickyLeft(
-  { searches }: State,
+  { searches }: NodeState,
   pool: string,
   excluded: readonly Cidr[],
   sinceMs: number,
@@ -116,7 +116,7 @@ export function hasOnlyStickyLeft(
  * True while this node has requested an offered block of the pool from a donor that has not refused or ignored such a
  * request in this search.
  */
-export function isOfferPending({ searches, sought }: State, name: string): boolean {
+export function isOfferPending({ searches, sought }: NodeState, name: string): boolean {
   const poolSearches = [...searches.values()].filter(({ pool }) => pool === name);
   return [...sought.values()].some(
     ({ pool, donor }) =>
@@ -136,7 +136,7 @@ export function advanceSearches(turn: Turn): void {
     const isExpired =
       !mayOpenBlocks(state) ||
       state.isLeaving ||
-      env.nowMs - search.wishedAtMs >= resultRetentionMs;
+      env.nowMs - search.requestedAtMs >= resultRetentionMs;
     const isServed = pool !== undefined && !isOutsideZone(state, pool.name);
     if (isServed && !isExpired && countFreeNotExcluded(state, pool, excluded) === 0) {
       advanceSearch(turn, pool, search, [...excluded, ...unusablePrefixes(state, pool.name)]);
@@ -149,12 +149,13 @@ export function advanceSearches(turn: Turn): void {
 }
 
 /** Returns the next time at which a search for an address has work to do. */
-export function searchesWakeMs({ searches }: State, nowMs: number): number {
+export function searchesWakeMs({ searches }: NodeState, nowMs: number): number {
   let atMs = Number.POSITIVE_INFINITY;
-  for (const { survey, wishedAtMs, nextAtMs } of searches.values()) {
-    const isNextSurveyScheduled = nextAtMs > nowMs && nextAtMs - wishedAtMs < requestRepeatMs;
+  for (const { survey, requestedAtMs, nextAtMs } of searches.values()) {
+    const isNextSurveyScheduled = nextAtMs > nowMs && nextAtMs - requestedAtMs < requestRepeatMs;
     if (survey !== undefined) atMs = Math.min(atMs, nowMs + offerWaitMs / 2);
-    else atMs = Math.min(atMs, isNextSurveyScheduled ? nextAtMs : wishedAtMs + resultRetentionMs);
+    else
+      atMs = Math.min(atMs, isNextSurveyScheduled ? nextAtMs : requestedAtMs + resultRetentionMs);
   }
   return atMs;
 }
@@ -166,7 +167,7 @@ function advanceSearch(
   excluded: readonly Prefix[],
 ): void {
   const { state, env } = turn;
-  const isLive = env.nowMs - search.wishedAtMs < requestRepeatMs;
+  const isLive = env.nowMs - search.requestedAtMs < requestRepeatMs;
   const isDue = isLive && env.nowMs >= search.nextAtMs && search.isRepeated;
   if (search.survey === undefined && !isDue) return;
   const isBlockPending =

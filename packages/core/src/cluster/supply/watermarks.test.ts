@@ -192,9 +192,11 @@ describe('a node with an adaptive low watermark', () => {
     const after = new Solo({}, lateMs, before);
     for (let second = 0; second < 30; second++) after.second(0);
     expect(after.commits).toBe(before.blocks.size);
-    expect(after.state.paces.get(pool.name) ?? zeroAllocationRate).toEqual(zeroAllocationRate);
+    expect(after.state.allocationRates.get(pool.name) ?? zeroAllocationRate).toEqual(
+      zeroAllocationRate,
+    );
     after.second(3);
-    expect(after.state.paces.get(pool.name)?.level).toBe(3);
+    expect(after.state.allocationRates.get(pool.name)?.level).toBe(3);
   });
 
   test('withdraws surplus blocks after the demand ends, and does not reopen them', () => {

@@ -144,10 +144,10 @@ export function onBlockWanted(turn: Turn, input: Extract<Input, { type: 'wanted'
 /** Handles the run directory's count of the addresses in use in each block. A block that is not listed is empty. */
 export function onBlockUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
   const { state, env } = turn;
-  const { paces } = sliceOf(state, 'supply');
+  const { allocationRates } = sliceOf(state, 'supply');
   closeUnlistedBlocks(turn, input.blocks);
   for (const [pool, count] of recordUsage(turn, input.blocks)) {
-    paces.set(
+    allocationRates.set(
       pool,
       addAllocations(allocationRate(state, pool), count, env.nowMs, supplyLeadTimeMs(state.tuning)),
     );
@@ -155,7 +155,7 @@ export function onBlockUsage(turn: Turn, input: Extract<Input, { type: 'usage' }
 }
 
 function allocationRate(state: NodeState, pool: string): AllocationRate {
-  return state.paces.get(pool) ?? zeroAllocationRate;
+  return state.allocationRates.get(pool) ?? zeroAllocationRate;
 }
 
 /**
@@ -173,10 +173,10 @@ export function onBlockPublished(turn: Turn, input: Extract<Input, { type: 'publ
     !hasUsableAddress(pool, prefix, requestExclusions(state, name, env.nowMs))
   )
     return;
-  const { wanted, wishes, backlogs } = sliceOf(state, 'supply');
+  const { wanted, waitingRequests, backlogs } = sliceOf(state, 'supply');
   backlogs.delete(name);
   wanted.delete(name);
-  wishes.delete(name);
+  waitingRequests.delete(name);
 }
 
 /**

@@ -91,8 +91,8 @@ function grantableBlocks(
   if (state === undefined || pool === undefined || !isHealthy(node)) return [];
   if (isOutsideZone(node, name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
     return [];
-  if (hasNoGuardians(cluster, member) || state.fences?.get(name) !== undefined) return [];
-  if (pool.quota !== undefined || state.said.quota !== undefined) return [];
+  if (hasNoGuardians(cluster, member) || state.fences.get(name) !== undefined) return [];
+  if (pool.quota !== undefined || state.explicitTuning.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];
   const donors = cluster.nodes.filter(
     (other) => isHealthy(other) && !givesWhatIsThere(cluster, other.member, member),
@@ -159,7 +159,7 @@ function checkFullPoolReports(
   checkedShortages: WeakSet<object>,
 ): string | undefined {
   if (cluster.liars.size > 0) return undefined;
-  for (const { pool: poolName, excluded, shortage } of state.searches?.values() ?? []) {
+  for (const { pool: poolName, excluded, shortage } of state.searches.values()) {
     const pool = state.pools.get(poolName);
     if (shortage?.kind !== 'full' || checkedShortages.has(shortage) || pool === undefined) continue;
     checkedShortages.add(shortage);

@@ -179,7 +179,7 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wantedCount}`;
     if (count > wantedCount) return violation;
     const isOutOfReserve = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
-    if (count === wantedCount || isOutOfReserve || state.fences?.get(pool)?.fenced.length) continue;
+    if (count === wantedCount || isOutOfReserve || state.fences.get(pool)?.fenced.length) continue;
     const reserve = ofUse(holdings, pool, 'reserve');
     if (reserve.some(({ prefix }) => !excusesDoubleGrant(cluster, 'L7', { pool, prefix })))
       return hasNoQuorum(cluster, member) ? undefined : violation;

@@ -1,7 +1,7 @@
 /** L7: a peer that runs keeps no node from its offline blocks, unless it reports another start, a rollback or a removal. */
 import type { Input } from '../../cluster/contract/index.ts';
 import { awaitsConfirmation } from '../../cluster/register/index.ts';
-import { internalState, isSetOutdated } from '../../cluster/state/index.ts';
+import { isSetOutdated } from '../../cluster/state/index.ts';
 import { isServingOffline } from '../../cluster/supply/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { mayOpenOfflineBlocks } from './offline.ts';
@@ -27,9 +27,7 @@ function isBlockedByPeers(node: Machine): boolean {
   const { state, disk } = node;
   if (state === undefined || isServingOffline(state)) return false;
   const isBehind =
-    state.register.doubtedBy.size > 0 ||
-    awaitsConfirmation(state) ||
-    isSetOutdated(internalState(state));
+    state.register.doubtedBy.size > 0 || awaitsConfirmation(state) || isSetOutdated(state);
   if (isBehind || !mayOpenOfflineBlocks(node, state)) return false;
   if (disk.isFull) node.cluster.excuse('L7', 'a full disk');
   return !disk.isFull;

@@ -75,7 +75,7 @@ function idleMessageBudget({ state, replica, cluster }: Machine, durationMs: num
   const isHeir = Object.keys(state.register.value.estate.in).some((from) =>
     replica?.registers.isGone(from),
   );
-  if (isHeir || state.rests.size > 0) maxMessages += guardians * heartbeats;
+  if (isHeir || state.holdDownDeadlines.size > 0) maxMessages += guardians * heartbeats;
   const connected = [...state.peers].flatMap(([peer, each]) => (each.connected ? [peer] : []));
   const connectedDeparted = connected.filter(
     (peer) => state.keptEpochs.has(peer) && replica?.registers.isGone(peer),

@@ -83,7 +83,7 @@ export class ReclaimedBlocks {
   private addWaiver({ cluster, replica }: Machine, command: ForgetNowCommand): void {
     const { member } = command;
     if (!replica?.registers.isGone(member)) return;
-    const pinnedBlocks = (replica.pins?.of(member)?.blocks ?? []).map(
+    const pinnedBlocks = (replica.pins.of(member)?.blocks ?? []).map(
       ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
     );
     // A census of several members lists each block under all of them, but only those that had it need the hold-down.

@@ -53,8 +53,8 @@ function mayReceiveBlock(node: Machine, pool: Pool, block: Cidr): boolean {
   const { cluster, state, member } = node;
   if (state === undefined || !isHealthy(node) || hasNoGuardians(cluster, member)) return false;
   if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
-  if (pool.quota !== undefined || state.said.quota !== undefined) return false;
-  if (pool.disabled === true || state.fences?.get(pool.name) !== undefined) return false;
+  if (pool.quota !== undefined || state.explicitTuning.quota !== undefined) return false;
+  if (pool.disabled === true || state.fences.get(pool.name) !== undefined) return false;
   if (isOutsideZone(node, pool.name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
     return false;
   return !excusesDoubleGrant(cluster, 'L8', { pool: pool.name, prefix: block });

@@ -25,7 +25,7 @@ export function spaceRequestsServed(): Checker {
         if (state === undefined || state.quarantined || cluster.liars.has(node.member)) continue;
         if (state.isLeaving) continue;
         for (const pool of cluster.poolNames) {
-          if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
+          if (!state.wanted.has(pool) || state.fences.get(pool)?.state === 'open') continue;
           if (isOutsideZone(node, pool) && recordExcuse(cluster, 'a pool outside the zone', 'L2'))
             continue;
           const availableReserveText = describeAvailableReserve(cluster, pool, state);

@@ -1,7 +1,7 @@
 // The invariants of pools by zone.
 
 import { overlaps, prefixOf } from '../../address/index.ts';
-import { blockKey, estateOf, internalState } from '../../cluster/state/index.ts';
+import { blockKey, estateOf } from '../../cluster/state/index.ts';
 import { isChangePending } from '../../cluster/writes/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
@@ -30,7 +30,7 @@ export function withinZone(): Checker {
     },
     stepped(node) {
       if (node.state === undefined) return undefined;
-      const state = internalState(node.state);
+      const state = node.state;
       const isNewWorkOutsideZone = (work: object | undefined, pool: string): boolean => {
         if (work === undefined || seenOperations.has(work)) return false;
         seenOperations.add(work);

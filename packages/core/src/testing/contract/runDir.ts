@@ -2,7 +2,7 @@
 import type { Cidr } from '../../address/types.ts';
 import type { ObservedBinding } from '../../claims/agent/observedNames.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
-import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
+import type { SpaceRequest } from '../../claims/messages/blockRequests.ts';
 import type { NameList } from '../../claims/messages/namesFile.ts';
 import type { VmQuestion, VmReport } from '../../claims/messages/vmLookups.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
@@ -115,7 +115,7 @@ export interface RunDir {
       /** The ADD will not be tried again. */
       readonly isLast: boolean;
       /** An output list, to which the run directory appends the addresses that the container waits for. */
-      readonly awaited: SpaceWish[];
+      readonly awaited: SpaceRequest[];
       /**
        * An output: the run directory may set this to the pool that had no free address. The container then requests no
        * space in the pools that follow that one.

@@ -1,5 +1,5 @@
 /** The container runtime of one machine: it starts containers, asks for addresses, and stops them. */
-import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
+import type { SpaceRequest } from '../../claims/messages/blockRequests.ts';
 import type { Container, Containers, Machine } from '../contract/index.ts';
 import type { BlockConfirmation } from './confirmation.ts';
 import { syncStickyNames } from './names.ts';
@@ -112,7 +112,7 @@ export class SimContainers implements Containers {
     const allowedBlocks = this.confirmation.isFresh(node) ? undefined : this.confirmation.pinned;
     const mayAllocate = !isDrained && allowedBlocks?.length !== 0;
     const pools = this.poolsFor(id);
-    const awaitedRequests: SpaceWish[] = [];
+    const awaitedRequests: SpaceRequest[] = [];
     const addOptions = {
       name,
       requested,

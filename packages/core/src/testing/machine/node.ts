@@ -53,7 +53,7 @@ function probeHoldDowns(node: Machine, clock: Clock): void {
     const { state } = node;
     if (state === undefined || life !== node.life) return;
     probeHoldDowns(node, clock);
-    if (state.rests.size === 0 || node.pausedUntilMs > cluster.nowMs) return;
+    if (state.holdDownDeadlines.size === 0 || node.pausedUntilMs > cluster.nowMs) return;
     const reachableNodes =
       node.index % 4 !== 3 && cluster.healedAtMs === undefined ? cluster.nodes : [];
     for (const { pool, prefix } of holdingsToProbe(state, clock.localMs(cluster.nowMs))) {

@@ -85,7 +85,7 @@ export function noteForgetOrdered(cluster: World, member: string): void {
 function isForgetOrdered(cluster: World, member: string): boolean {
   const isRunningOn = ({ state }: Machine): boolean =>
     state?.recoveries.get(member)?.kind === 'forget' ||
-    state?.errands.get(member)?.kind === 'forget';
+    state?.forwardedRequests.get(member)?.kind === 'forget';
   return cluster.nodes.some(isRunningOn) || isForgetQueued(cluster, member);
 }
 

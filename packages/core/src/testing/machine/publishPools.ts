@@ -1,7 +1,7 @@
 /** Computes the pools that a simulated agent writes to `pool.json`. */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import { poolInZone } from '../../claims/layout/poolFile.ts';
-import { internalState, type NodeState } from '../../cluster/state/index.ts';
+import type { NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import { withFence } from '../../fence/index.ts';
 import type { Machine } from '../contract/index.ts';
@@ -10,11 +10,11 @@ import type { Machine } from '../contract/index.ts';
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const effectivePools = excludeWithheld(
-    poolsForZone(containerPools(replica.pools.current), internalState(state).startZone),
+    poolsForZone(containerPools(replica.pools.current), state.startZone),
     state.withheld,
   );
-  const fences = replica.fences?.of(member);
-  if (fences === undefined || fences.size === 0) return run.setPools(effectivePools);
+  const fences = replica.fences.of(member);
+  if (fences.size === 0) return run.setPools(effectivePools);
   const { holdings } = state.register.value.estate;
   const pools = [...effectivePools].map(([name, pool]) => {
     const blocks = ofUse(holdings, name, 'committed').map(({ prefix }) => prefixOf(prefix));

@@ -70,8 +70,7 @@ export class ReplicaMemory implements Handover {
     this.losses += 1;
     const { durable } = this;
     if (durable === undefined || durable.updates > disk.updates.length) return this.forget();
-    const { view, registers, admissions, pools, rulings, fences } = replica;
-    const ledger = { view, registers, admissions, pools, rulings, fences };
+    const { ledger } = CoreReplica.coreOf(replica).set;
     const extraEntryIds = ledgerEntries(updates).map(({ id }) => id);
     const reopenedLedger = extraEntryIds.length === 0 ? ledger : this.ledgerOf(durable, disk);
     this.cachedReplica = durable.replica.reopened(durable.snapshot, reopenedLedger);

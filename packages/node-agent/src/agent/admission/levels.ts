@@ -43,7 +43,7 @@ export function membersBelowLevel(
   const { admissions, registers, levels } = replica;
   return admissions
     .members()
-    .filter((each) => each !== self && !registers.isGone(each) && (levels?.of(each) ?? 0) < level);
+    .filter((each) => each !== self && !registers.isGone(each) && levels.of(each) < level);
 }
 
 /** The members below `level`, divided by whether they are connected. */
@@ -69,7 +69,7 @@ export function checkFeatureLevel(
   const { members, levels } = context.env.replica;
   // Skip the check if the replicated set already needs this level. Every member that can read the set then has the
   // level, whether or not it has announced that.
-  if (level <= (levels?.needed ?? 0)) return ok(undefined);
+  if (level <= levels.needed) return ok(undefined);
   const { old, unknown } = outdatedMembers(context, level);
   if (old.length + unknown.length === 0) return ok(undefined);
   const formatNames = (list: readonly MemberId[]): string => {
@@ -96,7 +96,7 @@ export function checkJoinerLevel(
   level: number,
   hasRevisions = false,
 ): Result<void> {
-  const neededLevel = Math.max(replica.levels?.needed ?? 0, hasRevisions ? nameValueLevel : 0);
+  const neededLevel = Math.max(replica.levels.needed, hasRevisions ? nameValueLevel : 0);
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
   if (!lacksCheckpoints && level >= neededLevel) return ok(undefined);
   let why = 'whose pools have settings or durable addresses';

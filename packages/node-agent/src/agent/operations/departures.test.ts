@@ -83,7 +83,7 @@ function node(gone: readonly string[] = []) {
 it('the plan to forget a revoked member shows when that member last tried to connect', () => {
   revoked.push('Kb');
   const { parts } = node();
-  (parts.shell.state.knocks as Map<string, number>).set('Kb', 60);
+  (parts.shell.state.refusedDialsAtMs as Map<string, number>).set('Kb', 60);
   expect(must(describeForget(parts, 'birch'))).toMatchObject({ triedMs: 40, isRevoked: true });
   revoked.length = 0;
 });

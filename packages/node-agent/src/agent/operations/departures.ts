@@ -196,7 +196,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
   const durableCount = knownDurableCount(shell.state, env, member);
-  const pins = env.replica.pins?.inForce().find((each) => each.member === member);
+  const pins = env.replica.pins.inForce().find((each) => each.member === member);
   const outcome =
     finalEvent?.outcome === 'done' && isVoterRemovalPending(parts, member)
       ? 'running'
@@ -248,7 +248,7 @@ function revokedContactFields(
   member: MemberId,
 ): Pick<ForgetReport, 'triedMs' | 'isRevoked'> {
   if (!env.replica.admissions.isRevoked(member)) return {};
-  const atMs = shell.state.knocks.get(member);
+  const atMs = shell.state.refusedDialsAtMs.get(member);
   const lastAttemptField = atMs === undefined ? {} : { triedMs: Math.round(env.nowMs - atMs) };
   return { isRevoked: true, ...lastAttemptField };
 }
@@ -480,7 +480,7 @@ async function orderLeave(
   }
   const name = env.replica.members.get(member)?.name ?? '';
   // A peer ignores the order while it has ranges, and pins each of them.
-  if (env.replica.pins?.of(member)?.blocks.length && (await queryKind(parts, member)) === 'peer')
+  if (env.replica.pins.of(member)?.blocks.length && (await queryKind(parts, member)) === 'peer')
     return refuse(
       'ranges',
       `${name || member} is a peer of openRanges, and only its program knows whether its ranges are in use. Nothing was changed. That program must call leave().`,

@@ -57,7 +57,7 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
     const set = registers.latest(member);
     const pinnedBlocks = registers.isGone(member)
       ? []
-      : (env.replica.pins?.of(member)?.blocks ?? []);
+      : (env.replica.pins.of(member)?.blocks ?? []);
     return [
       {
         ...namedMember(env, member),

@@ -81,7 +81,7 @@ export function oldAllocatorRange(
   { shell: { state } }: Dependencies,
   pool: string,
 ): readonly Prefix[] {
-  const fence = state.fences?.get(pool);
+  const fence = state.fences.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
   const ownRange = fence.statements.get(state.member)?.own ?? [];
   return ownRange.length > 0 ? ownRange : subtractPrefixes(fence.range, fence.othersOwn);
@@ -91,7 +91,7 @@ export function oldAllocatorRange(
  * True while this node's `hedgerow import` is unfinished, or counts as unfinished again because of orphaned addresses.
  */
 export function isImporting({ shell: { state } }: Dependencies, pool: string): boolean {
-  const fence = state.fences?.get(pool);
+  const fence = state.fences.get(pool);
   return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
@@ -105,7 +105,7 @@ async function findOrphans(
   if (range.length === 0 || pool === undefined) return [];
   const { addresses } = await scanAddresses();
   const { fences, member } = parts.shell.state;
-  const held = fences?.get(name)?.held.get(member) ?? [];
+  const held = fences.get(name)?.held.get(member) ?? [];
   const accountedPrefixes = [...held, ...(pool.exclude ?? []).map(prefixOf)];
   return addresses.flatMap(({ address, text }) => {
     const hasAddress = (prefix: Prefix): boolean => contains(prefix, address);
@@ -137,7 +137,7 @@ async function untilStored({ shell }: Dependencies): Promise<void> {
 
 /** See `HostTasks.orphans`. */
 export async function scanAllPools(parts: HostParts): Promise<[string, string[]]> {
-  const pools = [...(parts.shell.state.fences?.keys() ?? [])];
+  const pools = [...parts.shell.state.fences.keys()];
   const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
     scanAddresses(),
     ...pools.map((pool) => holdOrphans(parts, pool)),

@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { expect, it, onTestFinished } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';
-import { invite, type TokenWish } from '../../identity/token/index.ts';
+import { invite, type TokenOptions } from '../../identity/token/index.ts';
 import { createStore } from '../../store/index.ts';
 import { contents, key, network, TestStores } from '../../store/testStores.ts';
 import { pruneTokens } from './tokens.ts';
@@ -14,7 +14,7 @@ it("pruning drops a token's records only if that cannot make the token usable ag
   must(createStore(stores.directory, contents));
   const store = stores.open();
   const issuer = { network, signer: signerOf(key), counter: key.member, nowMs: dayMs };
-  const note = (id: string, request: TokenWish, ...members: readonly string[]): void => {
+  const note = (id: string, request: TokenOptions, ...members: readonly string[]): void => {
     const token = {
       id,
       invitation: invite(issuer, createKey().member, { ttlMs: dayMs, ...request }),

@@ -2,7 +2,7 @@ import { signRevocation } from '@hedgerow/core/entries';
 import { Admissions } from '@hedgerow/core/internal/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';
-import { invite, type TokenWish } from '../../identity/token/index.ts';
+import { invite, type TokenOptions } from '../../identity/token/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { createToken } from './tokens.ts';
 
@@ -11,7 +11,7 @@ const [founder, plain, authority, revoked] = [createKey(), createKey(), createKe
 
 /** Why a member that is not a sponsor refuses to create a token. With `isSigned`, `by` has signed the invitation. */
 function refusal(
-  request: TokenWish,
+  request: TokenOptions,
   isSigned: boolean,
   gone: readonly string[] = [],
   by = authority,

@@ -9,7 +9,7 @@ import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';
 import {
   decodeInvitation,
   invite,
-  type TokenWish,
+  type TokenOptions,
   timeText,
   tokenText,
 } from '../../identity/token/index.ts';
@@ -27,7 +27,7 @@ export function tokenMethods({ guard }: MethodContext): TokenMethods {
   const create = guard(createToken, { wish: 'an object?', prepared: 'an object?' });
   return {
     // Callers written for 0.1.0 pass the token's lifetime in milliseconds instead of options.
-    createToken: (options: TokenWish | number = {}, prepared?: Prepared) =>
+    createToken: (options: TokenOptions | number = {}, prepared?: Prepared) =>
       create(typeof options === 'number' ? { ttlMs: options } : options, prepared),
     tokens: guard(listTokens, {}),
     revokeToken: guard(revokeToken, { id: 'a text' }),
@@ -37,7 +37,7 @@ export function tokenMethods({ guard }: MethodContext): TokenMethods {
 /** See `Agent.createToken`. */
 export function createToken(
   parts: Parts,
-  options: TokenWish,
+  options: TokenOptions,
   prepared?: Prepared,
   nowMs: number = Date.now(),
 ): Result<string> {
@@ -99,7 +99,7 @@ const rolesByRank = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
 /** The refusal message if the token would lower a member's role, which would lock out the nodes that it admitted. */
 function demotionMessage(
   { env }: Parts,
-  { member, role = 'member' }: Pick<TokenWish, 'member' | 'role'>,
+  { member, role = 'member' }: Pick<TokenOptions, 'member' | 'role'>,
 ): string | undefined {
   const { admissions, members } = env.replica;
   const currentRole = member === undefined ? undefined : admissions.standing(member)?.role;
@@ -158,7 +158,7 @@ function unusableTokenMessage(parts: Parts, { signed }: Prepared): string | unde
 /** Signs an invitation with this node's key, for a newly generated bearer key. */
 export function createInvitation(
   { key, store }: OpenedState,
-  options: TokenWish,
+  options: TokenOptions,
   nowMs: number,
 ): Prepared {
   const { network } = store.identity;

@@ -162,5 +162,5 @@ export function storeForeignMachines(
 
 /** True if the pool's current fence says that containers of the old allocator may have this address. */
 export function isMigrating({ replica, signer }: Env, pool: string, address: Address): boolean {
-  return isInMigration(replica.fences?.of(signer.member).get(pool), address);
+  return isInMigration(replica.fences.of(signer.member).get(pool), address);
 }

@@ -1,5 +1,5 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
-import { internalState, isDraining } from '@hedgerow/core/internal/cluster';
+import { isDraining } from '@hedgerow/core/internal/cluster';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import { isInFirstMigration, type KernelInputs } from '../../host/network/index.ts';
 import type { StoredNode } from './parts.ts';
@@ -30,7 +30,7 @@ export function clusterKernelInputs(
     members,
     isAdmitted: (member) => admissions.isAdmitted(member),
     isGone: (member) => registers.isGone(member),
-    draining: [...(internalState(node.shell.state).drains?.listed ?? [])].filter((member) =>
+    draining: [...(node.shell.state.drains?.listed ?? [])].filter((member) =>
       isDraining(node.shell.state, member),
     ),
     holdings: confirmedHoldings(node),

@@ -34,7 +34,7 @@ export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly Un
   return unavailablePrefixes(pool, {
     self,
     zone: options.zone ?? '',
-    fence: env.replica.fences?.of(self).get(pool.name),
+    fence: env.replica.fences.of(self).get(pool.name),
     holdings,
     hostAndRouters: findings ? [...findings.addresses, ...findings.localNetwork.routers] : [],
     memberHosts,
@@ -92,7 +92,7 @@ export function hostsInPools({
   const { members, memberChanges, checkpoint } = replica;
   const cacheKey = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
   const cached = hostsCache.get(replica);
-  if (memberChanges !== undefined && cached?.cacheKey === cacheKey) return cached.hosts;
+  if (cached?.cacheKey === cacheKey) return cached.hosts;
   const hosts = [...members].flatMap(([member, body]): MemberHostAddresses => {
     const prefixes = pools.flatMap((pool) => announcedAddressesInPool(pool, body));
     return prefixes.length === 0 ? [] : [[member, body, prefixes]];

@@ -92,7 +92,7 @@ export class OwnRanges extends RangeKeeper {
   /** Loads the ranges. Codes: `state-damaged`, `storage-...`. */
   static open(node: Node, value: string | undefined): Result<OwnRanges> {
     const { store, key } = node.state;
-    const record = loadRecord(store, node.env.replica.pins?.of(key.member)?.sequence ?? 0);
+    const record = loadRecord(store, node.env.replica.pins.of(key.member)?.sequence ?? 0);
     if (!record.ok) return record;
     const allocations = Allocations.open(store);
     return allocations.ok

@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
-import { internalState, seemsAlive } from '@hedgerow/core/internal/cluster';
+import { seemsAlive } from '@hedgerow/core/internal/cluster';
 import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { defaultTunnelPort } from '../../contract/routing.ts';
@@ -232,7 +232,7 @@ class RouteManager implements Routes {
       networks,
       ...underlayInputs,
       ...(sessions && { sessions }),
-      hasUsedEncryption: (deps.env.replica.levels?.of(shell.state.member) ?? 0) >= encryptionLevel,
+      hasUsedEncryption: deps.env.replica.levels.of(shell.state.member) >= encryptionLevel,
       ...forwarding,
       otherRoutes,
       defaultHops: routers,
@@ -241,7 +241,7 @@ class RouteManager implements Routes {
       tunnelAddresses: tunnelAllocation?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
       // The level that the cluster needs stays when the property is unset.
-      hasUsedIsolation: (deps.env.replica.levels?.needed ?? 0) >= levelOfPool({ isolated: true }),
+      hasUsedIsolation: deps.env.replica.levels.needed >= levelOfPool({ isolated: true }),
       script: scriptState(options.stateDir),
       masqueradedPools: this.#masqueradedPools,
       lacksIpv6: options.dns === 'on' && !existsSync('/proc/net/if_inet6'),
@@ -298,7 +298,7 @@ function createRouteRefresher(routes: Routes, shell: StoredNode['shell']): () =>
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
     const cloneEvidence = cloneEvidenceOf(shell.state);
-    const drainInputs = [internalState(shell.state).drains?.listed, usedBeforeRemoval(shell)];
+    const drainInputs = [shell.state.drains?.listed, usedBeforeRemoval(shell)];
     const currentInputs = [
       register.value.estate.holdings,
       booted,

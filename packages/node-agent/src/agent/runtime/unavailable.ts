@@ -189,7 +189,7 @@ function anyContains(prefixes: readonly Prefix[], address: Address): boolean {
 export function effectiveHeldAddresses<
   Held extends { readonly pool: string; readonly address: Address },
 >({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
-  const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
+  const fences = held.length === 0 ? undefined : replica.fences.of(signer.member);
   return held.filter(
     ({ pool, address }) => !awaitsImport(fences?.get(pool), signer.member, address),
   );

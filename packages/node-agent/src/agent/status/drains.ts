@@ -1,6 +1,6 @@
 /** Reports the drain order that this node follows. Changes nothing. */
 
-import { internalState, isDraining } from '@hedgerow/core/internal/cluster';
+import { isDraining } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { DrainedMember, DrainReport } from '../../contract/drains.ts';
 import type { Status } from '../../contract/status.ts';
@@ -18,7 +18,7 @@ export function drainStatus(parts: Dependencies): Pick<Status, 'drains'> {
 
 /** What each member that the order names still guards and owns. */
 export function drainReport(parts: Dependencies): DrainReport {
-  const { drains } = internalState(parts.shell.state);
+  const { drains } = parts.shell.state;
   const all = [...(drains?.listed ?? [])].map((member) => progressOf(parts, member));
   return {
     draining: all.filter(({ member }) => !drains?.deleted.has(member)),
@@ -32,7 +32,7 @@ function progressOf({ env, shell }: Dependencies, member: MemberId): DrainedMemb
   return {
     ...namedMember(env, member),
     isConnected: member === shell.state.member || shell.state.peers.get(member)?.connected === true,
-    ...(internalState(shell.state).drains?.cordoned.has(member) && { isCordoned: true }),
+    ...(shell.state.drains?.cordoned.has(member) && { isCordoned: true }),
     guards: registers.keptBy({ member, store: members.get(member)?.store ?? '' }),
     owned: Math.min(Number(owned), Number.MAX_SAFE_INTEGER),
   };

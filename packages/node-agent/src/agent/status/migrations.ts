@@ -24,16 +24,14 @@ type Dependencies = Pick<Parts, 'env' | 'host' | 'shell'>;
 
 /** See `Agent.migrations`. */
 export function migrationReports(parts: Dependencies): readonly MigrationReport[] {
-  return [...(parts.shell.state.fences?.keys() ?? [])].flatMap(
-    (pool) => migrationReport(parts, pool) ?? [],
-  );
+  return [...parts.shell.state.fences.keys()].flatMap((pool) => migrationReport(parts, pool) ?? []);
 }
 
 /** The migrations that still fence addresses, as a field of the status. */
 export function migrationsInForce(parts: Dependencies): {
   migrations?: readonly MigrationReport[];
 } {
-  const migrations = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
+  const migrations = [...parts.shell.state.fences].flatMap(([pool, fence]) =>
     isFenceInForce(fence) ? (migrationReport(parts, pool) ?? []) : [],
   );
   return migrations.length === 0 ? {} : { migrations };

@@ -88,7 +88,7 @@ export function releasePinsCommand(
 
 /** True for the id of a forgotten member that has pinned blocks. */
 export function isDepartedWithPins({ replica }: Sources['env'], text: string): boolean {
-  return Boolean(replica.pins?.of(text)?.blocks.length) && replica.registers.isGone(text);
+  return Boolean(replica.pins.of(text)?.blocks.length) && replica.registers.isGone(text);
 }
 
 /** Reports why a starting node cannot use its offline blocks: they have expired, or its clock is behind. */

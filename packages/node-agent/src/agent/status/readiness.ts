@@ -50,12 +50,12 @@ export function allocatesWithoutQuorum({
 function poolReadinessEntry(state: NodeState, pool: string): Readiness['pools'][string] {
   const { quarantined, isLeaving, small, onDemand, searches } = state;
   if (quarantined || isLeaving) return {};
-  const isOnDemand = small?.has(pool) === true || onDemand?.has(pool) === true;
+  const isOnDemand = small.has(pool) === true || onDemand.has(pool) === true;
   const onDemandField = isOnDemand ? { isOnDemand } : {};
   const { shortage, excluded = [] } =
-    [...(searches?.values() ?? [])]
+    [...searches.values()]
       .filter((search) => search.pool === pool)
-      .sort((a, b) => a.wishedAtMs - b.wishedAtMs)
+      .sort((a, b) => a.requestedAtMs - b.requestedAtMs)
       .at(-1) ?? {};
   if (shortage === undefined) return onDemandField;
   const requestId = exclusionsHash(excluded.map(prefixOf));

@@ -23,7 +23,7 @@ export function watchMixedKinds(parts: Parts): Task {
     for (const member of isOtherKind.keys()) if (!present.has(member)) isOtherKind.delete(member);
     for (const member of transport.connected()) {
       // Every peer with a range pins it, so a host need not ask any other member.
-      const isCandidate = ranges !== undefined || Boolean(pins?.of(member)?.blocks.length);
+      const isCandidate = ranges !== undefined || Boolean(pins.of(member)?.blocks.length);
       if (!isCandidate || !present.has(member) || isOtherKind.has(member)) continue;
       const kind = await queryKind(parts, member);
       if (kind !== undefined) isOtherKind.set(member, kind === (ranges ? 'host' : 'peer'));

@@ -43,15 +43,15 @@ export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement
 /** The highest level that this node, the replicated set or another member needs. */
 function wantedLevel({ env, ranges, host }: Dependencies): number {
   const { levels, members } = env.replica;
-  let level = Math.max(featureLevel, levels?.needed ?? 0);
+  let level = Math.max(featureLevel, levels.needed);
   if (host?.tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
   if (ranges?.needsLevel) level = Math.max(level, rangesLevel);
-  for (const member of members.keys()) level = Math.max(level, levels?.of(member) ?? 0);
+  for (const member of members.keys()) level = Math.max(level, levels.of(member));
   return Math.min(level, highestLevel);
 }
 
 function allSupport({ env, shell: { state } }: Dependencies, level: number): boolean {
-  if ((env.replica.levels?.needed ?? 0) >= level) return true;
+  if (env.replica.levels.needed >= level) return true;
   // Before it has booted, a node may not know all members.
   return state.booted && membersBelowLevel(env, state.member, level).length === 0;
 }

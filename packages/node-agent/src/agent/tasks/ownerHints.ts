@@ -6,7 +6,7 @@
 import { prefixOf } from '@hedgerow/core/address';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { OwnerHint } from '@hedgerow/core/internal/claims';
-import { departedPins, internalState } from '@hedgerow/core/internal/cluster';
+import { departedPins } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership, OwnershipView } from '@hedgerow/core/internal/ownership';
@@ -112,7 +112,7 @@ export function watchGrantObstacles(
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
-  const spaceRequests = () => [...internalState(shell.state).requests.values()];
+  const spaceRequests = () => [...shell.state.requests.values()];
   function compare(): void {
     timer = undefined;
     const current = spaceRequests()
@@ -123,7 +123,7 @@ export function watchGrantObstacles(
   }
   return {
     check() {
-      const isIdle = lastReported === '' && internalState(shell.state).requests.size === 0;
+      const isIdle = lastReported === '' && shell.state.requests.size === 0;
       if (!isIdle && !isStopped) timer ??= setTimeout(compare, checkDelayMs);
     },
     hints: (name) =>

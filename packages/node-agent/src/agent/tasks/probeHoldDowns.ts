@@ -115,7 +115,7 @@ export function probeHoldDowns(parts: Dependencies): Task {
   const check = (): void => {
     const hosts = writesRoutes ? formerHosts() : {};
     pruneExemptions(parts);
-    if (shell.state.rests.size === 0) return results.clear();
+    if (shell.state.holdDownDeadlines.size === 0) return results.clear();
     const dueHoldings = running === undefined ? holdingsToProbe(shell.state, env.nowMs) : [];
     // Pools take turns, so that one whose addresses keep answering delays no other.
     const byPool = [...Map.groupBy(dueHoldings, ({ pool }) => pool)].sort(

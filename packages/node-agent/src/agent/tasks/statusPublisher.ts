@@ -103,11 +103,11 @@ function trackChangedMembers({
     for (const { member } of members) pendingMembers.add(member);
   });
   return () => {
-    const { peers, called, knocks, stayConnectedTo } = shell.state;
+    const { peers, pendingDials, refusedDialsAtMs, stayConnectedTo } = shell.state;
     const { current } = env.replica.admissions.authorities;
     const isSame = before === current && stayConnectedTo !== undefined;
     before = stayConnectedTo && current;
-    const contacts = [peers, called, knocks, stayConnectedTo].flatMap((each) => [
+    const contacts = [peers, pendingDials, refusedDialsAtMs, stayConnectedTo].flatMap((each) => [
       ...(each?.keys() ?? []),
     ]);
     const watched = new Set([...pendingMembers, ...contacts]);

@@ -163,7 +163,7 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
       pools,
       isOpen,
     );
-    const fences = [...(parts.shell.state.fences ?? [])];
+    const fences = [...parts.shell.state.fences];
     const migratingPools = fences.flatMap(([pool, fence]) => (isFenceInForce(fence) ? [pool] : []));
     const migratedPools = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [

@@ -69,7 +69,7 @@ export function watchHeldAddresses(parts: Dependencies): Task {
 }
 
 function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonly Prefix[] {
-  return state.fences?.get(pool)?.held.get(state.member) ?? [];
+  return state.fences.get(pool)?.held.get(state.member) ?? [];
 }
 
 /**
@@ -82,7 +82,7 @@ export function watchOrphans(parts: HostParts): HostTasks['orphans'] {
   async function check(): Promise<void> {
     const isDue = performance.now() - lastScanMs >= scanIntervalMs;
     if (isDue) lastScanMs = performance.now();
-    for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
+    for (const [pool, fence] of [...parts.shell.state.fences]) {
       const range = oldAllocatorRange(parts, pool);
       if (range.length > 0) watchedPrefixesByPool.set(pool, range);
       if (fence.state !== 'ended') {
@@ -93,7 +93,7 @@ export function watchOrphans(parts: HostParts): HostTasks['orphans'] {
       watchedPrefixesByPool.delete(pool);
       await holdRemainingOrphans(parts, pool, last);
     }
-    const fences = [...(parts.shell.state.fences?.values() ?? [])];
+    const fences = [...parts.shell.state.fences.values()];
     if (watchedPrefixesByPool.size === 0 && fences.every(({ state }) => state !== 'open'))
       timer.stop();
   }

@@ -6,7 +6,7 @@ import type { Signer } from '@hedgerow/core/internal/crypto';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
-import type { TokenWish } from '../../identity/token/index.ts';
+import type { TokenOptions } from '../../identity/token/index.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { printAnswer, waitFor } from '../agentCalls.ts';
 import {
@@ -239,7 +239,7 @@ async function revokeEverywhere(
 function parseTokenOptions(
   { ttl, uses, for: member, role }: Flags,
   maxTtlMs: number,
-): Result<TokenWish> {
+): Result<TokenOptions> {
   const ttlMs = parseDuration(ttl);
   if (ttlMs === undefined || ttlMs < 1000 || ttlMs > maxTtlMs) {
     return refuse('usage', '--ttl must be a duration from 1s to 365d, such as 24h or 1h30m.');
@@ -264,7 +264,7 @@ interface PreparedTokenRequest {
   readonly admissions: readonly SignedEntry[];
 }
 
-function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedTokenRequest {
+function unsignedRequest({ ttlMs = 0, ...options }: TokenOptions): PreparedTokenRequest {
   return { body: { ...options, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
 }
 
@@ -274,7 +274,7 @@ function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedTokenReq
  */
 async function signedRequest(
   context: CommandContext,
-  options: TokenWish,
+  options: TokenOptions,
 ): Promise<Result<PreparedTokenRequest>> {
   const { config } = context;
   const signer = await loadCurrentAuthority(context);

@@ -1,4 +1,4 @@
-export type { TokenWish } from '../../contract/tokens.ts';
+export type { TokenOptions } from '../../contract/tokens.ts';
 export { decodeInvitation, type Invitation, signBearerProof } from './invitation.ts';
 export { invite, maxTokenTtlMs, tokenText, tokenWarnings } from './issue.ts';
 export { readClusterEntry, readMemberEntry } from './memberEntry.ts';

@@ -1,7 +1,7 @@
 /** Issues join tokens: signs their invitations, and encodes them as text. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Signer } from '@hedgerow/core/internal/crypto';
-import type { TokenWish } from '../../contract/tokens.ts';
+import type { TokenOptions } from '../../contract/tokens.ts';
 import { type Invitation, signInvitation } from './invitation.ts';
 import { decodeToken, encodeToken, type JoinToken, maxDialAddresses } from './token.ts';
 
@@ -24,7 +24,7 @@ interface Issuer {
 export function invite(
   { network, signer, counter, nowMs }: Issuer,
   bearer: MemberId,
-  { ttlMs = defaultTokenTtlMs, uses, role = 'member', member }: TokenWish,
+  { ttlMs = defaultTokenTtlMs, uses, role = 'member', member }: TokenOptions,
 ): Uint8Array {
   const invitation: Invitation = {
     network,

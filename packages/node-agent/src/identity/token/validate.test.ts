@@ -1,7 +1,7 @@
 import { signAdmission, signRevocation } from '@hedgerow/core/entries';
 import { Admissions } from '@hedgerow/core/internal/membership';
 import { beforeEach, expect, test } from 'vitest';
-import type { TokenWish } from '../../contract/tokens.ts';
+import type { TokenOptions } from '../../contract/tokens.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../keys/index.ts';
 import { signBearerProof } from './invitation.ts';
 import { invite } from './issue.ts';
@@ -22,7 +22,7 @@ beforeEach(() => {
   admissions.add(signAdmission(signerOf(founder), { ...body, role: 'sponsor' }));
 });
 
-function invitationBy(issuer: AgentKey, request: TokenWish = {}): Uint8Array {
+function invitationBy(issuer: AgentKey, request: TokenOptions = {}): Uint8Array {
   const by = { network, signer: signerOf(issuer), counter: issuer.member, nowMs: madeAtMs };
   return invite(by, bearer.member, { ttlMs: hourMs, ...request });
 }

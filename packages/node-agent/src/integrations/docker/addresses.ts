@@ -14,7 +14,12 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import { withoutTaskId } from '@hedgerow/core/internal/claims';
-import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
+import type {
+  Allocation,
+  AllocationRequest,
+  Allocator,
+  OpenPoolInfo,
+} from '../../allocator/index.ts';
 import { recordAddTiming } from '../../rundir/addTimings.ts';
 import { blockAvailability } from '../restart/retry.ts';
 import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
@@ -159,7 +164,7 @@ async function allocateAddress(
 async function allocateInSubnet(
   state: DriverState,
   { pool, prefix }: PoolId,
-  request: Wish,
+  request: AllocationRequest,
 ): Promise<Result<readonly Allocation[]>> {
   const { allocator } = state;
   const readPool = (): OpenPoolInfo | undefined => {
@@ -199,7 +204,10 @@ function refuseOutsidePool({ pool, prefix }: Pick<PoolId, 'pool' | 'prefix'>): R
  * A unique attachment, so that two endpoints with the same `--mac-address` never share an address. Its interface name
  * is the network's id and a random suffix, which just fit the limit of 15 bytes.
  */
-function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachment'], string> {
+function attachmentOf(
+  { network }: PoolId,
+  mac: string,
+): Exclude<AllocationRequest['attachment'], string> {
   const interfaceName = `${network}.${randomBytes(3).toString('hex')}`;
   return { container: mac.replaceAll(':', '-'), interface: interfaceName };
 }
@@ -227,7 +235,7 @@ const agentWaitMs = 25_000;
  */
 async function allocateWithAgent(
   state: DriverState,
-  request: Wish,
+  request: AllocationRequest,
 ): ReturnType<Allocator['allocate']> {
   const { allocator, isAgentMissing } = state;
   const isAgentUnready = (): boolean => blockAvailability(allocator.runDir) === 'none';

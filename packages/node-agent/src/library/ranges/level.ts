@@ -61,7 +61,7 @@ export class LevelRequest {
   #advance(): readonly MemberId[] {
     const { agent, ranges } = this.#peer;
     const { env, shell } = ranges.node;
-    const isInUse = (env.replica.levels?.needed ?? 0) >= rangesLevel;
+    const isInUse = env.replica.levels.needed >= rangesLevel;
     const lacking = isInUse ? [] : membersBelowLevel(env, agent.member, rangesLevel);
     for (const member of new Set([...lacking, ...this.#older])) {
       const protocol = lacking.includes(member)

@@ -109,8 +109,8 @@ async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promis
 /** Confirms the level that another peer has asked for. A program that closes at once would otherwise never do so. */
 function confirmLevel(peer: Peer, signal: AbortSignal | undefined): Promise<Result<void>> {
   const { members, levels } = peer.ranges.node.env.replica;
-  const hasLevel = (member: MemberId): boolean => (levels?.of(member) ?? 0) >= rangesLevel;
-  const isAskedFor = (levels?.needed ?? 0) < rangesLevel && [...members.keys()].some(hasLevel);
+  const hasLevel = (member: MemberId): boolean => levels.of(member) >= rangesLevel;
+  const isAskedFor = levels.needed < rangesLevel && [...members.keys()].some(hasLevel);
   return waitUntilAnnounced(peer, signal, () => !isAskedFor || hasLevel(peer.agent.member));
 }
 
