@@ -7,6 +7,7 @@ export { autoBlockLength, largeBlockLength } from './blockSize.ts';
 export { durationText, parseDuration } from './duration.ts';
 export {
   checkPools,
+  hasHostRanges,
   hasLargeBlocks,
   type PoolRefusal,
   poolWarnings,

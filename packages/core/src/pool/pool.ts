@@ -34,6 +34,11 @@ export function hasLargeBlocks({ prefix, blockLength }: Pool): boolean {
   return bitsOf(prefixOf(prefix).family) - blockLength > maxBlockBits;
 }
 
+/** True if the pool gives each host a range: its blocks are subnets with a gateway of their own, and no single addresses. */
+export function hasHostRanges(pool: Pool): boolean {
+  return pool.subnet === 'block' && pool.blockLength !== bitsOf(prefixOf(pool.prefix).family);
+}
+
 /** Validates each pool, and that no two share a name or an address. Returns the pools. */
 export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], PoolRefusal> {
   if (pools.length === 0) {

@@ -63,7 +63,11 @@ export function contents(replica: Replica): unknown {
 }
 
 /** A ledger's state for comparisons, as far as it concerns the fixtures. */
-export function ledgerContents({ view, registers, admissions }: Ledger): object {
+export function ledgerContents({
+  view,
+  registers,
+  admissions,
+}: Pick<Ledger, 'view' | 'registers' | 'admissions'>): object {
   const sets = [1, 2, 3].map((epoch) => registers.setOf('silent', epoch));
   const latest = registers.latest('silent');
   const departed = ['silent', 'lost'].map((member) => registers.isGone(member));
