@@ -1,6 +1,7 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
-import { createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
+import { createAgent, initCluster, joinCluster, must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
 import {
   listed,
   listen,
@@ -94,7 +95,7 @@ it("a later start announces the cluster's first value before it returns", async 
 });
 
 it('a later start confirms the feature level that a value waits for, in case the program closes at once', async () => {
-  const hasLevel = ({ node }, { id }) => node.env.replica.levels.of(id) === 7;
+  const hasLevel = ({ node }: OwnRanges, { id }: Ranges) => node.env.replica.levels.of(id) === 7;
   const [a, internalsOfA] = await withInternals(() => found(pods));
   const b = await add('b', a);
   await add('c', a);

@@ -77,7 +77,7 @@ export const pins: readonly Mutant[] = [
     'pinWithTimer',
     'an inherited pinned block keeps a hold-down timer, for which `leave` waits',
     'cluster/blocks/holdDowns.ts',
-    '      rests.delete(key);\n',
+    '      holdDownDeadlines.delete(key);\n',
     '',
   ),
   situationMutant(

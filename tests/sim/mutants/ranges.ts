@@ -43,8 +43,8 @@ export const ranges: readonly Mutant[] = [
     'listSkipsPeer',
     'a list leaves out the ranges of one peer',
     'ranges/list.ts',
-    'for (const { member, blocks } of env.replica.pins?.inForce() ?? []) {',
-    'for (const { member, blocks } of env.replica.pins?.inForce().slice(1) ?? []) {',
+    'for (const { member, blocks } of env.replica.pins.inForce()) {',
+    'for (const { member, blocks } of env.replica.pins.inForce().slice(1)) {',
   ),
   situationMutant(
     'chosenWhileCutOff',

@@ -132,7 +132,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/register/restored.ts',
-        search: 'view.isOld?.(holding) === true',
+        search: 'view.isOld(holding) === true',
         replace: 'false',
       },
     ],

@@ -3,9 +3,9 @@
  * there would not help a network that limits itself.
  */
 import { covers, formatPrefix, overlaps, subtract } from '@hedgerow/core/address';
+import { addAddressesAdvice, extendPoolAdvice } from '@hedgerow/core/internal/book';
 import type { OpenPool } from '@hedgerow/core/internal/claims';
 import { excludeFewerAdvice } from '@hedgerow/core/internal/claims';
-import { addAddressesAdvice, extendPoolAdvice } from '@hedgerow/core/internal/diagnostics';
 import { formatSpan, prefixesOf } from '@hedgerow/core/internal/spans';
 import type { CniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';

@@ -14,6 +14,7 @@ export {
   searchOrder,
   usableCount,
 } from './candidates.ts';
+export { addAddressesAdvice, extendPoolAdvice } from './fullPoolAdvice.ts';
 export {
   checkRequested,
   explainReserved,

@@ -7,7 +7,6 @@
 export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, hiddenEntrySummary } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
-export { addAddressesAdvice, extendPoolAdvice } from './fullPool.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export {
   endPinsCommand,

@@ -1,7 +1,7 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
 
+import { addAddressesAdvice } from '../book/index.ts';
 import { durationText } from '../pool/index.ts';
-import { addAddressesAdvice } from './fullPool.ts';
 import {
   confirmDiskAdvice,
   endPinsCommand,

@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Address, Prefix } from '@hedgerow/core/address';
-import { checkRequested, parseExcluded } from '@hedgerow/core/internal/book';
+import { addAddressesAdvice, checkRequested, parseExcluded } from '@hedgerow/core/internal/book';
 import {
   type Attachment,
   type AttachRefusal,
@@ -38,7 +38,6 @@ import {
   whyNoSpace,
   zoneAdvice,
 } from '@hedgerow/core/internal/claims';
-import { addAddressesAdvice } from '@hedgerow/core/internal/diagnostics';
 import type {
   AddressOptions,
   Allocation,

@@ -35,7 +35,12 @@ it.each([
     const node = bootedNode();
     const turn = node.turn();
     for (const block of turn.state.blocks.values()) Object.assign(block, { phase: before });
-    const view = { hasBase: true, status: () => 'void', lookup: () => ({ owner: 'b' }) };
+    const view = {
+      hasBase: true,
+      ownerOf: () => undefined,
+      status: () => 'void',
+      lookup: () => ({ owner: 'b' }),
+    };
     const replica = Object.create(node.replica, {
       checkpoint: { value: {} },
       view: { value: view },

@@ -1,7 +1,7 @@
 /**
  * Hold-downs. A forgotten member's blocks wait before they are reused, because its containers may
  * still run. The wait is extended while a guardian is in contact with that member (see guarding/departedContact.ts).
- * A holding that another member pins has no timer: it is in `pinnedHoldDowns`, and not in `rests` (see pinned.ts).
+ * A holding that another member pins has no timer: it is in `pinnedHoldDowns`, and not in `holdDownDeadlines` (see pinned.ts).
  */
 import {
   covers,

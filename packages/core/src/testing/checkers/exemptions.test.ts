@@ -154,7 +154,8 @@ it.each([
       holdings: [],
     });
     taken.onRegisterChange(one, estateOf(one), withBlock('resting'));
-    const heir = { cluster, forgotten: [], replica: { registers: { isGone: () => true } } };
+    const replica = { registers: { isGone: () => true }, pins: { of: () => undefined } };
+    const heir = { cluster, forgotten: [], replica };
     const orders = [{ member: staged[named].member }];
     taken.stepped(heir as never, { type: 'giveUp', orders, now } as never);
     const violation = taken.onRegisterChange(one, withBlock('resting'), withBlock('reserve'));
@@ -181,7 +182,8 @@ it.each([
     const taken = new ReclaimedBlocks();
     taken.stepped(one, { type: 'start' } as never);
     taken.onRegisterChange(one, before, withBlock('resting'));
-    const heir = { cluster, forgotten: [], replica: { registers: { isGone: () => true } } };
+    const replica = { registers: { isGone: () => true }, pins: { of: () => undefined } };
+    const heir = { cluster, forgotten: [], replica };
     taken.stepped(heir as never, { type: 'forget', member: named, now: true } as never);
     const violation = taken.onRegisterChange(one, withBlock('resting'), withBlock('reserve'));
     expect(violation !== undefined).toBe(isEarly);

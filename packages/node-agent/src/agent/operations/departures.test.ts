@@ -36,6 +36,7 @@ function node(gone: readonly string[] = []) {
     env: {
       nowMs: 100,
       replica: {
+        pins: { inForce: () => [], of: () => undefined },
         members,
         pools: { current: new Map() },
         present: members,

@@ -48,6 +48,9 @@ function node({
         members,
         present: new Map([...members].filter(([id]) => !gone.includes(id))),
         view: { shares: () => new Map() },
+        fences: { of: () => new Map() },
+        pins: { inForce: () => [], of: () => undefined },
+        levels: { needed: 0, of: () => 0 },
         pools: { current: new Map() },
         registers: { isGone: (id: string) => gone.includes(id) },
         admissions: {

@@ -42,7 +42,9 @@ it('a member counts as running only if its own agent refused or attempted a conn
   const dials = [...running, ...others].map((code) => dial(code, code));
   const parts = {
     transport: { dials: () => [...dials, dial('revoked and off', 'not-admitted')] },
-    shell: { state: { knocks: new Map([['revoked and running', 0]]), strangers: new Map() } },
+    shell: {
+      state: { refusedDialsAtMs: new Map([['revoked and running', 0]]), nonMembers: new Map() },
+    },
     env: { nowMs: 1, replica: { admissions: { isRevoked: (id: string) => /^revoked/.test(id) } } },
   } as unknown as Parts;
   expect([...answeringMembers(parts).keys()]).toEqual([...running, 'revoked and running']);

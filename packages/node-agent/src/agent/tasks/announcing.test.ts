@@ -30,6 +30,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
       replica: {
         members: new Map(last === undefined ? [] : [['Ka', last]]),
         admissions: { isAdmitted: () => true },
+        levels: { needed: 0, of: () => 0 },
       },
     },
     state: { key: { member: 'Ka' }, store: { storeId: 's1' } },

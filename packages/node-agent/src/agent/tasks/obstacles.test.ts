@@ -9,7 +9,7 @@ test('the reason why an address request waits is written for plugins only when i
   const request = { pool: 'lan', block: '10.0.0.9/32', owner: 'b', obstacle: { kind: 'pending' } };
   const requests = new Map([['', request]]);
   const parts = {
-    env: { replica: { members: new Map([['b', { name: 'birch' }]]) } },
+    env: { replica: { members: new Map([['b', { name: 'birch' }]]), pins: { inForce: () => [] } } },
     shell: { state: { requests } },
   } as unknown as HostParts;
   const changed = vi.fn();

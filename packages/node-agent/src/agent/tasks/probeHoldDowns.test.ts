@@ -83,7 +83,7 @@ async function reports(
     { use: 'resting', ...inherited },
   ]) {
     const state = {
-      rests: new Map(phase.use === 'resting' ? [[prefix, 0]] : []),
+      holdDownDeadlines: new Map(phase.use === 'resting' ? [[prefix, 0]] : []),
       tuning: { heartbeatMs: 60_000 },
       register: { value: { estate: { holdings: [{ pool: 'p', prefix, record: 'r', ...phase }] } } },
     };
@@ -195,7 +195,7 @@ it('the hold-down probe goes via the former owner, even if a checkpoint drops th
   const members = new Map([['former', { member: 'former', nodeAddresses: ['10.0.0.3'] }]]);
   const state = {
     member: 'heir',
-    rests: new Map([[holding.prefix, 0]]),
+    holdDownDeadlines: new Map([[holding.prefix, 0]]),
     tuning: { heartbeatMs: 1_000 },
     register: { value: { estate: { holdings: [holding] } } },
   };

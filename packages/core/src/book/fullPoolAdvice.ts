@@ -1,7 +1,4 @@
-/**
- * The pool that a message reports as full. This module imports nothing, so that the allocator and the Docker driver can
- * use it without loading the diagnostics catalogue.
- */
+/** The advice for a full pool. The plugin and the allocator use it too, and do not load the diagnostics catalogue. */
 
 interface FullPoolArgs {
   readonly pool: string;
