@@ -59,7 +59,7 @@ describe.skipIf(requires({ release }))(`a running cluster of ${release}`, () => 
     for (const node of staying) await workload.start(node, 10);
     expect((await a.cli('status')).code).toBe(0);
     a.install({ hedgerow: thisBuild.hedgerow });
-    expect((await a.cli('status')).stderr).toContain('hedgerow import 623671a');
+    expect((await a.cli('status')).stderr).toContain('it is older than this command');
     expect((await a.cli('doctor')).stderr).not.toContain('TypeError');
     expect(
       (await a.cli('import', release, '--export', `${home}/a.json`, '--yes')).stderr,

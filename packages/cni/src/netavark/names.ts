@@ -31,7 +31,7 @@ export function searchDomains(
   return [...(hasPodmanNetwork ? [podmanDomain] : []), ...searchList(port)];
 }
 
-/** One line each. The labels also get a file of their own, which is all that the agent of 0.4.0 reads. */
+/** One line each. The labels also get a file of their own, which appears once the fetch has ended. */
 const inspectFormat = ['.Config.Labels', '.Mounts', '.NetworkSettings.Networks']
   .map((field) => `{{json ${field}}}`)
   .join('{{println}}');

@@ -23,11 +23,9 @@ export function withNetworkAdvice(
   const poolArgs = { pool: pool.name, hasRanges: pool.ranges !== undefined };
   const poolAdvice = extendPoolAdvice(poolArgs);
   const advice = networkAdvice(request, ipam, pool, poolAdvice);
-  // The longer texts come first, because they contain `poolAdvice`, which is all that an agent of 0.6.0 says.
   const generalAdvice = [
     addAddressesAdvice({ ...poolArgs, isRestricted: true }),
     addAddressesAdvice(poolArgs),
-    poolAdvice,
     ...(advice === undefined ? [] : [excludeFewerAdvice]),
   ].find((text) => error.details.includes(text));
   if (generalAdvice === undefined) return error;

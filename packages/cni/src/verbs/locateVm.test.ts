@@ -1,21 +1,15 @@
 // The ADD of a VM's pod, with the test in the agent's place.
 import { must } from '@hedgerow/core';
-import {
-  publishPool,
-  readVmQueries,
-  writeStickyNames,
-  writeVmReport,
-} from '@hedgerow/core/internal/claims';
+import { publishPool, readVmQueries, writeVmReport } from '@hedgerow/core/internal/claims';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
 import { config } from './testVerbs.ts';
 
-function stickyNode(findsVms: boolean) {
+function stickyNode() {
   const node = createTestNode('10.244.0.4/32');
   const pool = must(parsePoolSpec('default=10.244.0.0/24,block=32,sticky=1d'));
   publishPool(node.files, node.place, pool, 0);
-  node.writeAgent({ findsVms });
   const add = (pod = 'virt-launcher-db-x7k2p') =>
     node.call(
       envOf('ADD', 'c1', { CNI_ARGS: `K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod}` }),
@@ -27,13 +21,13 @@ function stickyNode(findsVms: boolean) {
 const refused = { code: 11, msg: expect.stringContaining('stopped or still starting') };
 
 test("while the agent is dead, ADD refuses a VM's pod, but serves other pods", () => {
-  const { add } = stickyNode(true);
+  const { add } = stickyNode();
   expect(add().answer).toMatchObject(refused);
   expect(add('web-0').status).toBe(0);
 });
 
 test("a VM's ADD succeeds once the agent has reported the VM's addresses, and removes its query files", () => {
-  const { node, add, files, place } = stickyNode(true);
+  const { node, add, files, place } = stickyNode();
   node.onSleep = () => {
     for (const { id } of readVmQueries(files, place, node.clock.passedMs))
       writeVmReport(files, place, id, { addresses: [] });
@@ -42,16 +36,8 @@ test("a VM's ADD succeeds once the agent has reported the VM's addresses, and re
   expect(files.readdir(`${place.boot}/vms`)).toEqual([]);
 });
 
-test("with an agent of 0.2.0, a VM's ADD is refused until the agent has written its table of sticky names", () => {
-  const { add, files, place } = stickyNode(false);
-  writeStickyNames(files, place, 'default', { seenAtMs: 0, lines: [] });
-  expect(add().answer).toMatchObject(refused);
-  writeStickyNames(files, place, 'default', { seenAtMs: 1, lines: [] });
-  expect(add().status).toBe(0);
-});
-
 test('a VM waits for an agent that systemd is restarting', () => {
-  const { node, add, files, place } = stickyNode(true);
+  const { node, add, files, place } = stickyNode();
   const startMs = node.clock.passedMs;
   files.writeText('/run/hedgerow.starting', `${startMs / 1000} 0`);
   node.onSleep = () => {

@@ -11,7 +11,6 @@ import {
   nameKey,
   namesChangedPath,
   type OpenPool,
-  readStickyNames,
   readVmReport,
   removeVmQuery,
   type VmLocation,
@@ -47,15 +46,9 @@ export function locateVm(
   const id = port.randomId();
   const question = { id, key: nameKey(attachment, stickyName), vm: pod.slice(0, -5) };
   const readReport = (): VmReport | undefined => {
-    if (agent?.findsVms) {
-      writeVmQuery(files, place, question);
-      files.mkdir(namesChangedPath(place));
-      return readVmReport(files, place, id);
-    }
-    // An agent of 0.2.0 answers no VM lookups, so assume an empty report once that agent has reached its guardians. A
-    // timestamp in its list of sticky names shows that it has.
-    const hasNamesTimestamp = pools.some((pool) => readStickyNames(files, place, pool)?.seenAtMs);
-    return hasNamesTimestamp ? { addresses: [] } : undefined;
+    writeVmQuery(files, place, question);
+    files.mkdir(namesChangedPath(place));
+    return readVmReport(files, place, id);
   };
   const isAlive = (): boolean =>
     port.isListening?.(agentSocketPath(place.root)) === true || wasJustStarted(port, place.root);

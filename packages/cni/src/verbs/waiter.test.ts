@@ -1,7 +1,6 @@
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
 import {
-  type AgentFile,
   areaPath,
   type PoolRequest,
   readAgent,
@@ -50,7 +49,7 @@ test.each([
     const { files, place, sleeps, waiting } = stage(true);
     for (let at = 0; at < others; at++)
       files.writeText(`${wakeupTicketsPath(place)}/default@1-${at}`, '');
-    const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
+    const agent = must(readAgent({ files }, place));
     const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
     while (wait(request, none));
     expect(sleeps).toEqual(all);
@@ -86,7 +85,7 @@ test('a waiting ADD recreates its expired queue ticket, and keeps its place in t
   expect(tickets()).toEqual(['default@1000000-ab']);
 });
 
-test('an ADD polls at short intervals if the agent is too old to have a wait queue', () => {
+test('an ADD polls at short intervals if it cannot get a ticket', () => {
   const { sleeps, waiting } = stage(false);
   const wait = createSpaceWaiter(waiting, 1_000);
   while (wait(request, none));
@@ -108,7 +107,7 @@ test.each([
   'an ADD polls once a second while its sticky address moves to this node (wait may be extended: %s)',
   (mayExtend, seconds) => {
     const { files, place, sleeps, waiting } = stage(true);
-    const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
+    const agent = must(readAgent({ files }, place));
     const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
     while (wait({ ...request, requested: pool.prefix, isMoving: true }, none));
     expect(sleeps).toEqual(Array(seconds).fill(1_000));

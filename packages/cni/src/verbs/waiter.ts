@@ -54,7 +54,7 @@ export function createSpaceWaiter(
     const pause = budget.pause(place, agent, request, shortage);
     if (!pause) return false;
     const { ticket, dueInMs, leftMs } = pause;
-    willBeWoken ??= agent?.wakesWaiters === true && isRunning(port, agent);
+    willBeWoken ??= isRunning(port, agent);
     const sleepMs = willBeWoken && !request.requested ? maxSleepMs : dueInMs;
     if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
     pauseMs = Math.min(maxPauseMs, pauseMs * 1.25);

@@ -1,10 +1,5 @@
 /** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
-import {
-  nameKey,
-  previousAddressPath,
-  readPreviousAddress,
-  rememberHolder,
-} from '@hedgerow/core/internal/claims';
+import { nameKey, readPreviousAddress, rememberHolder } from '@hedgerow/core/internal/claims';
 import { locateRequestedAddress } from './allocations.ts';
 import { type AllocatorContext, nodeHost, openRunDir } from './context.ts';
 
@@ -31,8 +26,6 @@ export class NetworkPreviousAddresses {
     if (!found.ok) return;
     const { place, pool } = found.value;
     const keys = names.map((name) => this.#keyOf(name));
-    // During an upgrade from 0.3.0, the driver gets here before the agent has created this directory.
-    nodeHost.files.mkdir(previousAddressPath(place, pool.name));
     rememberHolder(nodeHost.files, place, pool.name, found.value.address, keys);
   }
 

@@ -53,7 +53,7 @@ function openTicket(files: Files, path: string): WatchedTicket | undefined {
 }
 
 /**
- * The polling interval of a call without a ticket, when the agent is not up yet or is too old to wake it. Milliseconds.
+ * The polling interval of a call without a ticket, when the agent is not up yet. Milliseconds.
  */
 const pollMs = 20;
 

@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { readAgentFile, readLayoutVersion } from '@hedgerow/core/internal/claims';
+import { readAgentFile } from '@hedgerow/core/internal/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { JournalEntry } from '../contract/journal.ts';
 import { startAndStopReasons } from '../rundir/heartbeat.ts';
@@ -30,12 +30,6 @@ function timeoutOf(path: string): number {
   return path === '/v1/durable/export' ? 120_000 : 10_000;
 }
 
-/**
- * The paths that an agent of 0.1.0 answers in the current format. It would misread other requests, or ignore some of
- * their fields.
- */
-const routesSharedWithV010 = /^\/v1\/(map|addresses|address|address\/release|gc|leave)$/;
-
 /** A route of the local API, such as `GET /v1/status`. */
 export type RouteName = keyof Routes;
 
@@ -48,18 +42,13 @@ export type CallArguments<Name extends RouteName> =
     ? readonly [input?: Routes[Name]['input']]
     : readonly [input: Routes[Name]['input']];
 
-/** Calls one route of this node's agent. Refusals: `agent-down`, `agent`, `agent-version`, and those of the agent. */
-export async function callAgent<Name extends RouteName>(
+/** Calls one route of this node's agent. Refusals: `agent-down`, `agent`, and those of the agent. */
+export function callAgent<Name extends RouteName>(
   runDir: string,
   route: Name,
   ...[input]: CallArguments<Name>
 ): Promise<Result<OutputOf<Name>>> {
   const [method, path = ''] = route.split(' ');
-  if (!routesSharedWithV010.test(path) && readLayoutVersion(nodeFiles, runDir) === 1) {
-    const status = await send(runDir, '/v1/status');
-    if (!status.ok) return status;
-    if (isV010Status(status.value)) return refuseV010Agent();
-  }
   if (method === 'POST') return send(runDir, path, input ?? {});
   return send(runDir, `${path}${queryOf(input ?? {})}`);
 }
@@ -82,12 +71,10 @@ function queryOf(input: object): string {
 
 /** Refuses when an agent answers whose version is not that of this program. Code: `agent-version`. */
 export async function checkAgentVersion(runDir: string): Promise<Result<void>> {
-  const status = await send<{ readonly version: string } | null>(runDir, '/v1/status');
+  const status = await send<{ readonly version?: string } | null>(runDir, '/v1/status');
   if (!status.ok || status.value === null) return ok(undefined);
-  if (isV010Status(status.value)) return refuseV010Agent();
-  return status.value.version === version
-    ? ok(undefined)
-    : refuseAgentVersion(status.value.version);
+  const running = status.value.version ?? 'unknown';
+  return running === version ? ok(undefined) : refuseAgentVersion(running);
 }
 
 function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T>> {
@@ -175,8 +162,8 @@ function refuseNotRunning(runDir: string, socket: string): Result<never> {
   const [reason] = reasons;
   if (ready || reason === undefined || startAndStopReasons.includes(reason))
     return refusal('agent-down', 'not-running', { socket });
-  // agent.json has only the text of a reason, and no code. Releases up to 0.5.0 wrote "node".
-  if (/^This (host|node) has left its cluster/.test(reason))
+  // agent.json has only the text of a reason, and no code.
+  if (reason.startsWith('This host has left its cluster'))
     return refusal('agent-down', 'left', { detail: reason });
   return refusal('agent-down', 'failed', { socket, detail: reason });
 }
@@ -203,20 +190,6 @@ function explainSocketError(runDir: string, error: NodeJS.ErrnoException): Resul
 }
 
 // The functions below handle a running agent of an earlier version, which was not restarted after an upgrade.
-
-/** True if the status comes from an agent of 0.1.0 (commit 623671a), the only release that reports no version. */
-function isV010Status(status: unknown): boolean {
-  return typeof status === 'object' && status !== null && !('version' in status);
-}
-
-/** Returns the refusal for a running agent of 0.1.0. Code: `agent-version`. */
-function refuseV010Agent(): Result<never> {
-  return refuse(
-    'agent-version',
-    `The running agent is of the release 623671a, which this command (version ${version}) cannot work with. Nothing was changed. ` +
-      'Use the hedgerow program of that release, or upgrade the cluster: see `hedgerow import 623671a --help`.',
-  );
-}
 
 /** Returns the refusal for an agent of another version whose answer is unreadable. Code: `agent-version`. */
 function refuseAgentVersion(running: string): Result<never> {

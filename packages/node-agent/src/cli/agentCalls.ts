@@ -16,17 +16,18 @@ export async function printAnswer<T>(
   return answer.ok ? printResult(context, answer.value, format) : answer;
 }
 
-/** Calls a route and adds the list of all members, unless the agent is too old to report it. */
+/** Calls a route and adds the list of all members. */
 export async function callWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
   runDir: string,
   route: Name,
   ...input: CallArguments<Name>
-): Promise<Result<OutputOf<Name> & { readonly nodes?: readonly NodeReport[] }>> {
+): Promise<Result<OutputOf<Name> & { readonly nodes: readonly NodeReport[] }>> {
   const [answer, nodes] = await Promise.all([
     callAgent(runDir, route, ...input),
     callAgent(runDir, 'GET /v1/nodes'),
   ]);
-  if (!answer.ok || !nodes.ok) return answer;
+  if (!answer.ok) return answer;
+  if (!nodes.ok) return nodes;
   return { ok: true, value: { ...answer.value, nodes: nodes.value } };
 }
 

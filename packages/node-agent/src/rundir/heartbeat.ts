@@ -64,7 +64,7 @@ export interface Heartbeat {
 /** The fields of agent.json that never change while the agent runs. */
 export type HeartbeatIdentity = Pick<
   AgentFile,
-  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs' | 'wakesWaiters' | 'findsVms'
+  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs'
 >;
 
 /** The reason that plugins report after the agent has stopped normally. */

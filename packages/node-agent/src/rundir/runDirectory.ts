@@ -244,7 +244,7 @@ function startHeartbeat(options: RunDirectoryOptions, bootId: string): Heartbeat
   const { files, member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
   const { forgetRestMs = 24 * 3_600_000, onSuspended } = options;
   const ids = { member, name, bootId, ...(cluster && { cluster }) };
-  const identity = { ...ids, forgetRestMs, wakesWaiters: true, findsVms: true };
+  const identity = { ...ids, forgetRestMs };
   return createHeartbeat(files, runDir, identity, uptimeSeconds, onSuspended);
 }
 

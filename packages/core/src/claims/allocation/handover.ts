@@ -74,7 +74,7 @@ function writeVmLink(location: AddressLocation, path: string, vm: string): FileE
   return ignoreExists(location.files.symlink(vm, path));
 }
 
-/** The path of the link in which the plugin names the VM that waits for an address. Older agents ignore this link. */
+/** The path of the link in which the plugin names the VM that waits for an address. */
 function requestPath(location: AddressLocation): string {
   return `${offerPath(location)}.wanted`;
 }
@@ -145,13 +145,10 @@ const adviceByRefusal: Readonly<Record<HandoverRefusal, string>> = {
     'a live migration needs both agents and their quorums: check `hedgerow status` on both hosts',
 };
 
-/**
- * The advice for a handover that did not begin. `refusal` is undefined if an agent did not answer, or is too old to
- * support handovers.
- */
+/** The advice for a handover that did not begin. `refusal` is undefined if an agent did not answer. */
 export function handoverAdvice(refusal: string | undefined): string {
   const known = handoverRefusals.find((each) => each === refusal);
   return known
     ? adviceByRefusal[known]
-    : `${adviceByRefusal['not-ready']}, start an agent that is stopped, and upgrade any agent that is older than this plugin`;
+    : `${adviceByRefusal['not-ready']}, and start an agent that is stopped`;
 }

@@ -1,9 +1,8 @@
 /**
  * `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD.
  *
- * A plugin of release 0.1.1 ignores `range`, `static` and `disabled`, and obeys `exclude`. So `exclude` begins with
- * prefixes that cover whatever these three keep from automatic allocation, and `withheld` tells later plugins how many
- * to skip.
+ * `exclude` begins with prefixes that cover whatever `range`, `static` and `disabled` keep from automatic allocation,
+ * and `withheld` says how many of them to skip. The plugin of 0.7.0 obeys those three only if `withheld` is present.
  */
 
 import {
@@ -35,10 +34,7 @@ export interface PoolFile extends Pool {
   readonly restMs: number;
   /** How many prefixes at the end of `exclude` are the fence of a migration. */
   readonly fenced?: number;
-  /**
-   * How many prefixes at the start of `exclude` exist only for older plugins, which ignore `range`, `static` and
-   * `disabled`. These prefixes cover the addresses that those settings keep from automatic allocation.
-   */
+  /** How many prefixes at the start of `exclude` only repeat what `range`, `static` and `disabled` say. */
   readonly withheld?: number;
 }
 
@@ -78,7 +74,7 @@ export function formatPoolFile(pool: Pool, restMs: number): string {
 }
 
 /**
- * Older plugins ignore a pool's ranges and static area, so `pool.json` expresses those as at most this many excluded
+ * `pool.json` repeats a pool's ranges and static area as at most this many excluded
  * prefixes. A longer list is merged into larger prefixes, which exclude more than necessary.
  */
 const maxWithheldPrefixes = 128;
@@ -133,7 +129,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
 
 /**
  * The pool as a node in `nodeZone` writes it to `pool.json`. If the pool does not serve that zone, it is marked as
- * disabled, which older plugins obey too.
+ * disabled.
  */
 export function poolInZone<P extends Pool>(pool: P, nodeZone: string): P {
   if (pool.zone === undefined) return pool;

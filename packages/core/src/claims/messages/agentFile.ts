@@ -21,7 +21,7 @@ export interface AgentFile {
   /** Peer id and name of this node. */
   readonly member: string;
   readonly name: string;
-  /** Id of the node's cluster. Older agents do not write it. */
+  /** Id of the node's cluster. The file that an earlier release left may lack it. */
   readonly cluster?: string;
   readonly bootId: string;
   /** Heartbeat: `/proc/uptime` when this was written, in seconds. Comparable within one boot only. */
@@ -51,10 +51,6 @@ export interface AgentFile {
    * reason.
    */
   readonly quorumDeadline?: 'ahead' | 'passed';
-  /** True if the agent wakes waiting ADDs through their tickets. */
-  readonly wakesWaiters?: boolean;
-  /** True if the agent tells the ADD of a VM's pod where that VM runs. */
-  readonly findsVms?: boolean;
   /** The state of each pool, by name. `reason` says why no block is free, for example which donors refused. */
   readonly pools: Readonly<Record<string, AgentFilePool>>;
 }
@@ -105,7 +101,9 @@ export function writeAgentFile(
     reasons: reasons.slice(0, maxReasons).map((reason) => shorten(reason, maxReasonChars)),
     pools: shortenPoolReasons(pools),
   };
-  const text = `${JSON.stringify({ layout: layoutVersion, ...file, ...shortened })}\n`;
+  // Without these, the plugin of 0.7.0 polls instead of sleeping, and does not ask where a VM runs.
+  const abilities = { wakesWaiters: true, findsVms: true };
+  const text = `${JSON.stringify({ layout: layoutVersion, ...file, ...abilities, ...shortened })}\n`;
   const error = files.writeText(agentPath(root), text);
   return writeHeartbeatLink(files, root, file) ?? error;
 }
@@ -195,8 +193,6 @@ export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
     ...(object.value.isOffline === true ? { isOffline: true } : {}),
     ...(Array.isArray(pinned) ? { pinned: pinned.map(stringOrEmpty) } : {}),
     ...(quorumDeadline === 'ahead' || quorumDeadline === 'passed' ? { quorumDeadline } : {}),
-    ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
-    ...(object.value.findsVms === true ? { findsVms: true } : {}),
     pools: poolsOf(pools),
   });
 }

@@ -4,7 +4,7 @@
  *
  * A directory named after the pool requests any address. A link `<pool>:<hash>` has as its target the requested address
  * or the network's exclusions, so that the agent opens a block that helps. A target that ends in `-free` rules out
- * addresses that are kept for names; older agents ignore that suffix.
+ * addresses that are kept for names.
  */
 import {
   bitsOf,

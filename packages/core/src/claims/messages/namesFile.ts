@@ -82,7 +82,7 @@ export function writeStickyNames(
 
 /**
  * Reads the agent's list of sticky names. Undefined if the pool's addresses do not follow names, or if the file is
- * missing, as with an older agent.
+ * missing.
  */
 export function readStickyNames(
   files: Files,

@@ -3,7 +3,7 @@
  * does not depend on it.
  *
  * Each line is `<prefix> <node>`, and the first match counts. The agent omits lines beyond the size limit. A third word
- * says why a requested block has not arrived, and the rest of the line gives details; older plugins ignore both.
+ * says why a requested block has not arrived, and the rest of the line gives details.
  */
 import { contains, formatPrefix, parsePrefix } from '../../address/index.ts';
 import type { Address, Prefix } from '../../address/types.ts';

@@ -80,9 +80,8 @@ const addrLs: CommandSpec = {
 /** Lists the durable allocations of all `durable=only` pools. Every node has a copy of them, which may be stale. */
 async function listSharedNames(run: string): Promise<Result<DurableList>> {
   const all = await callAgent(run, 'GET /v1/pools');
-  // Tolerate an agent of release 0.1.0, which lacks this API route and has no `durable=only` pools.
-  if (!all.ok && !['not-found', 'agent-version'].includes(all.error.code)) return all;
-  const pools = (all.ok ? all.value : []).filter((pool) => pool.durable).map((pool) => pool.name);
+  if (!all.ok) return all;
+  const pools = all.value.filter((pool) => pool.durable).map((pool) => pool.name);
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   return callAgent(run, 'POST /v1/durable/find', { pools, allowStale: true });
 }
@@ -127,10 +126,7 @@ const addrShow: CommandSpec = {
         return printResult(context, { ...detail.value, holder: { ...holder, pod } }, addressText);
       context.io.err(unnamedContainerHint);
     }
-    if (detail.ok) return printResult(context, detail.value, addressText);
-    if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
-    // Fall back to the local query, because an agent of an earlier release knows only its own containers.
-    return printAnswer(context, callAgent(run, 'GET /v1/address', { address }), addressText);
+    return detail.ok ? printResult(context, detail.value, addressText) : detail;
   },
 };
 

@@ -37,13 +37,11 @@ const poolLs: CommandSpec = {
     const nodes = hasDisabledPool ? await callAgent(run, 'GET /v1/nodes') : ok([]);
     if (!nodes.ok) return nodes;
     const clusterTotals = await callAgent(run, 'GET /v1/cluster/totals');
-    // Tolerate `not-found`, because an agent of an earlier release reports no totals.
-    if (!clusterTotals.ok && clusterTotals.error.code !== 'not-found') return clusterTotals;
+    if (!clusterTotals.ok) return clusterTotals;
     const status = await callAgent(run, 'GET /v1/status');
     if (!status.ok) return status;
     const listed = pools.value.map((pool): ListedPool => {
-      const totals =
-        clusterTotals.ok && clusterTotals.value.find((each) => each.pool === pool.name);
+      const totals = clusterTotals.value.find((each) => each.pool === pool.name);
       const pins = pinnedBlocksField(pool.name, status.value.pins);
       return { ...withRemainingUsage(pool, nodes.value), ...(totals && { totals }), ...pins };
     });

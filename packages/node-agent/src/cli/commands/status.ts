@@ -111,17 +111,17 @@ export const mapCommand: CommandSpec = {
   async run(context) {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
-    // An agent of 0.1.0 has a map, but no status that this command can read.
     const status = await callAgent(config.run, 'GET /v1/status');
+    if (!status.ok) return status;
     // Scripts still get the empty map.
-    if (!config.json && status.ok && asksForDurableOnlyPools(status.value, pool))
+    if (!config.json && asksForDurableOnlyPools(status.value, pool))
       return refuse(
         'not-applicable',
         'The map does not apply to durable=only pools, such as those of openIpam, because no host owns a part of them. Run "hedgerow pool ls" to see how full they are.',
       );
     const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
     if (!report.ok) return report;
-    const duplicates = status.ok ? knownDuplicates(status.value) : [];
+    const duplicates = knownDuplicates(status.value);
     return printResult(context, report.value, (map) => mapText({ ...map, duplicates }, io));
   },
 };

@@ -20,7 +20,7 @@ import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
 export interface MapData extends MapReport {
-  /** The members' reports. Absent with an older agent, in which case no usage is shown. */
+  /** The members' reports. Without them, no usage is shown. */
   readonly nodes?: readonly NodeReport[];
   readonly duplicates?: readonly KnownDuplicate[];
 }

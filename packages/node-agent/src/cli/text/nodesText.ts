@@ -42,7 +42,7 @@ export function nodesText(
   return `${plural(all.length, 'host')}${totalUsageText(all)}\n${tableWithHeader(titles, rows)}${moreLine}`;
 }
 
-/** Builds the rows from the status alone, for an older agent that reports only which peers are connected. */
+/** Builds the rows from the status alone, which says only which peers are connected. */
 function nodesFromStatus({ peers, member, name }: PeerView): readonly NodeReport[] {
   const emptyFields = { zone: '', dial: [], owned: [] };
   const others = peers.map((peer): NodeReport => {

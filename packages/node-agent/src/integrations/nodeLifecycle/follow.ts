@@ -148,10 +148,7 @@ async function orderDrains(state: LoopState): Promise<Result<unknown>> {
   if (state.view === undefined) return viewResult;
   const { members } = state.view;
   const { draining, cordoned, deleted } = drainOrderOf(state.view, state.leavingOutsiders);
-  let report = await callAgent(state.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
-  // During an upgrade, this node's agent may be of release 0.5.0, which refuses the field `cordoned`.
-  if (!report.ok && report.error.code === 'input')
-    report = await callAgent(state.runDir, 'POST /v1/drains', { draining, deleted });
+  const report = await callAgent(state.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
   if (report.ok) state.logDrains(report.value, members);
   return report;
 }
