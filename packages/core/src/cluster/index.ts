@@ -15,6 +15,7 @@ export {
   isWithdrawingForLeave,
   isWritingDurable,
   mayChangeDurable,
+  ownRanges,
   prefixesToProbeFirst,
 } from './blocks/index.ts';
 export { checkpointStatus, isCheckpointRefused } from './checkpoints/index.ts';

@@ -5,6 +5,7 @@
 
 export { autoBlockLength, largeBlockLength } from './blockSize.ts';
 export { durationText, parseDuration } from './duration.ts';
+export { namedRangesIn, withNamedRanges } from './namedRanges.ts';
 export {
   checkPools,
   hasHostRanges,

@@ -14,6 +14,7 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
   Networking: [
     'listen',
     'node-address',
+    'range',
     'peer',
     'routes',
     'tunnel-port',

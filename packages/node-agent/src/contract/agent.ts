@@ -73,6 +73,11 @@ export interface AgentOptions {
    * no DNS names.
    */
   readonly dns?: 'on' | 'off';
+  /**
+   * This host's ranges, such as `10.0.7.0/24`. Each is a block of a pool with `subnet=block`. In those pools the host takes
+   * no other range, and gives up one that no container or bridge uses. Default: any free range of each pool.
+   */
+  readonly ranges?: readonly string[];
   readonly tuning?: Partial<Tuning>;
   /** The cooldown: how long a released address stays unused, unless the node has no other free one. Default: 30 s. */
   readonly restMs?: number;

@@ -11,6 +11,7 @@
  *
  * Closing comes before withdrawing, because withdrawal alone leaves a block that is in use open.
  */
+
 import type { Cidr } from '../../address/types.ts';
 import type { Piece } from '../contract/index.ts';
 import {
@@ -23,6 +24,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
+import { isKeptRange } from './ranges.ts';
 import { sendBlockEffect } from './requests.ts';
 
 /** Why allocation from a block stops. The top of this file describes each cause. */
@@ -185,9 +187,9 @@ export function blocksWithRoom({ blocks }: NodeState, name: string): readonly Ci
     .map(({ prefix }) => prefix);
 }
 
-/** True for a block with an address that is live on this host without a claim. */
-export function isHeld({ held }: NodeState, pool: string, prefix: Cidr): boolean {
-  return held.has(blockKey(pool, prefix));
+/** True for a block that stays open while it is empty: a range, or a block with an address that is live without a claim. */
+export function isHeld(state: NodeState, pool: string, prefix: Cidr): boolean {
+  return state.held.has(blockKey(pool, prefix)) || isKeptRange(state, { pool, prefix });
 }
 
 /**

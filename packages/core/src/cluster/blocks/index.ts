@@ -69,6 +69,14 @@ export {
 export { applyHoldDownWaivers, departedPins, pinsOfOthers } from './pinned.ts';
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
+export {
+  isKeptRange,
+  isUnnamedRange,
+  keepsRanges,
+  missingRanges,
+  openRangesOf,
+  ownRanges,
+} from './ranges.ts';
 export { isStaleAnswer } from './requests.ts';
 export { applyResolutions } from './resolutions.ts';
 export { closeUnlistedBlocks } from './unlisted.ts';

@@ -16,6 +16,7 @@ import {
 import type { Pool } from '../../pool/types.ts';
 import {
   isClosableOnRequest,
+  isHeld,
   isMovableOfflineBlock,
   noteRequestedInHoldDown,
   usableEstate,
@@ -171,7 +172,8 @@ function checkOpenBlock(
   const { state } = turn;
   const block = state.blocks.get(blockKey(name, prefix));
   const { used = 0, cooldownMs = 0 } = usage ?? { used: block?.used };
-  if (used > 0) return { refusal: grantRefusal('no-reserve', 'in-use', {}) };
+  if (used > 0 || isHeld(state, name, prefix))
+    return { refusal: grantRefusal('no-reserve', 'in-use', {}) };
   if (isOfflineBlock(state, name, prefix) && !isMovableOfflineBlock(state, { pool: name, prefix }))
     return { refusal: grantRefusal('no-reserve', 'offline', {}) };
   const movingRefusal = grantRefusal('no-reserve', 'moving', {});

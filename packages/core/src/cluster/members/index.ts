@@ -8,6 +8,7 @@ export {
   activeMembers,
   hasActiveDrainOrder,
   isAbsentDuringDrain,
+  isBeingRemoved,
   isCordoned,
   isDraining,
   isDrainingOrDeleted,

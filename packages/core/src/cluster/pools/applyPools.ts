@@ -1,5 +1,5 @@
 /** Applies the pool changes that authorities publish in the replicated set. */
-import { sliceOf, type Turn } from '../state/index.ts';
+import { localPools, sliceOf, type Turn } from '../state/index.ts';
 
 /**
  * Adopts the pools from the replicated set. Called in every step, because a change may come from a peer, from this node
@@ -8,11 +8,13 @@ import { sliceOf, type Turn } from '../state/index.ts';
 export function applyPools(turn: Turn): void {
   const { state, env } = turn;
   const { current } = env.replica.pools;
-  if (current === state.pools) return;
+  if (current === state.publishedPools) return;
   const changed = [...current.values()].filter(
-    (pool) => JSON.stringify(pool) !== JSON.stringify(state.pools.get(pool.name)),
+    (pool) => JSON.stringify(pool) !== JSON.stringify(state.publishedPools.get(pool.name)),
   );
-  sliceOf(state, 'pools').pools = current;
+  const slice = sliceOf(state, 'pools');
+  slice.publishedPools = current;
+  slice.pools = localPools(current, state.namedRanges);
   if (changed.length === 0) return;
   turn.effects.push({ type: 'event', event: { type: 'pools', pools: changed } });
   turn.emit(turn, { type: 'pools' });

@@ -46,7 +46,7 @@ import {
   resumeRestoredRegister,
   rewriteRegisterIfRequested,
 } from '../register/index.ts';
-import { expireRequests } from '../requests/index.ts';
+import { ensureNamedRanges, expireRequests } from '../requests/index.ts';
 import { findAlarm, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import {
   advancePinning,
@@ -253,6 +253,7 @@ function runUpkeep(turn: Turn): void {
   if (turn.state.booted) ensureSupply(turn);
   else updateSmallPools(turn);
   expireRequests(turn);
+  ensureNamedRanges(turn);
   advanceLeave(turn);
   drainUnusedSpace(turn);
 }

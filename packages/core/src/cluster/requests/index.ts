@@ -1,8 +1,9 @@
 /**
- * Owns: the addresses that containers on this node request, and why one has not arrived.
+ * Owns: the addresses that containers on this node request, the ranges that its configuration names, and why one has not arrived.
  * May call: blocks, exchange, members, recovery, register, supply.
  * Never: decide who owns a block.
  */
+export { ensureNamedRanges } from './namedRanges.ts';
 export {
   expireRequests,
   onAddressRequested,

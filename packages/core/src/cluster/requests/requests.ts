@@ -30,7 +30,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { acquireBlock, isTooFragmented } from '../supply/index.ts';
+import { acquireBlock, isBarredByNamedRanges, isTooFragmented } from '../supply/index.ts';
 
 /**
  * A request expires if it is not repeated within this time. A waiting plugin repeats it at least once a second.
@@ -69,7 +69,8 @@ export function onAddressRequested(turn: Turn, name: string, address: Cidr): voi
   requests.set(key, request);
   // Request a sticky address only once from here, because the names module repeats that request.
   if (!isRepeat || !isStickyAwaited(state, name, block)) acquireBlock(turn, pool, block, true);
-  if (whyCannotOpenBlock(turn, pool) === undefined) requestFromGuardians(turn, pool, request);
+  if (whyCannotOpenBlock(turn, pool, block) === undefined)
+    requestFromGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
@@ -164,10 +165,12 @@ const ownerRefusalTexts: ReadonlyMap<string | undefined, string> = new Map([
   ['behind', 'this host seems to run on an outdated copy of its disk'],
 ]);
 
-/** Returns why this node can open no block of the pool for a requested address, or undefined if it can. */
-function whyCannotOpenBlock({ state }: Turn, pool: Pool): string | undefined {
+/** Returns why this node cannot open the block of a requested address, or undefined if it can. */
+function whyCannotOpenBlock({ state }: Turn, pool: Pool, block: Cidr): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
   if (isOutsideZone(state, pool.name)) return "the pool does not serve this host's zone";
+  if (isBarredByNamedRanges(state, pool, block))
+    return 'it is outside the ranges that the option "range" names for this host';
   if (state.isLeaving) return 'this host is leaving the cluster';
   if (!hasOwnQuorum(state)) return 'this host reaches too few other hosts';
   if (!mayOpenBlocks(state)) return 'this host has not finished starting';
@@ -179,7 +182,7 @@ function whyCannotOpenBlock({ state }: Turn, pool: Pool): string | undefined {
 /** Returns the reason why the block of a requested address is not open on this node yet. */
 function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): BlockObstacle {
   const { state, env } = turn;
-  const localReason = whyCannotOpenBlock(turn, pool);
+  const localReason = whyCannotOpenBlock(turn, pool, request.block);
   if (request.owner === state.member)
     return { kind: 'own', detail: localReason ?? whyOwnBlockIsNotOpen(turn, request) };
   const reason = localReason ?? whyNotAcceptingGrants(turn);

@@ -59,6 +59,7 @@ export {
   isLargeCluster,
   isOfflineBlock,
   isOutsideZone,
+  localPools,
   mayOpenBlocks,
   type NodeOptions,
   type NodeState,

@@ -81,6 +81,8 @@ export interface StateSlices {
   readonly pools: {
     /** The pools, with the properties that this node currently applies. */
     pools: PoolsByName;
+    /** The pools of the replicated set, from which `pools` was derived. */
+    publishedPools: PoolsByName;
   };
   readonly fences: {
     /** The migration fences that this node currently applies. */
@@ -259,6 +261,8 @@ export interface StateSlices {
         readonly block: Cidr;
         /** True if the block was requested together with others, for a burst of ADDs. */
         readonly isBatched?: boolean;
+        /** True if no other block would do. */
+        readonly isRequested?: boolean;
         readonly atMs: number;
         readonly donor?: MemberId;
       }

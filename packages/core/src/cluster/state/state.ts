@@ -2,6 +2,7 @@
  * The state of one node, which only the reducer's modules change, in place. The estate in it is immutable: the last
  * value that the register decided.
  */
+
 import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
@@ -9,6 +10,7 @@ import { noFences } from '../../fence/index.ts';
 import { networkIdOf } from '../../membership/genesis.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Genesis } from '../../membership/types.ts';
+import { withNamedRanges } from '../../pool/namedRanges.ts';
 import { hasLargeBlocks } from '../../pool/pool.ts';
 import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
@@ -32,6 +34,8 @@ interface FixedState {
   readonly store: string;
   /** The node's zone until its first `announce` input. */
   readonly startZone: string;
+  /** The `namedRanges` of `NodeOptions`. Undefined unless this node is a host. */
+  readonly namedRanges: readonly Cidr[] | undefined;
 }
 
 /** A node's state. Any code may read it; only the reducer's modules write it, each its own slice. */
@@ -59,6 +63,11 @@ export interface NodeOptions {
   /** The node's zone until its first `announce` input. Default: none. */
   readonly zone?: string;
   /**
+   * Makes the node a host, which keeps its ranges. In a pool of which the list names any range, the host wants exactly
+   * those. In other pools it takes any.
+   */
+  readonly namedRanges?: readonly Cidr[] | undefined;
+  /**
    * The register rules, which nodes in one process may pass in to share their caches. Default: the node creates its
    * own.
    */
@@ -67,13 +76,15 @@ export interface NodeOptions {
 
 /** A node that has not been started yet. */
 export function createNode(options: NodeOptions): NodeState {
-  const { genesis, member, register, store, tuning, rules } = options;
-  const genesisPools = new Map(genesis.pools.map((pool) => [pool.name, pool]));
+  const { genesis, member, register, store, tuning, rules, namedRanges } = options;
+  const publishedPools = options.pools ?? new Map(genesis.pools.map((pool) => [pool.name, pool]));
   const state: NodeState = {
     member,
     network: networkIdOf(genesis),
     genesis,
-    pools: options.pools ?? genesisPools,
+    pools: localPools(publishedPools, namedRanges),
+    publishedPools,
+    namedRanges,
     tuning: completeTuning(tuning),
     fences: noFences,
     confirmedFor: undefined,
@@ -110,6 +121,12 @@ export function createNode(options: NodeOptions): NodeState {
     wakeAtMs: Number.POSITIVE_INFINITY,
   };
   return state;
+}
+
+/** The pools as they apply on a node with these named ranges. */
+export function localPools(pools: PoolsByName, named: readonly Cidr[] | undefined): PoolsByName {
+  if (!named?.length) return pools;
+  return new Map([...pools].map(([name, pool]) => [name, withNamedRanges(pool, named)]));
 }
 
 function initialRecovery(): StateSlices['recovery'] {
@@ -289,12 +306,13 @@ export function mayOpenBlocks({ booted, isInDoubt }: NodeState): boolean {
 
 /**
  * True if the pool has zones, and this node is in none of them. A node is also outside a pool of which it can open no
- * block: one with `durable=only`, or one with large blocks, unless a program takes them as ranges.
+ * block: one with `durable=only`, or one with large blocks if the node is neither a host nor a peer.
  */
 export function isOutsideZone(state: NodeState, name: string): boolean {
   const pool = state.pools.get(name);
   if (pool === undefined) return false;
-  if (pool.durable || (state.offline?.chosen === undefined && hasLargeBlocks(pool))) return true;
+  const takesRanges = state.namedRanges !== undefined || state.offline?.chosen !== undefined;
+  if (pool.durable || (!takesRanges && hasLargeBlocks(pool))) return true;
   return !servesZone(pool, state.announcement?.zone ?? state.startZone);
 }
 

@@ -10,7 +10,7 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf } from '../blocks/index.ts';
+import { capacityOf, keepsRanges } from '../blocks/index.ts';
 import {
   type BlockRequest,
   backlogBlocks,
@@ -50,6 +50,19 @@ export function requestExclusions(
   sliceOf(state, 'supply').waitingRequests.delete(pool);
   sliceOf(state, 'supply').wanted.delete(pool);
   return [];
+}
+
+/**
+ * Drops the request of a waiting ADD once the ADD has given up, or one of the host's ranges can serve it. A block that
+ * opened for it later would be a needless range.
+ */
+export function dropStaleRangeRequest({ state, env }: Turn, pool: Pool): void {
+  const request = state.waitingRequests.get(pool.name);
+  if (request === undefined || !keepsRanges(state, pool)) return;
+  const isExpired = env.nowMs - request.atMs >= requestLifetimeMs;
+  if (!isExpired && countFreeNotExcluded(state, pool, request.excluded) === 0) return;
+  sliceOf(state, 'supply').waitingRequests.delete(pool.name);
+  sliceOf(state, 'supply').wanted.delete(pool.name);
 }
 
 /** True when a block has an address outside of these prefixes, whether or not it is free. */
@@ -163,6 +176,8 @@ const burstWindowMs = 1_000;
  * just came into use. With single-address blocks that number doubles while a burst lasts.
  */
 export function blockBatchSize(state: NodeState, pool: Pool, nowMs: number): number {
+  // A host keeps every range that it opens, and the waiting ADDs may all be on one bridge.
+  if (keepsRanges(state, pool)) return 1;
   const maxBlocks =
     maxBatchAddresses / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let recentlyUsed = 0;

@@ -38,7 +38,7 @@ export {
   pollPinsSoon,
 } from './pinning.ts';
 export { updateSmallPools } from './smallPools.ts';
-export { acquireBlock, isTooFragmented } from './specificBlocks.ts';
+export { acquireBlock, isBarredByNamedRanges, isTooFragmented } from './specificBlocks.ts';
 export {
   hasOnlyStickyLeft,
   isOfferPending,

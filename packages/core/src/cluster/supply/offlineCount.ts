@@ -5,7 +5,13 @@
  * apart from those that move for a fixed address. Static blocks do not count.
  */
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, isStaticBlock, retainedOfflineBlocks } from '../blocks/index.ts';
+import {
+  capacityOf,
+  isStaticBlock,
+  keepsRanges,
+  openRangesOf,
+  retainedOfflineBlocks,
+} from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 
@@ -34,10 +40,16 @@ export function wantedOfflineBlockCount(state: NodeState, name: string): number 
   const { count = 0, isFitted, chosen } = state.offline ?? {};
   if (chosen) return chosen.filter((block) => block.pool === name).length;
   const pool = state.pools.get(name);
-  if (!isFitted || pool === undefined) return count;
+  if (pool === undefined) return count;
   const offlineBlocks = retainedOfflineBlocks(state).filter(
     (block) => block.pool === name && !isStaticBlock(state, block),
   );
+  // No other node can get a range, so each qualifies, even in a small pool. No range opens only to be an offline block.
+  if (keepsRanges(state, pool)) {
+    const ranges = [...offlineBlocks.map(({ prefix }) => prefix), ...openRangesOf(state, pool)];
+    return Math.min(count, new Set(ranges).size);
+  }
+  if (!isFitted) return count;
   const isSmall = sliceOf(state, 'supply').small.has(name);
   const limit = isSmall ? 0 : Math.min(count, maxAutoOfflineBlocks(pool));
   if (offlineBlocks.length >= limit) return Math.min(count, offlineBlocks.length);

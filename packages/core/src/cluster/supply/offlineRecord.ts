@@ -13,7 +13,9 @@ import { getOrCompute } from '../../memoized.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   hasDurableAddress,
+  isHeld,
   isStaticBlock,
+  isUnnamedRange,
   reopenWithdrawnBlock,
   retainedOfflineBlocks,
   usableEstate,
@@ -193,7 +195,10 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
       (block) => isOpenInEstate(owned, block) && mayBeOfflineBlock(turn, block),
     );
   const retained = recorded.filter(
-    (block) => isOpenInEstate(owned, block) && !isYieldedOrUnusable(turn, block),
+    (block) =>
+      isOpenInEstate(owned, block) &&
+      !isYieldedOrUnusable(turn, block) &&
+      !isAbandonedRange(state, block),
   );
   const nonStaticBlocks = [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
@@ -204,6 +209,7 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
     if (poolBlocks.length >= count || isDraining(state)) return poolBlocks.slice(0, count);
     const otherOpenBlocks = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
+      .filter((block) => !isUnnamedRange(state, block))
       .filter(
         (block) =>
           isOpenInEstate(owned, block) && !poolBlocks.some((each) => isSameBlock(each, block)),
@@ -218,6 +224,14 @@ function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly P
   if (!isDraining(state)) return chosen;
   // A draining node keeps only the offline blocks that containers still use.
   return chosen.filter(({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.used !== 0);
+}
+
+/** True for a range that the host's configuration no longer names, once no container or bridge uses it. */
+function isAbandonedRange(state: NodeState, block: Piece): boolean {
+  const { pool, prefix } = block;
+  const isUnused =
+    state.blocks.get(blockKey(pool, prefix))?.used === 0 && !isHeld(state, pool, prefix);
+  return isUnused && isUnnamedRange(state, block);
 }
 
 /** True if a block that the program has chosen may become an offline block, or stay one. */

@@ -2,7 +2,7 @@
  * Decides what a node does to have enough addresses of a pool. It changes nothing: `ensurePoolSupply` executes the plan.
  *
  * The node opens a block of its reserve if it is short of addresses, if the rate of ADDs calls for one, or if it lacks
- * offline blocks. What it asks of other members follows from the first of these cases that applies:
+ * offline blocks. A host opens a second range only for a waiting ADD. What it asks of other members follows from the first of these cases that applies:
  *
  * 1. It is quarantined: it asks for nothing, and continues with its own reserve.
  * 2. It is not short, or its reserve has a suitable block: there is no urgent request.
@@ -18,7 +18,12 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { countFreeAddresses, hasOpenOrOpeningBlock } from '../blocks/index.ts';
+import {
+  countFreeAddresses,
+  hasOpenOrOpeningBlock,
+  keepsRanges,
+  openRangesOf,
+} from '../blocks/index.ts';
 import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import {
@@ -120,7 +125,11 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
   const free = countFreeAddresses(state, pool);
   const watermarks = watermarksOf(state, pool);
   const mayOpenAhead = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
-  const hasFewFree = free < watermarks.lowFree;
+  // A host keeps every range that it opens, so it opens only the first ahead of need.
+  const isRangePool = keepsRanges(state, pool);
+  const hasFewFree = isRangePool
+    ? openRangesOf(state, pool).length === 0
+    : free < watermarks.lowFree;
   const needsBlockNow = state.wanted.has(pool.name) || !hasOpenOrOpeningBlock(state, pool);
   const isShortOfAddresses = needsBlockNow || (mayOpenAhead && hasFewFree);
   const threshold = lowWatermark(
@@ -128,7 +137,7 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
     watermarks,
     nowMs,
   );
-  const shortfall = mayOpenAhead ? threshold - free : 0;
+  const shortfall = mayOpenAhead && !isRangePool ? threshold - free : 0;
   const needsOfflineBlock = mayOpenAhead && lacksOfflineBlocks(state, pool);
   return {
     isShort: isShortOfAddresses,

@@ -8,7 +8,13 @@ import { blockOf, bookPool } from '../../book/index.ts';
 import { type Estate, reservedBlock } from '../../estate/index.ts';
 import { clipToPool, type Fence, subtractPrefixes } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, usableEstate } from '../blocks/index.ts';
+import {
+  capacityOf,
+  isStaticBlock,
+  isUnnamedRange,
+  keepsRanges,
+  usableEstate,
+} from '../blocks/index.ts';
 import { maxHoldings } from '../contract/index.ts';
 import { requestSpecificBlock } from '../exchange/index.ts';
 import {
@@ -17,6 +23,7 @@ import {
   fencedPrefixes,
   isOutsideZone,
   mayOpenBlocks,
+  type NodeState,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
@@ -40,6 +47,12 @@ export function isTooFragmented(estate: Estate, { prefix, blockLength }: Pool): 
   return estate.holdings.length + blockLength - prefixOf(prefix).length > maxHoldingsToOpenBlock;
 }
 
+/** True if the block would become a range that the host's configuration does not name. A static block becomes none. */
+export function isBarredByNamedRanges(state: NodeState, { name }: Pool, prefix: Cidr): boolean {
+  const block = { pool: name, prefix };
+  return isUnnamedRange(state, block) && !isStaticBlock(state, block);
+}
+
 /**
  * Opens the block of the address `requested` from the reserve, or requests it from its owner. `isRequested` means that
  * a container waits for exactly that address.
@@ -55,8 +68,14 @@ export function acquireBlock(
   if (!mayOpenBlocks(state) || state.isLeaving || isTooFragmented(estateOf(state), pool)) return;
   if (pool.disabled === true || isOutsideZone(state, pool.name)) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
+  if (isBarredByNamedRanges(state, pool, block)) return;
   if (openFromReserve(turn, pool, block) || state.quarantined) return;
-  sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
+  sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), {
+    pool,
+    block,
+    isRequested,
+    atMs: env.nowMs,
+  });
   requestSpecificBlock(turn, pool, block, isWaiting, isRequested);
 }
 
@@ -64,18 +83,24 @@ export function acquireBlock(
 export function openArrivedBlocks(turn: Turn): void {
   const { sought } = sliceOf(turn.state, 'supply');
   if (!mayOpenBlocks(turn.state) || turn.state.isLeaving) return sought.clear();
-  for (const [key, { pool, block, atMs }] of sought) {
-    if (openFromReserve(turn, pool, block) || turn.env.nowMs - atMs >= requestLifetimeMs)
-      sought.delete(key);
+  for (const [key, { pool, block, isRequested, atMs }] of sought) {
+    // Several requests for one ADD may succeed, and a host would keep each block. So `planSupply` opens one of them.
+    const isLeftToPlan = keepsRanges(turn.state, pool) && !isRequested;
+    const hasArrived = isLeftToPlan
+      ? isInReserve(turn, pool, block)
+      : openFromReserve(turn, pool, block);
+    if (hasArrived || turn.env.nowMs - atMs >= requestLifetimeMs) sought.delete(key);
   }
+}
+
+function isInReserve(turn: Turn, pool: Pool, block: Cidr): boolean {
+  return reservedBlock(usableEstate(turn, 'openNamed'), pool, prefixOf(block)) !== undefined;
 }
 
 /** Queues the opening of a block from this node's reserve. False if it is not available there. */
 function openFromReserve(turn: Turn, pool: Pool, block: Cidr): boolean {
   const { state } = turn;
-  if (isOutsideZone(state, pool.name)) return false;
-  const usable = usableEstate(turn, 'openNamed');
-  if (reservedBlock(usable, pool, prefixOf(block)) === undefined) return false;
+  if (isOutsideZone(state, pool.name) || !isInReserve(turn, pool, block)) return false;
   // After a reboot many containers may ask at once, each for the address that it had: one write opens all these blocks.
   if (!isChangePending(state, 'commit', (each) => each.pool === pool.name && each.block === block))
     queueIntent(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });

@@ -10,8 +10,10 @@
  * - A high rate of ADDs raises the low watermark up to `highFree`. That opens reserve blocks sooner, but causes no
  *   additional requests to other members.
  */
+
 import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
+import { namedRangesIn } from '../../pool/namedRanges.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   beginCooldown,
@@ -20,6 +22,7 @@ import {
   closeUnlistedBlocks,
   countFreeAddresses,
   isStaticBlock,
+  keepsRanges,
   quarantine,
   recordBlockOpened,
   recordBlockWiped,
@@ -55,6 +58,7 @@ import { queueIntent } from '../writes/index.ts';
 import { addAllocations, lowWatermark, supplyLeadTimeMs } from './allocationRate.ts';
 import {
   countFreeNotExcluded,
+  dropStaleRangeRequest,
   hasUsableAddress,
   isOpeningBlock,
   recordBlockRequest,
@@ -86,6 +90,9 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
     return clearDonorAnswers(turn, pool.name);
   }
   if (capacityOf(pool).blocks === 0) return clearDonorAnswers(turn, pool.name);
+  // `requests/namedRanges.ts` gets the ranges of a host that names them.
+  if (namedRangesIn(pool, state.namedRanges).length > 0) return;
+  dropStaleRangeRequest(turn, pool);
   // A draining node gets a block only for a waiting container.
   if (isDraining(state) && !state.wanted.has(pool.name)) return clearDonorAnswers(turn, pool.name);
   if (isOpeningBlock(state, pool.name)) return;
@@ -128,10 +135,14 @@ export function onBlockWanted(turn: Turn, input: Extract<Input, { type: 'wanted'
   const pool = state.pools.get(input.pool);
   if (pool === undefined || isOutsideZone(state, pool.name)) return;
   const { excluded = [], count = 1 } = input;
-  if (capacityOf(pool).blocks === 0) return;
+  if (capacityOf(pool).blocks === 0 || namedRangesIn(pool, state.namedRanges).length > 0) return;
   const prefixes = excluded.map(prefixOf);
   recordWaitingAdds(turn, pool, prefixes, count);
-  if (countFreeNotExcluded(state, pool, prefixes, env.nowMs - justOpenedWindowMs) >= count) return;
+  // The request may be stale. A host would keep a needless range, so it waits until its own have no address left.
+  const isServed = keepsRanges(state, pool)
+    ? countFreeNotExcluded(state, pool, prefixes) > 0
+    : countFreeNotExcluded(state, pool, prefixes, env.nowMs - justOpenedWindowMs) >= count;
+  if (isServed) return;
   if (!state.wanted.has(pool.name)) endBackoff(turn, pool.name);
   sliceOf(state, 'supply').wanted.add(pool.name);
   recordBlockRequest(state, pool.name, excluded, env.nowMs);

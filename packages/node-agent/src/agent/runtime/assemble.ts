@@ -26,6 +26,7 @@ import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { VerifiedVoteCache } from './checkedVotes.ts';
 import { runLocation } from './locations.ts';
+import { parseNamedRanges } from './namedRanges.ts';
 import { openTransport } from './network.ts';
 import type { MemberParts, Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
@@ -89,6 +90,8 @@ export function openNode(
   if (!confirmationNeeded.ok) return confirmationNeeded;
   const loadedState = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
+  const namedRanges = parseNamedRanges(options.ranges, pools);
+  if (!namedRanges.ok) return namedRanges;
   const node = createNode({
     ...loadedState,
     member: key.member,
@@ -96,6 +99,7 @@ export function openNode(
     store: store.storeId,
     tuning,
     zone,
+    namedRanges: library === undefined ? namedRanges.value : undefined,
   });
   const shell = new Shell(node, env);
   const deferredStore = createDeferredStore(store, log, stored.evictUpdate);

@@ -1,7 +1,9 @@
 /** Reports the unavailable addresses to the reducer, and writes them to each pool's file for plugins. */
+
 import {
   bitsOf,
   type Cidr,
+  contains,
   covers,
   formatPrefix,
   mergePrefixes,
@@ -10,10 +12,12 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
+import { blockOf, bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import { poolInZone } from '@hedgerow/core/internal/claims';
 import { type FencedPool, fitIntoPoolFile, withFence } from '@hedgerow/core/internal/fence';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { hasHostRanges, type Pool, withNamedRanges } from '@hedgerow/core/internal/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
+import type { LocalNetwork } from '../../host/network/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { type PoolSources, unavailableOnNode, withExclusions } from './localPools.ts';
 import type { HostParts, PoolFiles } from './parts.ts';
@@ -30,7 +34,7 @@ export interface PoolPublication {
    * itself.
    */
   readonly withheld: readonly Cidr[];
-  /** The held addresses, whose blocks must stay on this node. */
+  /** The held addresses and the gateways on bridges, whose blocks must stay on this node. */
   readonly held: readonly Cidr[];
 }
 
@@ -99,9 +103,27 @@ export function publicationsOf(sources: PoolSources): readonly PoolPublication[]
   const blocks = shell.state.register.value.estate.holdings
     .filter(({ use }) => use === 'committed')
     .map(({ prefix }) => prefixOf(prefix));
-  return pools.map((pool) =>
-    publicationOf(pool, unavailableOnNode(sources, pool), blocks, options.zone ?? ''),
-  );
+  return pools.map((published) => {
+    const pool = withNamedRanges(published, shell.state.namedRanges);
+    const { held, ...publication } = publicationOf(
+      pool,
+      unavailableOnNode(sources, pool),
+      blocks,
+      options.zone ?? '',
+    );
+    const gateways = host ? gatewaysOnBridges(pool, host.findings.localNetwork) : [];
+    return { ...publication, held: [...held, ...gateways] };
+  });
+}
+
+/** The gateways of the pool's ranges that are on this host's bridges. A bridge keeps its gateway when its last container stops. */
+function gatewaysOnBridges(pool: Pool, { networks }: LocalNetwork): readonly Cidr[] {
+  if (!hasHostRanges(pool)) return [];
+  const layout = bookPool(pool);
+  return networks
+    .filter(({ isBridge, address }) => isBridge && contains(layout.prefix, address))
+    .filter(({ address }) => address.value === gatewayOf(layout, blockOf(layout, address))?.value)
+    .map(({ address }) => formatPrefix(hostPrefix(address)));
 }
 
 /**

@@ -21,6 +21,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   name: 'a text?',
   zone: 'a text?',
   nodeAddresses: 'a list of texts?',
+  ranges: 'a list of texts?',
   routes: 'a text?',
   tunnelPort: 'a number?',
   tunnelMtu: 'a number?',

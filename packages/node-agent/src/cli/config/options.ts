@@ -54,6 +54,7 @@ export interface Config
   readonly offlineBlocks?: number | 'auto';
   readonly newCluster: NewClusterOptions;
   readonly nodeAddress: readonly string[];
+  readonly range?: readonly string[];
   readonly peer: readonly string[];
   readonly http: string | undefined;
   readonly ui: string | undefined;
@@ -354,6 +355,14 @@ export const daemonOptions: readonly OptionSpec[] = [
     help: 'spare blocks of each pool to keep in reserve; overrides the pool property',
     otherwise: `${defaultTuning.reserveBlocks}`,
     field: 'tuning.reserveBlocks',
+  },
+  {
+    key: 'range',
+    ...types.listType('cidr', z.array(z.string())),
+    help: "this host's range in a pool with subnet=block. The host then takes only the named ranges of that pool (repeatable)",
+    otherwise: 'any free range',
+    field: 'range',
+    agent: 'ranges',
   },
   {
     key: 'offline-blocks',

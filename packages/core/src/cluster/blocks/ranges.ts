@@ -1,0 +1,84 @@
+/**
+ * A host's ranges: its open blocks in pools with `subnet=block`. A bridge keeps a range's gateway after its last
+ * container has stopped, so an empty range is still in use.
+ *
+ * Guarantee: only an operator ends a range. No timer, cordon or request of another member does.
+ */
+import { prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { bookPool, usableCount } from '../../book/index.ts';
+import { ofUse } from '../../estate/index.ts';
+import { namedRangesIn } from '../../pool/namedRanges.ts';
+import { hasHostRanges } from '../../pool/pool.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { Piece } from '../contract/index.ts';
+import { isBeingRemoved } from '../members/index.ts';
+import {
+  blockKey,
+  estateOf,
+  fencedPrefixes,
+  isOutsideZone,
+  type NodeState,
+} from '../state/index.ts';
+
+/** True if this node is a host, and the pool gives hosts ranges. */
+export function keepsRanges(state: NodeState, pool: Pool): boolean {
+  return state.namedRanges !== undefined && hasHostRanges(pool);
+}
+
+/** True if the host's configuration names ranges of the block's pool, and this block is not among them. */
+export function isUnnamedRange(state: NodeState, { pool: name, prefix }: Piece): boolean {
+  const pool = state.pools.get(name);
+  const named = pool ? namedRangesIn(pool, state.namedRanges) : [];
+  return named.length > 0 && !named.includes(prefix);
+}
+
+/** The named ranges of the pool that are not in this host's run directory. */
+export function missingRanges(state: NodeState, pool: Pool): readonly Cidr[] {
+  return namedRangesIn(pool, state.namedRanges).filter(
+    (prefix) => !state.blocks.has(blockKey(pool.name, prefix)),
+  );
+}
+
+/**
+ * True for a range that stays open even while it is empty. A block without a usable address is none: it is static,
+ * excluded or fenced. Nor is a block that an operator has told the host to give up.
+ */
+export function isKeptRange(state: NodeState, block: Piece): boolean {
+  const pool = state.pools.get(block.pool);
+  if (pool === undefined || !keepsRanges(state, pool)) return false;
+  if (isBeingRemoved(state) || isOutsideZone(state, pool.name)) return false;
+  if (isUnnamedRange(state, block)) return false;
+  return (state.blocks.get(blockKey(pool.name, block.prefix))?.usable ?? 0) > 0;
+}
+
+/** The ranges of the pool that containers can use now, or in a moment. */
+export function openRangesOf(state: NodeState, { name }: Pool): readonly Cidr[] {
+  return [...state.blocks.values()]
+    .filter(({ pool, phase }) => pool === name && (phase === 'open' || phase === 'opening'))
+    .filter((block) => isKeptRange(state, block))
+    .map(({ prefix }) => prefix);
+}
+
+/**
+ * This host's ranges in all pools, for others to list. They come from the register, so a restart does not change them. A
+ * range that the pool now excludes counts while it has a live address, or its gateway is on a bridge.
+ */
+export function ownRanges(state: NodeState): readonly Piece[] {
+  const { holdings } = estateOf(state);
+  return [...state.pools.values()]
+    .filter((pool) => keepsRanges(state, pool))
+    .flatMap((pool) =>
+      ofUse(holdings, pool.name, 'committed')
+        .filter(({ prefix }) => isListedRange(state, pool, prefix))
+        .map(({ prefix }) => ({ pool: pool.name, prefix })),
+    );
+}
+
+function isListedRange(state: NodeState, pool: Pool, prefix: Cidr): boolean {
+  const key = blockKey(pool.name, prefix);
+  const isInUse = state.held.has(key) || (state.blocks.get(key)?.used ?? 0) > 0;
+  const { exclude: _, disabled: __, ...unrestricted } = pool;
+  const layout = bookPool(isInUse ? unrestricted : pool);
+  return usableCount(layout, prefixOf(prefix), fencedPrefixes(state, pool.name)) > 0;
+}
