@@ -1,19 +1,15 @@
-// Checkpoints among real agents: retired members, the operator's confirmation, crashes, and the release 45f18412.
+// Checkpoints among real agents: retired members, the operator's confirmation, and crashes.
 
 import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
-import { joinCluster, type Status } from '@hedgerow/node-agent';
+import { joinCluster } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
-import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
-import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
+import { CheckpointCluster } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { addressOf } from '../support/cni.ts';
 import { bundleCrashProgram, startCrashProcess } from '../support/crash/crashProcess.ts';
-import { releaseBuild } from '../support/releases.ts';
-import { requires } from '../support/requires.ts';
-import { createNode, thisBuild } from '../support/testNode.ts';
+import { createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -137,55 +133,3 @@ it('a node survives a kill after each write while it installs checkpoints', pati
     expect(alarms, killAt).toEqual([]);
   }
 });
-
-it.skipIf(requires({ release: '45f18412' }))(
-  'the first checkpoint waits until an old member (commit 45f18412) is upgraded, despite a kill at each write',
-  patience,
-  async () => {
-    const old = await releaseBuild('45f18412');
-    const cluster = await new CheckpointCluster(cleanup).form();
-    const alder = cluster.agent('alder');
-    const elm = await createNode(cleanup, cluster.home, 'elm');
-    elm.install(old);
-    await elm.join(must(alder.createToken()));
-    const agent = elm.start('--heartbeat=1s');
-    await agent.untilReady();
-    for (const name of ['birch', 'cedar']) await cluster.join(name);
-    await until('a checkpoint is overdue', async () => {
-      const { entries = 0, dueAt = 0, isOverdue } = alder.status().checkpoint ?? {};
-      if (entries < 4 * dueAt) await cluster.request();
-      return isOverdue;
-    });
-    expect([...cluster.agents.values()].map(generationOf)).toEqual([0, 0, 0]);
-    expect(alder.status().checkpoint?.waitsFor.map(({ name }) => name)).toEqual(['elm']);
-    const text = statusText(alder.status(), { colour: false });
-    expect(text).toContain('waits for 1 host to be upgraded: elm');
-    const address = addressOf(await elm.cni('ADD', 'lasting'));
-    await agent.kill();
-
-    await bundleCrashProgram(cluster.home);
-    const options = await cluster.optionsOf('elm');
-    const schemaAfter = async (killAt: string): Promise<unknown> => {
-      await startCrashProcess(cluster.home, { role: 'donor', options, token: '' }, killAt, cleanup)
-        .ended;
-      return read(cluster, options.stateDir, 'PRAGMA user_version');
-    };
-    expect(await schemaAfter('before 1')).toBe(6);
-    for (const write of [1, 1, 2, 3])
-      expect(await schemaAfter(`after ${write}`)).toBeGreaterThan(6);
-    elm.install(thisBuild);
-    const upgraded = elm.start(...flags);
-    await until('it has a checkpoint', async () => {
-      const { checkpoint } = await upgraded.ask<Status>('/v1/status');
-      return checkpoint?.id !== undefined && checkpoint.id === alder.status().checkpoint?.id;
-    });
-    expect(await upgraded.ask('/v1/addresses')).toMatchObject([{ address }]);
-
-    const fir = await createNode(cleanup, cluster.home, 'fir');
-    fir.install(old);
-    const token = must(alder.createToken({ uses: 1 }));
-    await expect(fir.join(token)).rejects.toThrow(/too old.*checkpoint.*Upgrade/);
-    fir.install(thisBuild);
-    await fir.join(token);
-  },
-);

@@ -6,9 +6,6 @@ import { createCleanup } from '../support/cleanup.ts';
 import { type CniAnswer, callCni } from '../support/cni.ts';
 import { callPod } from '../support/namedPods.ts';
 import { createNodes, formCluster, untilGuarded } from '../support/processCluster.ts';
-import { releaseBuild } from '../support/releases.ts';
-import { requires } from '../support/requires.ts';
-import { isSoak } from '../support/sample.ts';
 import { networkConfig, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -185,32 +182,3 @@ it('a migrating VM gets no second address on a target that was off, or on a rena
   expect((await addOn('renamed', birch, second)).answer?.msg).toContain('of network back');
   expect(addressesOf(await addOn('back', birch, second))).toEqual(back);
 });
-
-if (isSoak())
-  it.skipIf(requires({ release: '43d9bbca' }))(
-    'a handover is refused if an agent or a plugin is of 0.1.2',
-    { timeout: 600_000 },
-    async () => {
-      const old = await releaseBuild('43d9bbca');
-      const [alder, birch] = await createNodes(cleanup, ['alder', 'birch']);
-      const hosts = new Hosts(['four']);
-      alder.install(old);
-      await formCluster([alder, birch], [four], (node) => hosts.start(node));
-      const oldAdd = (node: TestNode, pod: string) =>
-        callPod(node, 'ADD', pod, { pools: ['four'], waitMs: 2_000 }, old.hedgerowIpam);
-
-      // The holder is old, then the target.
-      const guest = addressesOf(await oldAdd(alder, first));
-      const other = addressesOf(await hosts.add(birch, 'virt-launcher-dns-x7k2p'));
-      await Promise.all([untilNamed(birch, guest), untilNamed(alder, other)]);
-      await hosts.untilRefused(birch, second, 'upgrade the others');
-      await hosts.untilRefused(alder, 'virt-launcher-dns-9wz4q', 'upgrade any agent');
-
-      alder.install(thisBuild);
-      await hosts.start(alder);
-      expect((await oldAdd(birch, second)).answer).toMatchObject({ code: 11 });
-      expect(addressesOf(await hosts.add(birch, second))).toEqual(guest);
-      await callPod(alder, 'DEL', first, { pools: ['four'] }, old.hedgerowIpam);
-      await hosts.untilOwned(birch, guest);
-    },
-  );

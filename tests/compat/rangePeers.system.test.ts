@@ -1,18 +1,17 @@
-// Peers of `openRanges` of this build and of the real 0.6.0, which reads neither large ranges nor values.
+// Peers of `openRanges` of this build and of the last release, in one cluster.
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as current from '@hedgerow/node-agent';
-import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { freePort } from '../support/freePort.ts';
-import { releaseBuild, releaseLibrary } from '../support/releases.ts';
+import { lastRelease, releaseBuild, releaseLibrary } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const { must } = current;
-const release = 'e1a1c71b';
 const smallPool = 'pods=10.244.0.0/16,block=24';
 const largePool = 'pods6=fd00:244::/48,block=64';
 const value = { key: 'public', port: 51820 };
@@ -57,7 +56,7 @@ class Host {
   }
 }
 
-/** Two peers of this build, one of which founds the cluster, and one of 0.6.0. */
+/** Two peers of this build, one of which founds the cluster, and one of the last release. */
 async function mixedCluster() {
   const [alder, birch, cedar] = [
     await Host.create('alder'),
@@ -82,20 +81,15 @@ async function expectWorking(hosts: readonly Host[]): Promise<void> {
   );
 }
 
-function refusal(result: current.IpamResult<unknown>): string {
-  return result.ok ? 'no refusal' : result.error.message;
-}
-
-describe.skipIf(requires({ release }))('peers beside 0.6.0', () => {
+describe.skipIf(requires({ release: lastRelease }))('peers beside the last release', () => {
   beforeAll(async () => {
-    old = releaseLibrary(await releaseBuild(release));
+    old = releaseLibrary(await releaseBuild(lastRelease));
   }, 1_200_000);
   afterEach(() => cleanup.run());
 
   it('can go back with a grown pool, a chosen range and a chosen address', async () => {
     const hosts = await mixedCluster();
     const [alder, birch] = hosts;
-    // 0.6.0 has no method for these, but reads what they store.
     must(await alder.peer.setPool('pods=10.244.0.0/15'));
     await until('birch has a range of its choice', async () =>
       must(await birch.peer.requestRange({ cidr: '10.245.7.0/24' })),
@@ -110,29 +104,6 @@ describe.skipIf(requires({ release }))('peers beside 0.6.0', () => {
     await expectWorking(hosts);
   });
 
-  it('refuse large ranges and withhold a value, and name the peer to upgrade', async () => {
-    const hosts = await mixedCluster();
-    const [alder, birch, cedar] = hosts;
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    cleanup.add('the spy', async () => warn.mockRestore());
-    const [added, opened] = await Promise.all([
-      alder.peer.setPool(largePool),
-      birch.open(current, { value }),
-    ]);
-    expect(refusal(added)).toContain('Upgrade cedar');
-    must(opened);
-    await until('birch warns that it withholds its value', () =>
-      warn.mock.calls.some(([warning]) => /`value`.*Upgrade cedar/.test(String(warning))),
-    );
-    await expectWorking(hosts);
-    // Neither attempt has closed the way back.
-    must(await alder.open(old));
-    must(await alder.open(current));
-
-    must(await cedar.open(current));
-    await until('birch publishes its value by itself', () => cedar.seesValue());
-  });
-
   it.each([
     {
       feature: 'a value',
@@ -144,37 +115,12 @@ describe.skipIf(requires({ release }))('peers beside 0.6.0', () => {
       use: (host: Host) => host.peer.setPool(largePool),
       isSeenBy: (host: Host) => host.peer.agent.status().pools.some(({ name }) => name === 'pods6'),
     },
-  ])('use $feature once all are upgraded, and then refuse 0.6.0', async ({ use, isSeenBy }) => {
+  ])('use $feature, and can still go back', async ({ use, isSeenBy }) => {
     const hosts = await mixedCluster();
-    const [alder, birch, cedar] = hosts;
-    must(await cedar.open(current));
+    const [alder, birch] = hosts;
     must<unknown>(await use(birch));
-    // A sponsor judges a joining peer by what it knows itself.
     await until('all see the feature in use', () => hosts.every(isSeenBy));
+    must(await alder.open(old));
     await expectWorking(hosts);
-
-    const late = await Host.create('dogwood');
-    const invitation = must(await alder.peer.invite());
-    expect(refusal(await late.open(old, { join: invitation }))).toMatch(
-      /too old.*large ranges or values/,
-    );
-    const ranges = cedar.own();
-    expect(refusal(await cedar.open(old))).toContain('a newer version');
-    must(await cedar.open(current));
-    expect(cedar.own()).toEqual(ranges);
-  });
-
-  it.each([
-    ['a value', { pools: [smallPool], value }],
-    ['large ranges', { pools: [largePool] }],
-  ])('refuse 0.6.0 in a cluster that was founded with %s', async (_, options) => {
-    const [founder, late] = [await Host.create('alder'), await Host.create('birch')];
-    must(await founder.open(current, { create: true, ...options }));
-    const invitation = must(await founder.peer.invite());
-    expect(refusal(await late.open(old, { join: invitation }))).toMatch(
-      /too old.*large ranges or values/,
-    );
-    must(await late.open(current, { join: invitation }));
-    expect(refusal(await founder.open(old))).toContain('a newer version');
   });
 });

@@ -10,8 +10,6 @@ import { createHome, createNode, type TestNode, thisBuild } from '../support/tes
 import { until } from '../support/until.ts';
 import { Workload } from './workload.ts';
 
-const releases = [lastRelease];
-const withNameLog = [lastRelease];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;
@@ -20,12 +18,12 @@ const flags = ['--heartbeat=1s', '--leak-collection=off', '--low-free=2', '--hig
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-describe.each(releases)('a cluster of %s', (release) => {
-  it.skipIf(requires({ release }))(
+describe('a cluster of the last release', () => {
+  it.skipIf(requires({ release: lastRelease }))(
     'is upgraded node by node while it allocates',
     { timeout: 1_200_000 },
     async () => {
-      const old = await releaseBuild(release);
+      const old = await releaseBuild(lastRelease);
       const home = createHome(cleanup);
       const create = (name: string) => createNode(cleanup, home, name);
       const nodes = [await create('a'), await create('b'), await create('c')] as const;
@@ -46,8 +44,7 @@ describe.each(releases)('a cluster of %s', (release) => {
       const { token } = await formCluster([a, b, c], [pool], start, 'at once');
       await untilGuarded();
 
-      const hasNameLog = withNameLog.includes(release);
-      if (hasNameLog) await a.json('pool', 'add', 'shared=10.88.0.0/24,durable=only', '--yes');
+      await a.json('pool', 'add', 'shared=10.88.0.0/24,durable=only', '--yes');
       const names = new Map<string, string>();
       const addName = async (node: TestNode, name: string) => {
         const [allocation] = await until(`${name} has an address`, () =>
@@ -58,7 +55,7 @@ describe.each(releases)('a cluster of %s', (release) => {
 
       /** Every node adds a name to the name log, and finds one of the oldest at its address. */
       async function useNameLog() {
-        for (const [at, node] of (hasNameLog ? nodes : []).entries()) {
+        for (const [at, node] of nodes.entries()) {
           const name = `peer-${names.size}`;
           names.set(name, await addName(node, name));
           const older = `peer-${Math.max(0, at - 1)}`;
@@ -96,12 +93,6 @@ describe.each(releases)('a cluster of %s', (release) => {
 
       await stretch(c);
       await upgrade(a, 'hedgerowIpam');
-      // Durable allocations came with 0.2.0.
-      if (['43d9bbca', '45f18412'].includes(release))
-        expect(await a.cli('addr', 'add', 'peer')).toMatchObject({
-          code: 1,
-          stderr: expect.stringContaining('Too old: b, c'),
-        });
       await stretch(a);
       await upgrade(b, 'hedgerow');
       await stretch(c);

@@ -1,12 +1,12 @@
 // The life of an installation on a real cluster, by the commands of the Kubernetes page: an upgrade from the last release, the loss of
 // nodes, the controller, uninstallation and reinstallation. Each test continues where the last one ended.
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { MemberReport } from '../../packages/node-agent/src/contract/members.ts';
 import { openPage } from '../callers/docPage.ts';
-import { releaseBuild } from '../support/releases.ts';
+import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { until } from '../support/until.ts';
@@ -27,7 +27,7 @@ import {
   untilManagerLogs,
 } from './workload.ts';
 
-const release = '45f18412';
+const release = lastRelease;
 const page = openPage('how-to/kubernetes.md');
 const reference = openPage('reference/kubernetes.md');
 const commands = {
@@ -37,7 +37,6 @@ const commands = {
 };
 
 describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { timeout }, () => {
-  // The old release uses host-gw.
   const lab = sharedLab('lan');
   let old: readonly Pod[];
 
@@ -58,7 +57,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
   const clusterId = async (): Promise<string> =>
     JSON.parse(await lab().eventually(`${hedgerowOn('worker-1')} status --json`)).network;
 
-  it(`runs release ${release}, founded on worker-3`, async () => {
+  it('runs the last release, founded on worker-3', async () => {
     const { tree } = await releaseBuild(release);
     const options = ['--only=oci', `--arch=${process.arch}`, '--compression=0'];
     const build = [
@@ -66,23 +65,23 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
       join(tree, 'scripts/package/main.ts'),
       ...options,
     ];
-    const archive = join(tree, `dist/packages/hedgerow-0.1.0-linux-${process.arch}.oci.tar`);
-    // That release cannot download Debian's libc6 if apt sees a newer one installed.
-    const env = { APT_CONFIG: join(lab().home, 'apt.conf') };
-    writeFileSync(env.APT_CONFIG, 'Dir::State::status "/dev/null";\n');
+    const { version } = JSON.parse(
+      readFileSync(join(tree, 'packages/node-agent/package.json'), 'utf8'),
+    );
+    const archive = join(tree, `dist/packages/hedgerow-${version}-linux-${process.arch}.oci.tar`);
     if (!existsSync(archive))
-      await mustRun(process.execPath, build, { env, timeoutMs: commandTimeoutMs });
-    const tags = `localhost/hedgerow:0.1.0 localhost/hedgerow:${release}`;
+      await mustRun(process.execPath, build, { timeoutMs: commandTimeoutMs });
+    const tags = `localhost/hedgerow:${version} localhost/hedgerow:${release}`;
     await lab().provision(
       `${importImageCommand(archive)}\nctr --namespace k8s.io images tag ${tags}`,
     );
     await lab().provision(importImageCommand(await hedgerowArchive(join(lab().home, 'images'))));
     await lab().sh(`cp -r ${tree}/deploy/kubernetes old
       sed -i 's/newTag: .*/newTag: ${release}/' old/kustomization.yaml
-      sed -i 's/restartPolicy: OnFailure/&\\n      nodeName: worker-3/' old/bootstrap.yaml
+      kubectl taint nodes worker-1 worker-2 busy:NoSchedule
       kubectl apply -k old
-      ${kubectlHedgerow} rollout status daemonset/hedgerow`);
-    // That release's network starts no pod on containerd 1.x.
+      ${kubectlHedgerow} rollout status daemonset/hedgerow
+      kubectl taint nodes worker-1 worker-2 busy-`);
     old = await startPods(lab(), 'old', ['worker-1', 'worker-1']);
   });
 
@@ -91,11 +90,8 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().sh(commands.apply);
     const during = await startPods(lab(), 'during', ['worker-1']);
     await lab().sh(commands.wait);
-    await lab().sh(openPage('reference/upgrade-notes.md').after('After the upgrade, delete both:'));
     expect(await clusterId()).toBe(before);
     expect(await podsOf(lab(), 'old')).toEqual(old);
-    const status = await lab().sh(`${hedgerowOn('worker-2')} status --json`);
-    expect(JSON.parse(status)).toMatchObject({ routes: 'host-gw' });
     const after = await startPods(lab(), 'after', ['worker-2', 'worker-3']);
     await expectConnected(lab(), [...old, ...during, ...after]);
     await lab().sh(page.after('It is deleted with the namespace:'));

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { root } from '../../scripts/setup/paths.mjs';
 import { openPage } from '../callers/docPage.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
+import { lastRelease, type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -21,7 +21,7 @@ import { fetchTools, labNeeds } from './lab/tools.ts';
 import { timeout } from './sharedLab.ts';
 import { kubectlHedgerow as kubectl } from './workload.ts';
 
-const release = '43d9bbca';
+const release = lastRelease;
 const page = openPage('how-to/kubernetes.md');
 const helm = 'helm --namespace hedgerow';
 const install = `${helm} upgrade --install hedgerow deploy/helm --set mode=secondary`;

@@ -3,9 +3,8 @@
 
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
-import { checkMembersCanEncrypt } from '../../packages/node-agent/src/cli/commands/up/memberVersions.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { releaseBuild } from '../support/releases.ts';
+import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { thisBuild } from '../support/testNode.ts';
@@ -227,54 +226,30 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900
     expect(await site.sawPayload(), 'down').toBe(false);
   });
 
-  test('cannot read the payload once a 0.4.0 cluster has upgraded and switched to wireguard, even as pools change', async () => {
-    const old = await releaseBuild('eb43d63f');
+  test('cannot read the payload once a cluster of the last release has upgraded and switched to wireguard, even as pools change', async () => {
+    const old = await releaseBuild(lastRelease);
     const site = await Site.create(cleanup);
     const a = await site.addMember(await site.addHost('a'), ['vxlan'], old);
     const b = await site.addMember(await site.addHost('b'), ['vxlan'], old);
     const [pa, pb] = await Promise.all([startPod(site.subnets, a), startPod(site.subnets, b)]);
     site.keepSending(pa, pb.addresses);
-    // An upgrade, and a switch that `up` refuses, leave the way back open.
-    b.node.install(thisBuild);
-    await restart(b, 'vxlan');
-    await until('the check of up names the older member', async () => {
-      const checked = await checkMembersCanEncrypt(b.node.place.runDir);
-      return !checked.ok && checked.error.message.includes('Upgrade a,');
-    });
-    b.node.install(old);
-    await restart(b, 'vxlan');
     await untilDelivered(pa, pb);
+    expect(await site.sawPayload()).toBe(true);
 
-    // a switches too early. It withholds its key, which b would reject with every later update.
     a.node.install(thisBuild);
     await restart(a, 'wireguard');
-    expect(await site.sawPayload()).toBe(true);
-    await a.node.json('pool', 'set', 'six', 'exclude+=fd00:244::fff0');
-    await until('b follows', async () =>
-      JSON.stringify(await b.node.json('pool', 'ls')).includes('fff0'),
-    );
-    expect(await doctor(a)).toContain('b has announced no WireGuard key');
-
-    b.node.install(thisBuild);
-    await restart(b, 'vxlan');
     await until('b drops its routes to a', async () =>
       (await statusOf(b)).waiting.some(({ cause }) => cause === 'encryption'),
     );
     site.keepSending(pb, pa.addresses);
     expect(await canDeliver(pb, pa.addresses)).toBe(false);
+    b.node.install(thisBuild);
     await restart(b, 'wireguard', '--zone', 'east');
     await untilDelivered(pa, pb);
     expect(await site.sawPayload()).toBe(false);
     await changePools(site, a, b, pa);
 
-    await expect(site.addMember(await site.addHost('c'), ['vxlan'], old)).rejects.toThrow(
-      /too old/,
-    );
     await restart(b, 'none');
     await until('nothing is left', async () => (await leftovers(b)) === '');
-    await b.agent.stop();
-    b.node.install(old);
-    await b.node.start().ended;
-    expect(readFileSync(b.node.place.logFile, 'utf8')).toContain('schema 12');
   });
 });

@@ -9,17 +9,9 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer, callCni, debianPluginDir } from '../support/cni.ts';
 import { canPing, createLan, type Host, ip, type Lan } from '../support/namespaces.ts';
 import { formCluster } from '../support/processCluster.ts';
-import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { isSoak } from '../support/sample.ts';
-import {
-  createHome,
-  createNode,
-  hedgerowIpam,
-  type TestNode,
-  thisBuild,
-} from '../support/testNode.ts';
+import { createHome, createNode, hedgerowIpam, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 interface Member {
@@ -42,13 +34,11 @@ const needs = {
   root: true,
   netns: true,
   binaries: ['macvlan', 'ping', 'unshare'],
-  ...(isSoak() ? { release: '43d9bbca' } : {}),
 };
 
 describe.skipIf(requires(needs))('pools by zone', () => {
   const cleanup = createCleanup();
   let lan: Lan;
-  let old: ReleaseBuild;
   /** The founder and `late` are in rack 2, `one` and `two` in rack 1. */
   let founder: Member, late: Member, one: Member, two: Member;
 
@@ -121,24 +111,10 @@ describe.skipIf(requires(needs))('pools by zone', () => {
       }
     }
     [one, two, founder, late] = members as [Member, Member, Member, Member];
-    if (isSoak()) {
-      old = await releaseBuild('43d9bbca');
-      late.node.install(old);
-    }
     const start = (each: Member) => restart(each, [one, two].includes(each) ? 'rack1' : 'rack2');
     await formCluster([founder, one, two, late], ['default=10.220.0.0/20'], start, 'at once');
   }, 900_000);
   afterAll(() => cleanup.run());
-
-  if (isSoak())
-    it('are refused while a member runs 0.1.2', async () => {
-      for (const words of [additions[0] ?? [], ['pool', 'set', 'default', 'zone=rack1']])
-        expect((await founder.node.cli(...words)).stderr).toMatch(
-          /"zone" needs.*Too old: rack2-12/s,
-        );
-      late.node.install(thisBuild);
-      await restart(late, 'rack2');
-    });
 
   it('move to their racks, where each container gets one address and reaches both routers', async () => {
     for (const words of additions)
@@ -160,17 +136,6 @@ describe.skipIf(requires(needs))('pools by zone', () => {
       await lan.remove(pod);
     }
   });
-
-  if (isSoak())
-    it('also restrict the plugin of 0.1.2, whose advised command explains the cause', async () => {
-      const { answer } = await call(late, 'ADD', 'old', { plugin: old.hedgerowIpam });
-      expect(answer).toMatchObject({
-        code: 11,
-        details: expect.stringContaining('pool enable rack1'),
-      });
-      const { stdout, stderr } = await founder.node.cli('pool', 'enable', 'rack1');
-      expect(stdout + stderr).toMatch(/serves only zone rack1.*upgrade that plugin/s);
-    });
 
   it('move off a node that changes its zone as its addresses are released, and the node stays ready', async () => {
     await founder.node.json('pool', 'set', 'rack1', 'cooldown=0s');

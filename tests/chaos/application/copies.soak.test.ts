@@ -1,21 +1,19 @@
 // birch runs a database, alder a leftover copy, and cedar a client, which must never reach the leftover before the
-// database is removed. birch begins on 0.5.0. The tests share the hosts, in order.
+// database is removed. birch begins on the last release. The tests share the hosts, in order.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellQuote } from '../../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../../callers/docPage.ts';
 import { builtPackage, releasePackage } from '../../packages/builtPackage.ts';
 import { createCleanup } from '../../support/cleanup.ts';
+import { lastRelease } from '../../support/releases.ts';
 import { requires } from '../../support/requires.ts';
 import { mustRun } from '../../support/run.ts';
 import { needs } from '../systemd/run.ts';
 import { createSite, installServer, type Server } from '../systemd/site.ts';
 import { compose } from './projects.ts';
 
-/** The commit of 0.5.0, the last release that reports no copies. */
-const oldRelease = '91b56d35';
-
-describe.skipIf(requires({ ...needs, release: oldRelease }))(
+describe.skipIf(requires({ ...needs, release: lastRelease }))(
   'a client of a database with a volume, on a third host',
   () => {
     const cleanup = createCleanup();
@@ -56,7 +54,7 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))(
       });
       [alder, birch, cedar] = await Promise.all([
         installServer(site, 'alder'),
-        installServer(site, 'birch', undefined, await releasePackage(oldRelease)),
+        installServer(site, 'birch', undefined, await releasePackage(lastRelease)),
         installServer(site, 'cedar'),
       ]);
       const { token } = JSON.parse(await birch.sh('hedgerow up --json'));
@@ -76,7 +74,7 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))(
       await expectAdvice('shop-db-1 on alder, shop-db-1 on birch');
     });
 
-    it("does not fail over when its copy stops on a host that runs 0.5.0, even after the client's host reboots", async () => {
+    it("does not fail over when its copy stops on a host that runs the last release, even after the client's host reboots", async () => {
       await compose(birch, 'shop', 'stop db');
       await expectAdvice('On birch, run "docker start shop-db-1"');
       await cedar.reboot();

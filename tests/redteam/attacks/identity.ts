@@ -1,6 +1,7 @@
 // The identity of an attacker that a sponsor has admitted, with its key.
 
 import { ok, type Refusal, type Result } from '@hedgerow/core';
+import { highestLevel } from '@hedgerow/core/internal/membership';
 import {
   type AgentKey,
   createKey,
@@ -33,7 +34,12 @@ export async function joinWithToken(
   const { dial, psk, signed, bearer, invitation } = decoded.value;
   const { network } = invitation;
   const bearerProof = bearer && signBearerProof(signerOf(keyFromSeed(bearer)), key.member);
-  const question = { network, invitation: signed, ...(bearerProof && { proof: bearerProof }) };
+  const question = {
+    network,
+    invitation: signed,
+    level: highestLevel,
+    ...(bearerProof && { proof: bearerProof }),
+  };
   const answer = await requestJoin({
     dial,
     psk,

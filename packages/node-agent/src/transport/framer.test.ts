@@ -33,7 +33,8 @@ describe('the framer', () => {
 
   it('gives each peer the frame of its own protocol version', () => {
     const frameOf = createFramer(squeezer);
-    const older = directProtocolVersions.find(({ version }) => version === 12) ?? newest;
+    const { batch: _, ...withoutBatch } = request;
+    const older = { ...newest, encode: () => newest.encode(withoutBatch) };
     expect(messageIn(frameOf(request, newest))).toHaveProperty('batch');
     expect(messageIn(frameOf(request, older))).not.toHaveProperty('batch');
     expect(frameOf(request, { ...newest, encode: () => undefined })).toBeUndefined();

@@ -12,7 +12,7 @@ import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
-import { joinWithLevelProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
+import { maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
@@ -83,9 +83,7 @@ export async function sendJoinRequest(
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
-    const newerFields = voucher === undefined ? [level] : [level, voucher];
-    const extraFields =
-      level !== undefined && stream.protocol === joinWithLevelProtocol ? newerFields : [];
+    const extraFields = [level, voucher].filter((field) => field !== undefined);
     await frames.write(encode([network, invitation ?? null, proof ?? null, ...extraFields]), {
       signal,
     });

@@ -299,6 +299,10 @@ export class Libp2pTransport implements Transport {
     return this.#sessions.openPeers();
   }
 
+  runsOtherVersion(member: MemberId): boolean {
+    return this.#sessions.runsOtherVersion(member);
+  }
+
   versionOf(peer: MemberId): number | undefined {
     return this.#sessions.versionOf(peer);
   }

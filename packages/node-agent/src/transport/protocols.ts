@@ -6,10 +6,13 @@ import { directProtocolVersions } from './directVersions.ts';
 const clusterIdDigits = 16;
 
 /** The protocol for join requests. It names no cluster, because a joining node belongs to none yet. */
-export const joinProtocol = '/hedgerow/join/2';
+export const joinProtocol = '/hedgerow/join/3';
 
-/** The join protocol whose request includes the joining node's feature level. A joining node prefers it. */
-export const joinWithLevelProtocol = '/hedgerow/join/3';
+/**
+ * The join protocol without a feature level. Agents of every release use it to ask why a peer does not connect, so it
+ * must stay: without an answer, they could not tell their operator to upgrade.
+ */
+export const diagnosisProtocol = '/hedgerow/join/2';
 
 /** Returns the name of the protocol for direct messages in a cluster. The default version is the newest. */
 export function directProtocol(

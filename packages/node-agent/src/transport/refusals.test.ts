@@ -7,7 +7,7 @@ import { gossipService } from './gossip.ts';
 import { answerJoin } from './joinExchange.ts';
 import { MembershipCheck } from './membershipCheck.ts';
 import { createNode, defaultLimits } from './node.ts';
-import { directProtocol, gossipTopic, joinProtocol } from './protocols.ts';
+import { directProtocol, gossipTopic } from './protocols.ts';
 import {
   anyLoopbackPort,
   bytes,
@@ -61,7 +61,7 @@ describe('connection failures:', () => {
 
   it('a member without a common protocol version is reported, with advice to upgrade', async () => {
     const newer = await rawNode(7, anyLoopbackPort, 1000);
-    await newer.handle(joinProtocol, (stream) => {
+    await newer.handle('/hedgerow/join/2', (stream) => {
       void answerJoin(stream, () => ({ kind: 'refused', code: 'member', message: 'you are one' }));
     });
     const refusal = await dialled(await startPeer(1), newer.getMultiaddrs().map(String));

@@ -2,7 +2,7 @@
 // stream. Every message of the peer is delivered between `onConnected` and `onDisconnected`.
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Message } from '@hedgerow/core/internal/cluster';
+import { type Message, redialMs } from '@hedgerow/core/internal/cluster';
 import { TooLongError } from '@hedgerow/core/internal/codec';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
@@ -19,7 +19,12 @@ import { sendJoinRequest } from './joinExchange.ts';
 import { type MembershipCheck, nonMemberTimeoutMs } from './membershipCheck.ts';
 import { createSendQueue, type SendQueue } from './outbox.ts';
 import { PeerThrottle } from './peerThrottle.ts';
-import { directProtocol, joinProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
+import {
+  diagnosisProtocol,
+  directProtocol,
+  maxRoundTripMs,
+  roundTripsTimeoutMs,
+} from './protocols.ts';
 import type { TrafficCounters } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
 import { hadPingTimeout } from './watchedMuxer.ts';
@@ -46,6 +51,9 @@ const rejectionGraceMs = 1000;
 const flushTimeoutMs = 500;
 /** The limit on a peer's streams in each direction. It is two, so that a new stream can replace an old one. */
 const maxStreamsPerDirection = 2;
+
+/** A peer of another version counts as running for this long after its last answer. It covers two of its dials. */
+const otherVersionMs = 2 * redialMs;
 
 /**
  * The messages accepted from a guest: a non-member that stays connected to exchange a checkpoint. Its other messages
@@ -119,6 +127,8 @@ export class Sessions {
   readonly #encodeFrame: Framer;
   readonly #sideStreams = new WeakMap<Connection, Promise<SideStream | undefined>>();
   readonly #throttle = new PeerThrottle();
+  /** When each member last answered without a common protocol version, whichever side had dialled. */
+  readonly #otherVersionAtMs = new Map<MemberId, number>();
   #stopped = false;
 
   constructor(options: SessionOptions, handlers: SessionHandlers) {
@@ -213,6 +223,12 @@ export class Sessions {
     return this.#sessions.get(peer)?.codec?.version;
   }
 
+  /** See `Transport.runsOtherVersion`. */
+  runsOtherVersion(peer: MemberId): boolean {
+    const atMs = this.#otherVersionAtMs.get(peer);
+    return atMs !== undefined && performance.now() - atMs < otherVersionMs;
+  }
+
   /** Estimates the round-trip time from how long the session took to open. Returns 0 without a session. */
   roundTripMs(peer: MemberId): number {
     return this.#sessions.get(peer)?.roundTripMs ?? 0;
@@ -263,6 +279,7 @@ export class Sessions {
 
   #begin(peer: PeerId, session: Session, stream: Stream): void {
     const member = peer.toString();
+    this.#otherVersionAtMs.delete(member);
     session.stream = stream;
     session.codec = this.#codecOf(stream);
     session.outbox = createSendQueue(stream, this.#options.maxQueuedBytes);
@@ -311,12 +328,17 @@ export class Sessions {
     const where = connection.remoteAddr.toString();
     try {
       const question = { network: this.#options.network };
-      const reply = await sendJoinRequest(await connection.newStream(joinProtocol), question);
+      const reply = await sendJoinRequest(await connection.newStream(diagnosisProtocol), question);
       if (!reply.ok && reply.error.code === 'other-network') {
         await connection.close();
         return refuse('other-network', `${where}: ${reply.error.message}`);
       }
-      if (reply.ok) return refuse('other-version', otherVersionText(where));
+      if (reply.ok) {
+        const peer = connection.remotePeer.toString();
+        if (this.#options.membership.admits(peer))
+          this.#otherVersionAtMs.set(peer, performance.now());
+        return refuse('other-version', otherVersionText(where));
+      }
     } catch (error) {
       this.#options.log('debug', `${where} is not a peer: ${(error as Error).message}`);
     }

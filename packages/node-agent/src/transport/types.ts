@@ -37,12 +37,9 @@ export interface JoinQuestion {
   /** The invitation of the joining node's token. The field `proof` shows that the node has the token itself. */
   readonly invitation?: Uint8Array;
   readonly proof?: Uint8Array;
-  /** The feature level of the joining node. Version 2 of the join protocol does not carry it. */
+  /** The highest feature level that the joining node reads. A question without an invitation has none. */
   readonly level?: number;
-  /**
-   * The voucher with which the joining node requests the authority key. Only `Ipam.invite` creates vouchers, so a
-   * sponsor that receives this field has at least feature level 4.
-   */
+  /** The voucher with which the joining node requests the authority key. Only `Ipam.invite` creates vouchers. */
   readonly voucher?: Uint8Array;
 }
 
@@ -259,6 +256,8 @@ export interface Transport {
   connected(): readonly MemberId[];
   /** The version of the direct protocol in use with a peer, from `onConnected` on; undefined when it is not connected. */
   versionOf(peer: MemberId): number | undefined;
+  /** True if the member's agent has answered within the last minute, but shares no protocol version with this node. */
+  runsOtherVersion(member: MemberId): boolean;
   /** The remote IP addresses of the open connections, by member. */
   remoteAddresses(): ReadonlyMap<MemberId, readonly string[]>;
   /** Multiaddrs where others can dial this node, with its member id. */

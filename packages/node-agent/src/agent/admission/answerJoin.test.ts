@@ -1,5 +1,5 @@
 import { ok } from '@hedgerow/core';
-import { Admissions } from '@hedgerow/core/internal/membership';
+import { Admissions, highestLevel } from '@hedgerow/core/internal/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';
 import { invite, signBearerProof } from '../../identity/token/index.ts';
@@ -29,7 +29,13 @@ function afterJoins(count: number): string {
     log: { info: () => {} },
   } as unknown as JoinContext;
   const proof = signBearerProof(signerOf(bearer), newcomer.member);
-  const answer = answerJoin(entrance, newcomer.member, { network, invitation, proof }, '', nowMs);
+  const answer = answerJoin(
+    entrance,
+    newcomer.member,
+    { network, invitation, proof, level: highestLevel },
+    '',
+    nowMs,
+  );
   return answer.kind === 'refused' ? answer.message : answer.kind;
 }
 

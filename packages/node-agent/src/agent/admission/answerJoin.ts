@@ -31,7 +31,6 @@ export interface JoinContext {
   readonly env: Env;
   readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
-  readonly sharedNames?: { readonly table: { readonly revision: number } };
 }
 
 /**
@@ -59,8 +58,7 @@ export function answerJoin(
   if (question.network !== network) return { kind: 'other-network', network };
   const existingProof = admissions.proofOf(peer);
   const { invitation: signed, proof, level = 0, voucher } = question;
-  const hasRevisions = (context.sharedNames?.table.revision ?? 0) > 0;
-  const levelCheck = checkJoinerLevel(context.env, level, hasRevisions);
+  const levelCheck = checkJoinerLevel(context.env, level);
   // A known member needs no token, unless it asks for the authority key with a voucher.
   if (existingProof !== undefined && voucher === undefined) {
     return levelCheck.ok || signed === undefined

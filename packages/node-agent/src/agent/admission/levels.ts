@@ -1,16 +1,11 @@
 /**
  * Checks feature levels. Refuses a change that some member's agent could not read, and refuses a joining agent that
- * could not read what the cluster already uses.
+ * is too old for the cluster.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import {
-  checkpointLevel,
-  encryptionLevel,
-  nameValueLevel,
-  rangesLevel,
-} from '@hedgerow/core/internal/membership';
+import { rangesLevel } from '@hedgerow/core/internal/membership';
 import { formatList, shortId } from '../../support/text.ts';
 import { adviceTexts, type Reader } from '../../wording/advice.ts';
 
@@ -90,22 +85,14 @@ export function checkFeatureLevel(
   );
 }
 
-/** Refuses a joining agent that could not read the genesis, the replicated set or the name log. Code: `too-old`. */
-export function checkJoinerLevel(
-  { replica }: Pick<Env, 'replica'>,
-  level: number,
-  hasRevisions = false,
-): Result<void> {
-  const neededLevel = Math.max(replica.levels.needed, hasRevisions ? nameValueLevel : 0);
-  const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
-  if (!lacksCheckpoints && level >= neededLevel) return ok(undefined);
-  let why = 'whose pools have settings or durable addresses';
-  if (neededLevel >= encryptionLevel) why = 'whose hosts have WireGuard keys';
-  if (neededLevel >= rangesLevel) why = 'whose peers have large ranges or values';
-  if (lacksCheckpoints) why = 'whose history has been replaced by a checkpoint';
+/**
+ * Refuses a joining agent that could not read the replicated set, or is older than 0.7.0 and so could never connect.
+ * `level` is the highest that it reads. Code: `too-old`.
+ */
+export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: number): Result<void> {
+  if (level >= Math.max(rangesLevel, replica.levels.needed)) return ok(undefined);
   return refuse(
     'too-old',
-    `This version of Hedgerow is too old for the cluster, ${why} that it cannot read. Upgrade Hedgerow on ` +
-      'this machine, then join again with the same token, which was not used.',
+    'This version of Hedgerow is too old for the cluster. Upgrade Hedgerow on this machine, then join again with the same token, which was not used.',
   );
 }

@@ -32,7 +32,7 @@ function node(gone: readonly string[] = []) {
   const parts = {
     options: {},
     reports: {},
-    transport: { dials: () => [] },
+    transport: { dials: () => [], runsOtherVersion: () => false },
     env: {
       nowMs: 100,
       replica: {

@@ -129,6 +129,7 @@ function forgetPreview(
   member: MemberId,
 ): NonNullable<ForgetReport['preview']> {
   const { shell, env } = parts;
+  const running = otherVersionObstacle(parts, [member]);
   const { obstacle, forceObstacle, forceWith, hasGuardians, contactLeftMs } = previewForget(
     shell.state,
     env,
@@ -138,10 +139,27 @@ function forgetPreview(
   return {
     ...(obstacle && { obstacle: withMemberNames(parts, obstacle) }),
     ...(forceObstacle && { forceObstacle: withMemberNames(parts, forceObstacle) }),
+    ...(running && { obstacle: running, forceObstacle: running }),
     forceWith: forceWith.map((each) => commandLineName(env.replica.members, each)),
     hasGuardians,
     ...(contactLeftMs > 0 && { contactLeftMs }),
   };
+}
+
+/**
+ * Says why these members must not be forgotten, if one of them runs a release that cannot connect to this one. The
+ * reducer cannot tell such a member from a dead one.
+ */
+function otherVersionObstacle(
+  parts: DepartureDeps,
+  members: readonly MemberId[],
+): string | undefined {
+  const running = members.find((member) => parts.transport.runsOtherVersion(member));
+  if (running === undefined) return undefined;
+  return withMemberNames(
+    parts,
+    `${running} is still running, with a release of Hedgerow that cannot connect to this one, so its addresses may be in use. Upgrade the older of the two. To remove it instead, power it off and try again after a minute.`,
+  );
 }
 
 /** See `Agent.forget`. */
@@ -165,6 +183,9 @@ export function forget(
       'refused',
       `The cluster has running hosts that this host does not know yet (${formatList(unknownMemberIds.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
     );
+  const forcedMembers = unsafe?.orders.map((each) => each.member) ?? [];
+  const obstacle = otherVersionObstacle(parts, [member, ...forcedMembers]);
+  if (obstacle !== undefined) return refuse('refused', obstacle);
   if (unsafe !== undefined) {
     const startResult = forceForget(parts, member, now, unsafe, releaseDurable);
     return startResult.ok ? ok(forgetReport(parts, member)) : startResult;

@@ -118,7 +118,11 @@ function observeAndForget(run: ForgetTaskState, elapsedMs: number): Condition | 
     return undefined;
   }
   const { peers } = statusOf(parts);
-  const refused = run.refused.splice(0);
+  // A member of another version runs although it is unreachable, so its time starts anew, as after a refusal.
+  const running = peers
+    .map(({ member }) => member)
+    .filter((each) => transport.runsOtherVersion(each));
+  const refused = [...run.refused.splice(0), ...running];
   const orders = planUnattendedForgets(run.watch, { peers, elapsedMs, forgetAfterMs, refused });
   run.watch = orders.watch;
   // Sending any message opens a connection.

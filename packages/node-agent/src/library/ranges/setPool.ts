@@ -4,7 +4,7 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
 import { listRanges } from '@hedgerow/core/internal/ranges';
 import { setPool } from '../setPool.ts';
-import { LevelRequest } from './level.ts';
+import { requestLevel } from './level.ts';
 import type { Peer } from './peer.ts';
 import { rangePoolKind } from './pools.ts';
 
@@ -27,7 +27,7 @@ export async function setRangePool(
       );
   }
   if (current === undefined && hasLargeBlocks(pool.value)) {
-    const obstacle = await new LevelRequest(peer).findObstacle(signal);
+    const obstacle = await requestLevel(peer, signal);
     if (!obstacle.ok) return obstacle;
     if (obstacle.value !== undefined)
       return refuse(

@@ -6,7 +6,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { rangesLevel } from '@hedgerow/core/internal/membership';
 import type { RangesOptions } from '../../contract/ranges.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
-import { LevelRequest } from './level.ts';
+import { requestLevel } from './level.ts';
 import { type Peer, type WaitOptions, waitFor } from './peer.ts';
 import { requestRanges } from './request.ts';
 
@@ -87,11 +87,9 @@ function reportRestore({ agent, ranges }: Peer): void {
 async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promise<Result<void>> {
   const { agent, ranges } = peer;
   if (ranges.value === undefined) return ok(undefined);
-  const request = new LevelRequest(peer);
-  const obstacle = await request.findObstacle(signal);
+  const obstacle = await requestLevel(peer, signal);
   if (!obstacle.ok) return obstacle;
   if (obstacle.value !== undefined) {
-    request.continueInBackground();
     process.emitWarning(
       `openRanges: the others do not see this peer's \`value\` yet, because ${obstacle.value}. The peer then publishes it by itself.`,
       { code: 'HEDGEROW_VALUE' },
