@@ -1,5 +1,5 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
-import { createAgent, initCluster, joinCluster, must, type Ranges } from '@hedgerow/node-agent';
+import { createAgent, joinCluster, must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
 import {
@@ -183,33 +183,15 @@ it('setPool ends the lack of space, and a first start skips a full pool only if 
   expect(own(await open('b'))).toEqual(before);
 });
 
-it('a new agent for containers refuses a pool of large ranges, and one that runs warns and serves its other pools', async () => {
-  const spec = `${large6},subnet=block`;
-  expect(initCluster({ stateDir: dirOf('init'), cluster: 'c', pools: [spec] })).toMatchObject({
-    error: { message: expect.stringContaining('a block for containers has 1 to 256 addresses') },
-  });
+it('a host in a cluster of peers allocates in a pool of large ranges that is added later', async () => {
   const a = await found(pods);
-  const placeOf = (name: string) => ({
-    stateDir: dirOf(name),
-    runDir: dirOf(`${name}-run`),
-    listen,
-  });
   must(await joinCluster({ stateDir: dirOf('host'), token: must(a.agent.createToken()) }));
-  const running = must(await createAgent(placeOf('host')));
-  must(await running.untilReady());
-  must(await a.setPool(large6));
-  await expect
-    .poll(() => running.status().notices?.map(({ code }) => code))
-    .toContain('large-ranges');
-  await running.stop();
-  await using host = must(await createAgent(placeOf('host')));
+  const place = { stateDir: dirOf('host'), runDir: dirOf('host-run'), listen };
+  await using host = must(await createAgent(place));
   must(await host.untilReady());
-  expect(await host.allocate({ attachment: 'web', pool: 'pods' })).toMatchObject({ ok: true });
-  expect(await host.allocate({ attachment: 'web', pool: 'pods6' })).toMatchObject({ ok: false });
-
-  const b = await open('b', { create: true, pools: [pods, large6] });
-  must(await joinCluster({ stateDir: dirOf('late'), token: must(b.agent.createToken()) }));
-  expect(await createAgent(placeOf('late'))).toMatchObject({
-    error: { code: 'bad-pool', message: expect.stringContaining('pool pods6 has blocks of /64') },
-  });
+  must(await a.setPool(large6));
+  const address = await until('the host allocates', async () =>
+    must(await host.allocate({ attachment: 'web', pool: 'pods6' })),
+  );
+  expect(JSON.stringify(address)).toMatch(/fd00:244:[\da-f:]*:2\b/);
 });

@@ -43,7 +43,6 @@ export const warningExamples: Examples<WarningArguments> = {
     'large-blocks': [{ ...vms, bits: 32 }],
   },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
-  'large-ranges': { unserved: [{ pool: 'pods6', blockLength: 64 }] },
   'mixed-kinds': { hosts: [{ members: ['birch'] }], peers: [{ members: ['birch'] }] },
   'forgotten-host': {
     containers: [

@@ -56,7 +56,7 @@ it.skipIf(requires(needs))(
     });
     const onlyOtherBlocks = `sed 's|"routes"|"exclude": ["10.22.0.0/24"], &|' ${file}`;
     const full = await alder.type(`! ${call('ADD', 'hedgerow-ipam', onlyOtherBlocks)}`);
-    expect(full.stdout).toContain('use another host or the ptp plugin');
+    expect(full.stdout).toContain('bridge cni0 is full');
     await alder.type(
       call('ADD', 'hedgerow-ipam', `${onlyOtherBlocks} | sed 's/"bridge",/"ptp",/'`),
     );

@@ -37,7 +37,7 @@ import { choosePools, hasPerPodPools, isPoolList, type PoolChoice } from '../con
 import { exclusionsForSubnets, type SubnetLink } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { toCniResult } from '../runDirectory.ts';
-import { prefixesOutsideBridgeBlock } from './bridgeBlock.ts';
+import { bridgeRange, fullBridgeError, prefixesOutsideBridgeBlock } from './bridgeBlock.ts';
 import { withNetworkAdvice } from './fullNetworkAdvice.ts';
 import { locateVm } from './locateVm.ts';
 import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
@@ -93,6 +93,20 @@ function createPoolRefresher(
   };
 }
 
+/** Like `createSpaceWaiter`, but neither requests nor awaits a block that the network's bridge could not use. */
+function createBridgeAwareWaiter(
+  request: Request,
+  waitState: WaitState,
+  waitMs: number,
+): AttachContext['waitForSpace'] {
+  const wait = createSpaceWaiter(waitState, waitMs);
+  return (poolRequest, shortage) => {
+    const { pool, requested } = poolRequest;
+    const hasRange = !requested && bridgeRange(request, waitState.place, pool) !== undefined;
+    return !hasRange && wait(poolRequest, shortage);
+  };
+}
+
 export const add: Verb = (request) => {
   const { port, version, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
@@ -129,7 +143,7 @@ export const add: Verb = (request) => {
     netns: port.env('CNI_NETNS') ?? '',
     newAdd: () => port.randomId(),
     wallMs: () => port.wallMs(),
-    waitForSpace: createSpaceWaiter(waitState, ipam.value.waitMs - waitedMs),
+    waitForSpace: createBridgeAwareWaiter(request, waitState, ipam.value.waitMs - waitedMs),
     isAgentRunning: () => isRunning(port, agent),
     poolNow: createPoolRefresher(waitState, latestPools),
     onlyBlocks,
@@ -188,6 +202,9 @@ function buildAddError(
   const poolRequest = chains
     .flat()
     .find(({ pool, requested }) => pool.name === error.pool && !requested);
+  const fullRange =
+    poolRequest && error.code === 'no-space' && bridgeRange(request, place, poolRequest.pool);
+  if (fullRange) return fullBridgeError(request, fullRange);
   const shortage = poolRequest && budget?.shortageOf(place, poolRequest);
   const refused = toAddError(port, place, error, chains, shortage);
   if (poolRequest === undefined) return refused;

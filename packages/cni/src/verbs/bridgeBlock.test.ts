@@ -1,3 +1,5 @@
+import { prefixOf } from '@hedgerow/core/address';
+import { publishBlock, publishPool } from '@hedgerow/core/internal/claims';
 import { expect, test } from 'vitest';
 import { createTestNode, type TestNode } from '../testPort.ts';
 import { add, del, ips } from './testVerbs.ts';
@@ -18,7 +20,12 @@ test("a bridge that is the gateway gets addresses only from its gateway's block,
   const node = bridgedNode();
   for (const last of [10, 11, 12, 13, 14])
     expect(ips(add(node, `c${last}`, ipam, bridge))).toEqual([`10.9.0.${last}/29`]);
-  expect(add(node, 'more', ipam, bridge).answer?.code).toBe(11);
+  const startMs = node.clock.passedMs;
+  expect(add(node, 'more', ipam, bridge).answer).toMatchObject({
+    code: 11,
+    msg: expect.stringMatching(/bridge cni0 is full.* 10\.9\.0\.8\/29/),
+  });
+  expect(node.clock.passedMs).toBe(startMs);
   del(node, 'c12');
   expect(ips(add(node, 'more', ipam, bridge))).toEqual(['10.9.0.12/29']);
 });
@@ -29,3 +36,35 @@ test.each([{ type: 'ptp' }, { bridge: 'cni1' }, { isGateway: false }, { forceAdd
     expect(ips(add(bridgedNode(), 'c', ipam, { ...bridge, ...change }))).toEqual(['10.9.0.2/29']);
   },
 );
+
+/** Publishes a pool with `subnet=block`, and opens these blocks of it. */
+function openRanges(node: TestNode, name: string, prefix: string, ...blocks: readonly string[]) {
+  const blockLength = prefixOf(blocks[0] ?? '').length;
+  publishPool(node.files, node.place, { name, prefix, blockLength, subnet: 'block' }, 30_000);
+  for (const block of blocks) publishBlock(node.files, node.place, name, prefixOf(block));
+}
+
+test('a dual-stack bridge whose IPv6 range is full fails at once, names that range, and keeps no IPv4 address', () => {
+  const node = bridgedNode();
+  openRanges(node, 'narrow', 'fd09::/120', 'fd09::/126', 'fd09::4/126');
+  node.files.writeText('/proc/net/if_inet6', `fd09${'0'.repeat(27)}5 03 7e 00 80     cni0\n`);
+  const both = { pools: ['classic', 'narrow'] };
+  expect(ips(add(node, 'c', both, bridge))).toEqual(['10.9.0.10/29', 'fd09::6/126']);
+  const startMs = node.clock.passedMs;
+  expect(add(node, 'more', both, bridge).answer?.msg).toMatch(/cni0 is full.* fd09::4\/126/);
+  expect(node.clock.passedMs).toBe(startMs);
+  for (const name of ['d', 'e', 'f', 'g']) expect(add(node, name, ipam, bridge).status).toBe(0);
+});
+
+test('a /22 and a /64 serve 1,021 containers, and then the address that one releases', () => {
+  const node = createTestNode();
+  openRanges(node, 'wide', '10.8.0.0/16', '10.8.4.0/22');
+  openRanges(node, 'wide6', 'fd08::/48', 'fd08::/64');
+  const both = { pools: ['wide', 'wide6'], exclude: ['fd08::/65'], waitMs: 0 };
+  const all = Array.from({ length: 1_021 }, (_, at) => ips(add(node, `c${at}`, both)));
+  expect(new Set(all.flat()).size).toBe(2_042);
+  expect(all.at(-1)).toEqual(['10.8.7.254/22', 'fd08::8000:0:0:3fc/64']);
+  expect(add(node, 'more', both).answer?.code).toBe(11);
+  del(node, 'c500');
+  expect(ips(add(node, 'more', both))?.[0]).toBe(all[500]?.[0]);
+});

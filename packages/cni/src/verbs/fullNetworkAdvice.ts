@@ -40,7 +40,7 @@ function networkAdvice(
   poolAdvice: string,
 ): string | undefined {
   if (prefixesOutsideBridgeBlock(request, [pool]).length > 0)
-    return 'use another host or the ptp plugin, because a bridge holds only one block of a pool with subnet=block';
+    return "stop this network's containers and delete its bridge, which has the gateway of a range that this host cannot allocate from";
   const ranges = rangeSets.flat().filter(({ subnet }) => overlaps(subnet, pool.prefix));
   const [range] = ranges;
   if (range !== undefined)

@@ -14,8 +14,8 @@ import type { Range } from '../contract/ranges.ts';
 /** Leaves room for a suffix within the 63 characters of a pool's name. */
 const maxStemLength = 56;
 
-/** The largest block, of 256 addresses, by address family. */
-const largestBlockLength = { 4: 24, 6: 120 } as const;
+/** The advised range of a host, with 256 addresses, by address family. */
+const rangeLength = { 4: 24, 6: 120 } as const;
 
 /** A bridge gets a block for each host only if its subnet has at least 2^6 of them. */
 const minHostBits = 6;
@@ -53,7 +53,7 @@ export function newPoolAdvice(
   const hasBlockPerHost = needsBridgeRouting && allowsBlockPerHost(ranges, ipam);
   const definition = [
     `${newPoolName(String(config.name ?? ''), usedNames)}=${text}`,
-    ...(hasBlockPerHost ? [`block=${largestBlockLength[range.subnet.family]},subnet=block`] : []),
+    ...(hasBlockPerHost ? [`block=${rangeLength[range.subnet.family]},subnet=block`] : []),
     ...(isRoutedByHost(config) ? [] : [...rangeSettings(ranges), 'routes=none']),
     ...(range.gateway ? [`gateway=${formatAddress(range.gateway)}`] : []),
   ].join(',');
@@ -80,7 +80,7 @@ function allowsBlockPerHost(ranges: readonly Range[], { routes }: IpamConfig): b
     ({ subnet, bounds, gateway }) =>
       bounds === undefined &&
       gateway === undefined &&
-      subnet.length + minHostBits <= largestBlockLength[subnet.family] &&
+      subnet.length + minHostBits <= rangeLength[subnet.family] &&
       routes.every(({ family, fields }) => family !== subnet.family || fields.gw === undefined),
   );
 }

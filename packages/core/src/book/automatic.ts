@@ -2,7 +2,13 @@
 // exclusions and the addresses that its subnet keeps. A disabled pool has none. `candidates` yields the same addresses
 // one by one.
 
-import { bitsOf, enclosingPrefix, formatAddress, mergePrefixes } from '../address/index.ts';
+import {
+  bitsOf,
+  enclosingPrefix,
+  formatAddress,
+  mergePrefixes,
+  overlaps,
+} from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
 import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../spans/spans.ts';
@@ -26,7 +32,7 @@ export function autoAllocatableSpans(
     [spanOf(area)],
     [
       ...withheldSpans(pool),
-      ...[...(pool.excluded ?? []), ...excluded].map(spanOf),
+      ...[...(pool.excluded ?? []), ...excluded].filter((each) => overlaps(each, area)).map(spanOf),
       ...reservedAddresses.map((value) => ({ family, first: value, last: value })),
     ],
   );

@@ -15,6 +15,7 @@ import { must } from '../result.ts';
 import {
   type BookPool,
   blockOf,
+  bookPool,
   candidates,
   gatewayOf,
   ipEntry,
@@ -247,4 +248,21 @@ test('the last usable address of an IPv4 pool is kept for a router until the poo
   for (const gateway of [router, 'none'] as const)
     expect(reservedReason({ ...lan, gateway }, lan.prefix, last)).toBeUndefined();
   expect(usableCount(lan, lan.prefix)).toBe(12);
+});
+
+test('a /64 is searched in laps of 1,024 addresses, and an exclusion of 2^63 addresses is skipped in one step', () => {
+  const block = prefixOf('fd00::/64');
+  const pool = bookPool({ name: 'p', prefix: 'fd00::/48', blockLength: 64, subnet: 'block' });
+  const firstOf = (count: number, excluded: readonly string[], cursor?: string): string[] => {
+    const found = candidates(
+      pool,
+      block,
+      excluded.map(prefixOf),
+      cursor ? prefixOf(cursor) : undefined,
+    );
+    return Array.from({ length: count }, () => formatAddress(found.next().value));
+  };
+  expect(firstOf(2, ['fd00::/65'])).toEqual(['fd00::8000:0:0:0', 'fd00::8000:0:0:1']);
+  expect(firstOf(2, [], 'fd00::3fe')).toEqual(['fd00::3ff', 'fd00::2']);
+  expect(firstOf(1_023, [], 'fd00::3fe').slice(-2)).toEqual(['fd00::3fe', 'fd00::400']);
 });

@@ -2,9 +2,16 @@
 // most recently allocated address is tried last. The cursor is only a hint: any cursor yields every usable address
 // once.
 
-import { compareAddress, contains, covers, overlaps, sizeNumber } from '../address/index.ts';
+import {
+  compareAddress,
+  contains,
+  covers,
+  lastAddress,
+  overlaps,
+  sizeNumber,
+} from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { countSpans, inSpans } from '../spans/spans.ts';
+import { countSpans, inSpans, type Span } from '../spans/spans.ts';
 import { autoAllocatableSpans } from './automatic.ts';
 import { isInRangeOrStaticArea, reservedRoles } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';
@@ -60,9 +67,19 @@ export function excludedNear(
   return all.filter((prefix) => overlaps(prefix, block));
 }
 
+/** The hold-down probe covers all of a prefix up to this size, in 17 minutes. Of a larger one it covers the first lap. */
+export const maxFullyProbedSize = 65_536;
+
+/**
+ * In a larger block, the search returns to the block's beginning at each multiple of this many addresses. The cursor
+ * would otherwise never come back, and containers would leave the addresses that probes cover.
+ */
+export const lapSize = 1_024;
+
 /**
  * Yields once each address of a block that may be allocated automatically. Starts after `cursor` and wraps around, or
- * starts at the block's beginning if the cursor is outside. The caller skips addresses that are in use or in cooldown.
+ * starts at the block's beginning if the cursor is outside. The caller skips addresses that are in use or in cooldown,
+ * and must stop early: a block can have 2^64 addresses.
  */
 export function* candidates(
   pool: BookPool,
@@ -70,19 +87,33 @@ export function* candidates(
   excluded: readonly Prefix[] = [],
   cursor?: Address,
 ): IterableIterator<Address> {
-  const { family } = block;
-  const size = sizeNumber(block);
-  const exclusions = excludedNear(pool, block, excluded);
-  const start = cursor && contains(block, cursor) ? Number(cursor.value - block.value) + 1 : 0;
-  const roles = reservedRoles(pool, block);
-  const mayWithhold = isPoolRestricted(pool);
-  for (let step = 0; step < size; step++) {
-    const address = { family, value: block.value + BigInt((start + step) % size) };
-    if (roles.has(address.value) || exclusions.some((prefix) => contains(prefix, address)))
-      continue;
-    if (mayWithhold && isWithheld(pool, address)) continue;
-    yield address;
+  const spans = autoAllocatableSpans(pool, block, excluded);
+  const blockEnd = lastAddress(block).value;
+  if (cursor === undefined || !contains(block, cursor))
+    return yield* addressesBetween(spans, block.value, blockEnd);
+  const hasLaps = sizeNumber(block) > maxFullyProbedSize;
+  const lapEnd = hasLaps ? cursor.value | BigInt(lapSize - 1) : blockEnd;
+  yield* addressesBetween(spans, cursor.value + 1n, lapEnd);
+  yield* addressesBetween(spans, block.value, cursor.value);
+  yield* addressesBetween(spans, lapEnd + 1n, blockEnd);
+}
+
+/** Yields the addresses of ascending spans from `from` to `to`, inclusive. */
+function* addressesBetween(spans: readonly Span[], from: bigint, to: bigint): Generator<Address> {
+  for (const { family, first, last } of spans) {
+    const end = last < to ? last : to;
+    for (let value = first > from ? first : from; value <= end; value++) yield { family, value };
   }
+}
+
+/** True if `candidates` yields this address of the block. */
+export function isCandidate(
+  pool: BookPool,
+  block: Prefix,
+  address: Address,
+  excluded: readonly Prefix[],
+): boolean {
+  return !isWithheld(pool, address) && reservedReason(pool, block, address, excluded) === undefined;
 }
 
 /** How many addresses of a block are allocated automatically: from 0 to the block's size, and at most 2^53 - 1. */

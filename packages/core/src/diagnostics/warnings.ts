@@ -72,7 +72,6 @@ export interface WarningArguments {
     'large-blocks': AffectedVms & { readonly bits: number };
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
-  'large-ranges': { unserved: { readonly pool: string; readonly blockLength: number } };
   'mixed-kinds': Record<'hosts' | 'peers', { readonly members: readonly string[] }>;
   'disk-full': { state: { readonly path: string } };
   slow: {
@@ -320,19 +319,6 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         remedy:
           'Restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. ' +
           "On Kubernetes, the agent's pod copies the Node's label topology.kubernetes.io/zone only when it is created: set the label, then delete that pod",
-      }),
-    },
-  },
-  'large-ranges': {
-    title: 'A pool has blocks that are too large for containers',
-    severity: 'warning',
-    impact: 'This host neither allocates from that pool nor routes it.',
-    steps: applyRemedySteps,
-    runbook: 'docs/reference/ranges.md#pools',
-    messages: {
-      unserved: ({ pool, blockLength }) => ({
-        message: `pool ${pool} has blocks of /${blockLength} for openRanges, and a block for containers has at most 256 addresses`,
-        remedy: 'Give the containers of this host another pool',
       }),
     },
   },

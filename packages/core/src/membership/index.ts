@@ -20,6 +20,7 @@ export {
   encryptionLevel,
   featureLevel,
   highestLevel,
+  largeHostRangesLevel,
   levelOfEntry,
   levelOfPool,
   nameValueLevel,

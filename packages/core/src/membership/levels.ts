@@ -38,8 +38,14 @@ export const encryptionLevel = 6;
  */
 export const rangesLevel = 7;
 
+/**
+ * The feature level that a host needs to serve and route large ranges. Agents of level 7 read such a pool, but their
+ * hosts ignore it. An agent announces it only once a host has or adds one, so that it can return to 0.7.0 until then.
+ */
+export const largeHostRangesLevel = 8;
+
 /** The highest feature level that this build reads. */
-export const highestLevel = 7;
+export const highestLevel = 8;
 
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;

@@ -1,6 +1,6 @@
 /**
  * Validates pools. A valid pool has a canonical prefix of ordinary unicast addresses, and shares no address with another
- * pool. Its blocks have at most 256 addresses, unless they are the ranges of programs.
+ * pool. Its blocks have at most 256 addresses, unless each is a subnet of its own.
  */
 
 import {
@@ -26,10 +26,10 @@ import type { Pool } from './types.ts';
 /** Codes of `parsePoolSpec` and `checkPools`. */
 export type PoolRefusal = Refusal<'bad-pool' | 'pools-overlap'>;
 
-/** A block for containers has at most 2^8 addresses: one directory holds them all. */
+/** A block that is only a part of its subnet has at most 2^8 addresses. */
 const maxBlockBits = 8;
 
-/** True if the pool's blocks are too large for a run directory, so that they can only be ranges. */
+/** True if the pool's blocks have more than 256 addresses, which needs `subnet=block` and a feature level. */
 export function hasLargeBlocks({ prefix, blockLength }: Pool): boolean {
   return bitsOf(prefixOf(prefix).family) - blockLength > maxBlockBits;
 }
@@ -69,14 +69,6 @@ function findConflict(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined 
 
 /** Validates one pool, which may be untrusted input. Does not compare it with other pools. */
 export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
-  return checkPoolFor('ranges', pool);
-}
-
-/** What a pool's blocks are for. Only a range that is a subnet of its own may have more than 256 addresses. */
-export type BlockPurpose = 'containers' | 'ranges';
-
-/** Like `checkPool`, for a pool whose blocks have this purpose. */
-export function checkPoolFor(purpose: BlockPurpose, pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
     return refuse('bad-pool', wrongTypeMessage('pool.name', 'a text', pool?.name));
   if (!/^[a-z0-9-]{1,63}$/.test(pool.name)) {
@@ -95,7 +87,7 @@ export function checkPoolFor(purpose: BlockPurpose, pool: Pool): Result<Pool, Po
       `${overlapText}, which containers cannot use; choose another prefix`,
     );
   }
-  const problem = blockLengthProblem(purpose, parsed.value, pool);
+  const problem = blockLengthProblem(parsed.value, pool);
   if (problem) return refuseBadPool(pool.name, problem);
   if (pool.subnet !== 'pool' && pool.subnet !== 'block') {
     return refuseBadPool(pool.name, 'subnet must be "pool" or "block"');
@@ -111,13 +103,9 @@ export function checkPoolFor(purpose: BlockPurpose, pool: Pool): Result<Pool, Po
   return settingProblem === undefined ? ok(pool) : refuseBadPool(pool.name, settingProblem);
 }
 
-function blockLengthProblem(
-  purpose: BlockPurpose,
-  prefix: Prefix,
-  { blockLength, subnet }: Pool,
-): string | undefined {
+function blockLengthProblem(prefix: Prefix, { blockLength, subnet }: Pool): string | undefined {
   const bits = bitsOf(prefix.family);
-  const mayBeLarge = purpose === 'ranges' && subnet === 'block';
+  const mayBeLarge = subnet === 'block';
   const minLength = mayBeLarge ? prefix.length : Math.max(bits - maxBlockBits, prefix.length);
   if (Number.isInteger(blockLength) && blockLength >= minLength && blockLength <= bits)
     return undefined;
@@ -125,8 +113,7 @@ function blockLengthProblem(
   if (blockLength < prefix.length)
     return `blocks of /${blockLength} do not fit into ${formatPrefix(prefix)}; ${advice}`;
   if (mayBeLarge) return `blocks of /${blockLength} are not possible; ${advice}`;
-  const limited = purpose === 'ranges' ? 'with subnet=pool, a block' : 'a block for containers';
-  return `blocks of /${blockLength} are not possible: ${limited} has 1 to ${2 ** maxBlockBits} addresses; ${advice}`;
+  return `blocks of /${blockLength} are not possible: with subnet=pool, a block has 1 to ${2 ** maxBlockBits} addresses; ${advice}, or give each host a subnet of its own with subnet=block`;
 }
 
 /** A `bad-pool` refusal whose message names the pool. */
@@ -160,7 +147,7 @@ function warningsOf({ prefix, blockLength, subnet, durable }: Pool): readonly st
   if (subnet === 'block' && family === 4 && bits - blockLength < maxBlockBits) {
     warnings.push(
       `with subnet=block, the standard bridge plugin holds only one block on each host, here of ${2 ** (bits - blockLength)} addresses; ` +
-        'for more, use larger blocks, up to block=24, or the ptp plugin',
+        'for more, use larger blocks, such as block=24, or the ptp plugin',
     );
   }
   if ((subnet === 'block' ? blockLength : length) === bits) {

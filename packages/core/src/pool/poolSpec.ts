@@ -12,13 +12,7 @@ import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { parseSpan, prefixesOf } from '../spans/spans.ts';
 import { autoBlockLength, largeBlockLength } from './blockSize.ts';
-import {
-  type BlockPurpose,
-  checkPool,
-  checkPoolFor,
-  type PoolRefusal,
-  refuseBadPool,
-} from './pool.ts';
+import { checkPool, type PoolRefusal, refuseBadPool } from './pool.ts';
 import {
   containersOnlyMessage,
   propertyConflictProblem,
@@ -37,18 +31,18 @@ import type { Pool, Properties } from './types.ts';
  * large pool.
  */
 export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
-  return parsePoolFor('containers', text);
+  return parseWithDefault('pool', text);
 }
 
-/** Like `parsePoolSpec`, for the ranges of programs. `subnet` defaults to `block`, whose blocks may have any size. */
+/** Like `parsePoolSpec`, for the ranges of programs. `subnet` defaults to `block`. */
 export function parseRangePool(text: string): Result<Pool, PoolRefusal> {
-  return parsePoolFor('ranges', text);
+  return parseWithDefault('block', text);
 }
 
-function parsePoolFor(purpose: BlockPurpose, text: string): Result<Pool, PoolRefusal> {
+function parseWithDefault(usualSubnet: Pool['subnet'], text: string): Result<Pool, PoolRefusal> {
   const parsed = readSpec(text);
   if (!parsed.ok) return parsed;
-  const defaultSubnet = purpose === 'ranges' && !parsed.value.durable ? 'block' : 'pool';
+  const defaultSubnet = parsed.value.durable ? 'pool' : usualSubnet;
   const { name, prefix, subnet = defaultSubnet, blockLength, ...properties } = parsed.value;
   const withBlockLength = (length: number): Pool => ({
     name,
@@ -59,7 +53,7 @@ function parsePoolFor(purpose: BlockPurpose, text: string): Result<Pool, PoolRef
   });
   if (blockLength !== undefined && properties.durable)
     return refuseBadPool(name, containersOnlyMessage('block'));
-  if (blockLength !== undefined) return checkPoolFor(purpose, withBlockLength(blockLength));
+  if (blockLength !== undefined) return checkPool(withBlockLength(blockLength));
   const poolWithLargeBlocks = withBlockLength(largeBlockLength({ prefix }));
   // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
   const { reserveBlocks: _, ...withoutReserve } = poolWithLargeBlocks;

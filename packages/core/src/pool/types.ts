@@ -5,7 +5,7 @@ import type { AddressText, Cidr } from '../address/types.ts';
 export interface Pool {
   readonly name: string;
   readonly prefix: Cidr;
-  /** Length of one block's prefix: 26 means /26. A block has at most 256 addresses. */
+  /** Length of one block's prefix: 26 means /26. With `subnet=pool`, a block has at most 256 addresses. */
   readonly blockLength: number;
   /** Whether containers get the prefix length and gateway of the pool, or those of their block. */
   readonly subnet: 'pool' | 'block';

@@ -21,7 +21,6 @@ import type { LibraryRole, Parts } from './runtime/parts.ts';
 import { serveLaterPools } from './serveLaterPools.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { buildStartInput, loadBootNonces } from './setup/start.ts';
-import { checkPoolsFitHost } from './status/largeRanges.ts';
 import { startReducer } from './tasks/effects.ts';
 
 /**
@@ -54,8 +53,7 @@ export async function startAgent(
   const { host, ranges } = parts;
   const notLeftCheck = checkNotLeft(parts);
   if (!notLeftCheck.ok) await host?.routes?.remove();
-  const poolsCheck = notLeftCheck.ok ? checkPoolsFitHost(parts) : notLeftCheck;
-  const startInput = poolsCheck.ok ? buildStartInput(parts) : poolsCheck;
+  const startInput = notLeftCheck.ok ? buildStartInput(parts) : notLeftCheck;
   if (!startInput.ok) {
     await stopParts(parts, startInput.error.message);
     return startInput;

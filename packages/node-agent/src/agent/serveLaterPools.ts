@@ -6,7 +6,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { detach } from '../support/bugs.ts';
 import { chooseBootId } from './runtime/bootId.ts';
 import type { Parts } from './runtime/parts.ts';
-import { containerPools } from './runtime/poolKinds.ts';
+import { rangePools } from './runtime/poolKinds.ts';
 import type { Task } from './runtime/tasks.ts';
 
 /** Creates the task. If it fails, the status reports the unserved pool, and the next start tries again. */
@@ -36,7 +36,7 @@ export function serveLaterPools(parts: Parts): Task {
   }
 
   function onPools(): void {
-    if (containerPools(parts).length === 0) return;
+    if (rangePools(parts).length === 0) return;
     events.off('pools', onPools);
     detach(
       becomeHost().then((outcome) => {

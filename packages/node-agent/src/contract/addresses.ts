@@ -158,7 +158,7 @@ export interface DroppedName {
 export interface BlockReport {
   readonly pool: string;
   readonly block: Cidr;
-  /** The block's addresses that are not free, in ascending order. */
+  /** The block's addresses that are not free, in ascending order. Exclusions appear only in its first 1,024 addresses. */
   readonly addresses: readonly BlockAddress[];
 }
 

@@ -1,7 +1,11 @@
 // The database schema. `PRAGMA user_version` is its version, and `application_id` marks the file as Hedgerow's.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
-import { encryptionLevel, rangesLevel } from '@hedgerow/core/internal/membership';
+import {
+  encryptionLevel,
+  largeHostRangesLevel,
+  rangesLevel,
+} from '@hedgerow/core/internal/membership';
 import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
 import { checksumSqlByTable } from './rowChecksums.ts';
 
@@ -24,6 +28,7 @@ const schemaVersion = 11;
 const schemaByLevel: ReadonlyMap<number, number> = new Map([
   [encryptionLevel, 12],
   [rangesLevel, 13],
+  [largeHostRangesLevel, 14],
 ]);
 
 /** The checksum column (see rowChecksums.ts). It has a default, because a schema migration could not add it otherwise. */

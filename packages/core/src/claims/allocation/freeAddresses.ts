@@ -2,18 +2,12 @@
  * Counts the free addresses in a pool's blocks exactly. The agent reports them to another node on which a container
  * waits for an address.
  */
-import { formatPrefix, prefixOf } from '../../address/index.ts';
+import { contains, formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
-import { blockOf, candidates, usableCount } from '../../book/index.ts';
+import { blockOf, isCandidate, usableCount } from '../../book/index.ts';
 import { blockState } from '../layout/blockMarkers.ts';
 import { restLeft } from '../layout/cooldown.ts';
-import {
-  addressName,
-  blockPath,
-  parseAddressName,
-  poolPath,
-  type RunPlace,
-} from '../layout/paths.ts';
+import { blockPath, parseAddressName, poolPath, type RunPlace } from '../layout/paths.ts';
 import {
   blockUsage,
   estimateFullness,
@@ -83,9 +77,10 @@ function countFree(search: SearchArea, { block, area, used }: PublishedBlock): n
   if (used === 0) return usableCount(pool, block, excluded);
   if (estimateFullness(used, block, search) === 'full') return 0;
   const names = files.readdir(blockPath(place, pool.name, area, block));
-  const taken = new Set(typeof names === 'string' ? [] : names);
-  return [...candidates(pool, block, excluded)].filter((each) => !taken.has(addressName(each)))
-    .length;
+  const taken = (typeof names === 'string' ? [] : names)
+    .flatMap((name) => parseAddressName(name) ?? [])
+    .filter((each) => contains(block, each) && isCandidate(pool, block, each, excluded));
+  return usableCount(pool, block, excluded) - taken.length;
 }
 
 /** The longest cooldown in each empty block, by the block's first address. */

@@ -98,7 +98,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (typeof name !== 'string' || !isPoolName(name)) return refuseField('name');
   if (!parsed.ok) return refuseField('prefix');
   const bits = bitsOf(parsed.value.family);
-  const minLength = Math.max(parsed.value.length, bits - 8);
+  const minLength = Math.max(parsed.value.length, subnet === 'block' ? 0 : bits - 8);
   if (!isIntegerBetween(blockLength, minLength, bits)) return refuseField('blockLength');
   if (subnet !== 'pool' && subnet !== 'block') return refuseField('subnet');
   if (!isIntegerBetween(restMs, 0, maxCooldownMs)) return refuseField('restMs');

@@ -10,7 +10,7 @@ import type { Machine } from '../contract/index.ts';
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const effectivePools = excludeWithheld(
-    poolsForZone(containerPools(replica.pools.current), state.startZone),
+    poolsForZone(withoutDurablePools(replica.pools.current), state.startZone),
     state.withheld,
   );
   const fences = replica.fences.of(member);
@@ -23,7 +23,7 @@ export function publishPools({ replica, member, state, run }: Machine): void {
   run.setPools(new Map(pools));
 }
 
-function containerPools(pools: NodeState['pools']): NodeState['pools'] {
+function withoutDurablePools(pools: NodeState['pools']): NodeState['pools'] {
   const ordinaryPools = [...pools].filter(([, pool]) => !pool.durable);
   return ordinaryPools.length === pools.size ? pools : new Map(ordinaryPools);
 }

@@ -3,12 +3,13 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
-  addressAt,
   bitsOf,
+  compareAddress,
   contains,
   covers,
   formatAddress,
   formatPrefix,
+  lastAddress,
   overlaps,
   type Prefix,
   parseAddress,
@@ -16,8 +17,16 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, explainReserved } from '@hedgerow/core/internal/book';
-import { blockState, keptLeft, restLeft } from '@hedgerow/core/internal/claims';
+import { blockOf, bookPool, explainReserved, lapSize } from '@hedgerow/core/internal/book';
+import {
+  blockState,
+  keptLeft,
+  namesIn,
+  parseAddressName,
+  poolPath,
+  type RunPlace,
+  restLeft,
+} from '@hedgerow/core/internal/claims';
 import {
   holdDownLeftMs,
   isClusterSticky,
@@ -194,6 +203,27 @@ function holdersOf({ runDirectory }: HostParts, block: Prefix): Holders {
   return new Map(allocated.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
 }
 
+/** The first addresses of a block, and beyond them its last one and those that are allocated or were released. */
+function addressesToShow(
+  place: RunPlace,
+  pool: Pool,
+  block: Prefix,
+  holders: Holders,
+): readonly Address[] {
+  const length = Math.min(sizeNumber(block), lapSize);
+  const first = Array.from({ length }, (_, at) => block.value + BigInt(at));
+  const allocated = [...holders.keys()].map(prefixOf);
+  const released = namesIn(nodeFiles, `${poolPath(place, pool.name)}/resting`).flatMap(
+    (name) => parseAddressName(name) ?? [],
+  );
+  const others = [...allocated, ...released, lastAddress(block)]
+    .filter((each) => contains(block, each))
+    .map(({ value }) => value);
+  return [...new Set([...first, ...others])]
+    .map((value) => ({ family: block.family, value }))
+    .sort(compareAddress);
+}
+
 /** Reports the state of a block's addresses on this node. Refuses with `block` if the text is not a block of a pool. */
 export function showBlock(parts: ViewSources, text: string): Result<BlockReport> {
   const parsed = parsePrefix(text);
@@ -227,9 +257,8 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
     overlaps(each.prefix, prefix),
   );
   const cooldown = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
-  const addresses = Array.from({ length: sizeNumber(prefix) }, (_, at) => addressAt(prefix, at));
+  const addresses = addressesToShow(place, pool, prefix, holders);
   const entries = addresses.flatMap((each): readonly BlockAddress[] => {
-    if (each === undefined) return [];
     const address = formatAddress(each);
     const holder = holders.get(address);
     if (holder !== undefined) return [{ address, state: 'used', holder }];

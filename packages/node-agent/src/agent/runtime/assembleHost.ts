@@ -18,7 +18,7 @@ import { openFindings } from './findings.ts';
 import { effectiveCooldownMs } from './locations.ts';
 import type { HostParts } from './parts.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
-import { containerPools } from './poolKinds.ts';
+import { rangePools } from './poolKinds.ts';
 import { openRoutes } from './routing.ts';
 import type { Shell } from './shell.ts';
 import type { HostTasks } from './tasks.ts';
@@ -34,7 +34,7 @@ export async function assembleHost(
   const { options, state, log } = base;
   const masqueraded = options.masqueradeNetwork && readMasqueradedPools(options.masqueradeNetwork);
   if (masqueraded && !masqueraded.ok) return masqueraded;
-  const pools = (): readonly Pool[] => containerPools(base);
+  const pools = (): readonly Pool[] => rangePools(base);
   // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const findings = await openFindings(state, log, bootId);
   const files = publicationsOf({ ...base, pools: pools(), host: { findings } }).map(

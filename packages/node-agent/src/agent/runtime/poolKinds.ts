@@ -1,8 +1,7 @@
-/** Separates the pools by what they serve: containers, the ranges of peers, or the names of `durable=only`. */
+/** Separates the pools by what they serve: blocks for hosts and peers, or the names of `durable=only`. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
 
 interface PoolSource {
   readonly env: Pick<Env, 'replica'>;
@@ -13,7 +12,7 @@ export function allPools({ env }: PoolSource): readonly Pool[] {
   return [...env.replica.pools.current.values()];
 }
 
-/** Returns the current pools whose blocks can be ranges, which are those without `durable=only`. */
+/** Returns the current pools that have blocks, which are those without `durable=only`. */
 export function rangePools(source: PoolSource): readonly Pool[] {
   return allPools(source).filter((pool) => !pool.durable);
 }
@@ -23,16 +22,6 @@ export function blockPools(
   source: PoolSource & { readonly pools: readonly Pool[]; readonly ranges?: object | undefined },
 ): readonly Pool[] {
   return source.ranges ? rangePools(source) : source.pools;
-}
-
-/** Returns the current pools that can serve containers: those of `rangePools` whose blocks fit a run directory. */
-export function containerPools(source: PoolSource): readonly Pool[] {
-  return rangePools(source).filter((pool) => !hasLargeBlocks(pool));
-}
-
-/** Returns the current pools whose blocks are too large for containers. */
-export function largeRangePools(source: PoolSource): readonly Pool[] {
-  return rangePools(source).filter(hasLargeBlocks);
 }
 
 /** The current pools with `durable=only`. */

@@ -11,7 +11,6 @@ import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
 import { kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { largeRangeWarnings } from './largeRanges.ts';
 import { slowWarnings } from './slowness.ts';
 import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { noPoolForZoneWarnings } from './zones.ts';
@@ -38,7 +37,6 @@ export function noticeFields(
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
     ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),
-    ...largeRangeWarnings(parts),
     ...(parts.reports.mixedKinds ? [parts.reports.mixedKinds] : []),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),

@@ -35,7 +35,7 @@ import { isNeverHost } from '../runtime/bootId.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
-import { blockPools, containerPools } from '../runtime/poolKinds.ts';
+import { blockPools, rangePools } from '../runtime/poolKinds.ts';
 import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { drainStatus } from './drains.ts';
 import { duplicateAlarms } from './duplicates.ts';
@@ -200,9 +200,7 @@ function waitingForMachine(parts: HostParts): readonly Waiting[] {
 /** Reports the pools for containers that a replica does not serve. */
 function waitingForRunDirectory(parts: StatusSources): readonly Waiting[] {
   if (isNeverHost(parts)) return [];
-  return containerPools(parts).map(({ name }) =>
-    waiting('run-directory', 'absent', { pool: name }),
-  );
+  return rangePools(parts).map(({ name }) => waiting('run-directory', 'absent', { pool: name }));
 }
 
 function waitingForRoute({

@@ -19,7 +19,7 @@ it('a node announces its tunnel key only once all members can read it, and keeps
       env: { replica: node.replica },
       shell: { state: node.state },
       state: { store: { markLevel: () => ok(marked.add(node.name)) } },
-      host: { tunnel: encrypting.has(node) ? { key } : undefined },
+      host: { pools: [], tunnel: encrypting.has(node) ? { key } : undefined },
     } as unknown as Parts);
     // The changing address of one node makes checkpoints due.
     const dial = node === second ? [`/dns/host${cluster.nowMs}`] : [];

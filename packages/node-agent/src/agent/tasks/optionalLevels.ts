@@ -9,8 +9,10 @@ import {
   encryptionLevel,
   featureLevel,
   highestLevel,
+  largeHostRangesLevel,
   rangesLevel,
 } from '@hedgerow/core/internal/membership';
+import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
 import { membersBelowLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -41,11 +43,12 @@ export function prepareLevelAnnouncement(parts: Dependencies): LevelAnnouncement
 }
 
 /** The highest level that this node, the replicated set or another member needs. */
-function wantedLevel({ env, ranges, host }: Dependencies): number {
+function wantedLevel({ env, ranges, host, shell }: Dependencies): number {
   const { levels, members } = env.replica;
-  let level = Math.max(featureLevel, levels.needed);
+  let level = Math.max(featureLevel, levels.needed, shell.state.level ?? 0);
   if (host?.tunnel?.key !== undefined) level = Math.max(level, encryptionLevel);
   if (ranges?.needsLevel) level = Math.max(level, rangesLevel);
+  if (host?.pools.some(hasLargeBlocks)) level = Math.max(level, largeHostRangesLevel);
   for (const member of members.keys()) level = Math.max(level, levels.of(member));
   return Math.min(level, highestLevel);
 }

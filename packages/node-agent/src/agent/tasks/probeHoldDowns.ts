@@ -250,7 +250,7 @@ function resultText({ targets, isSample, answered, paths, failure }: ProbeBatch)
   if (targets.length === 0) return 'ends: it has no address to probe';
   if (paths.size === 0)
     return 'ends without a probe: this host has no link or route of its own to it';
-  const probeText = `the probe ${isSample ? 'of its first blocks ' : ''}${[...paths].join(' and ')}`;
+  const probeText = `the probe ${isSample ? 'of its first addresses ' : ''}${[...paths].join(' and ')}`;
   const [first, ...more] = answered;
   if (first !== undefined)
     return `continues: ${first}${more.length > 0 ? ` and ${more.length} more` : ''} answered ${probeText}`;

@@ -1,12 +1,15 @@
 /** Chooses the addresses of a prefix to which the hold-down probe sends packets. */
 import { type Address, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book';
+import {
+  blockOf,
+  bookPool,
+  lapSize,
+  maxFullyProbedSize,
+  reservedReason,
+} from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/spans';
 
-/** Probing this many addresses takes 17 minutes. Of a prefix with more, only a sample is probed. */
-const maxFullProbeSize = 65_536;
-const sampleSize = 1_024;
 /** The most addresses in one round of the probe, which then takes 16 s for each link or host that it tries. */
 export const batchSize = 1_024;
 
@@ -37,7 +40,7 @@ export function addressesToProbe(
     );
     return reason === undefined || reason === 'outside-range';
   };
-  const isSample = countSpans(spans) > maxFullProbeSize;
+  const isSample = countSpans(spans) > maxFullyProbedSize;
   const addresses = isSample ? sampleOf(spans) : spans.flatMap(addressesIn);
   return { addresses: addresses.filter(isUnreserved), isSample };
 }
@@ -53,7 +56,7 @@ export function batchesOf(
   prefix: Prefix,
 ): readonly Prefix[] {
   const count = countSpans(spansToProbe(versions, hosts, prefix));
-  if (count <= batchSize || count > maxFullProbeSize || prefix.length >= pool.blockLength)
+  if (count <= batchSize || count > maxFullyProbedSize || prefix.length >= pool.blockLength)
     return [prefix];
   return (halves(prefix) ?? []).flatMap((half) => batchesOf(pool, versions, hosts, half));
 }
@@ -84,12 +87,12 @@ function addressesIn({ family, first, last }: Span): readonly Address[] {
 
 /**
  * Picks the addresses to probe in a prefix that is too large to probe completely. It picks the lowest, because a node
- * opens the blocks of a prefix in ascending order.
+ * opens the blocks of a prefix in ascending order, and keeps to the first addresses of a large block.
  */
 function sampleOf(spans: readonly Span[]): readonly Address[] {
   const sample: Address[] = [];
   for (const { family, first, last } of spans) {
-    for (let value = first; value <= last && sample.length < sampleSize; value++)
+    for (let value = first; value <= last && sample.length < lapSize; value++)
       sample.push({ family, value });
   }
   return sample;

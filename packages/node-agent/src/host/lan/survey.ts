@@ -7,6 +7,7 @@
  * The exception is the first round on a node that has never allocated, which trusts cached entries.
  */
 import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
+import { lapSize } from '@hedgerow/core/internal/book';
 import {
   keyOf,
   type NeighbourEntry,
@@ -129,7 +130,8 @@ class HostSurvey implements Survey {
 
   probe(pool: string, block: Prefix): void {
     const links = this.#ports.links().filter((link) => link.pool === pool);
-    for (let at = 0; at < sizeNumber(block); at++) {
+    // Of a larger block, containers get the first addresses.
+    for (let at = 0; at < Math.min(sizeNumber(block), lapSize); at++) {
       const address = { family: block.family, value: block.value + BigInt(at) };
       const targets = links.map(({ device }) => targetOf(address, device));
       const target = targets.find((each) => findLink(links, each) !== undefined);
