@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import { formatPrefix, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { type RecordBody, recordId, type SignedRecord } from '@hedgerow/core/entries';
+import { type RecordBody, recordId, type SignedRecord } from '@hedgerow/core/internal/entries';
 import { createView, type OwnershipView } from '@hedgerow/core/internal/ownership';
 
 const network = `sha256:${'0'.repeat(64)}`;

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
-import { encodeEntry, signProperties } from '@hedgerow/core/entries';
+import { encodeEntry, signProperties } from '@hedgerow/core/internal/entries';
 import { type Agent, type AgentOptions, loadAuthority, must } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';

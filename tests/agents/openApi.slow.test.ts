@@ -4,7 +4,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { must } from '@hedgerow/core';
-import { encodeEntry, signAddition } from '@hedgerow/core/entries';
+import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { contains, prefixOf } from '@hedgerow/core/address';
-import { signGiveUp } from '@hedgerow/core/entries';
+import { signGiveUp } from '@hedgerow/core/internal/entries';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
 import { authorityKeyPath } from '../../packages/node-agent/src/agent/index.ts';

@@ -1,7 +1,12 @@
 // Pools with durable=only beside other features, on real agents. The tests of each group build on each other.
 
 import { rmSync, statSync, writeFileSync } from 'node:fs';
-import { encodeEntry, signAddition, signGiveUp, signProperties } from '@hedgerow/core/entries';
+import {
+  encodeEntry,
+  signAddition,
+  signGiveUp,
+  signProperties,
+} from '@hedgerow/core/internal/entries';
 import { NameLog } from '@hedgerow/core/internal/nameLog';
 import {
   type Agent,

@@ -2,7 +2,7 @@
 
 import { must } from '@hedgerow/core';
 import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { encodeEntry, signProperties } from '@hedgerow/core/entries';
+import { encodeEntry, signProperties } from '@hedgerow/core/internal/entries';
 import type { Agent } from '@hedgerow/node-agent';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';

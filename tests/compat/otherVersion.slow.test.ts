@@ -1,7 +1,7 @@
 // A member of a release that shares no protocol version with this one. A transport with the member's key plays it.
 
 import { must, ok } from '@hedgerow/core';
-import { signGiveUp } from '@hedgerow/core/entries';
+import { signGiveUp } from '@hedgerow/core/internal/entries';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
 import {

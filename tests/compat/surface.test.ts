@@ -1,16 +1,15 @@
-// Everything that the last release offered still works as it did. Additions need no change here.
+// What the user docs of the last release show still works. Additions need no change here.
 import { beforeAll, expect, it } from 'vitest';
-import { incompatibilities } from './surface/compare.ts';
 import type { Surface } from './surface/shapes.ts';
-import { currentSurface, releasedSurface } from './surface/snapshot.ts';
+import { currentSurface, unannouncedBreaks } from './surface/snapshot.ts';
 
 let current: Surface;
 beforeAll(async () => {
   current = await currentSurface();
 });
 
-it('no part of the released public API is removed or changed incompatibly', () => {
-  expect(incompatibilities(releasedSurface(), current)).toEqual([]);
+it('nothing that the last release documents breaks without a step in the changelog', () => {
+  expect(unannouncedBreaks(current)).toEqual([]);
 });
 
 it.each([

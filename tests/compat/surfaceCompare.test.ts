@@ -3,6 +3,7 @@ import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 import { program } from '../generators/commandsPage.ts';
 import { incompatibilities } from './surface/compare.ts';
+import { documentedPart, unannounced } from './surface/documented.ts';
 import { commandItems } from './surface/programs.ts';
 import { shapeOfSchema } from './surface/shapes.ts';
 import { TypeReader } from './surface/typeReader.ts';
@@ -77,6 +78,33 @@ describe('the compatibility check of exports', () => {
 
   it.each(incompatible)('%s may not become %s', (before, after, fault) => {
     expect(incompatibilities(surfaceOf(before), surfaceOf(after)).join('\n')).toContain(fault);
+  });
+});
+
+describe('the compatibility check', () => {
+  const surfaceOf = (fields: Record<string, string>, ...titles: string[]) => ({
+    items: new Map(titles.map((title) => [title, { use: 'read', shape: { ref: 'T' } } as const])),
+    types: new Map([['T', { fields }]]),
+  });
+
+  it('guards only the exports and fields that the user docs show', () => {
+    const before = surfaceOf({ shown: 'string', hidden: 'string' }, 'type A of m', 'type B of m');
+    const released = documentedPart(before, new Set(['A', 'shown']));
+    expect(incompatibilities(released, surfaceOf({}, 'type A of m'))).toEqual([
+      'type A of m: .shown is gone',
+    ]);
+  });
+
+  it('accepts only the breaks that the newest steps of the changelog name', () => {
+    const steps = (text: string) => `## A release\n\n### Before you upgrade\n\n${text}\n\n`;
+    const changelog = `${steps('`--old`, `open`, `size`')}### Added\n\n\`added\`\n\n${steps('`earlier`')}`;
+    const announced = [
+      'command hedgerow x: --old is gone',
+      'export open of @hedgerow/core is gone',
+      'type A of @hedgerow/core: .list[].size was number, is string',
+    ];
+    const others = ['added', 'earlier', 'size.unit'].map((path) => `type A of m: .${path} is gone`);
+    expect(unannounced([...announced, ...others], changelog)).toEqual(others);
   });
 });
 

@@ -2,11 +2,10 @@
 // a line for each protocol module. What is exported without a comment, or mentions a type that is not exported, is a warning.
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   Application,
-  Comment,
   type DeclarationReflection,
   Logger,
   LogLevel,
@@ -29,25 +28,18 @@ export interface ApiDocs {
 
 const NOTE = '<!-- Written by `npm run api` from the comments in the code. -->';
 
-/** What programs can import. The parts of the simulator are described on the page of `testing`. */
-const entries = [...publicEntries()]
-  .filter(([name]) => !/\/testing\/(?!arbitraries$)/.test(name))
-  .map(([, file]) => file);
-
 /** The modules that get a page, in the order of the index. */
-const MAIN_MODULES = [
+const MODULES = [
   'node-agent',
   'node-agent/allocator',
   'node-agent/testing',
   'cni',
   'core',
   'core/address',
+  'core/entries',
   'core/testing',
   'core/testing/arbitraries',
 ];
-
-/** Types that a program hands back as it got them: what is inside belongs to core, and changes with it. */
-const OPAQUE_TYPES = new Set(['core/cluster.NodeState']);
 
 /** Warnings that are none. People write programs against the simulator: its page alone must leave nothing open. */
 const IGNORED_WARNINGS = [
@@ -58,7 +50,7 @@ const IGNORED_WARNINGS = [
 ];
 
 const options: TypeDocOptions & Partial<PluginOptions> = {
-  entryPoints: entries.toSorted(),
+  entryPoints: [...publicEntries().values()].sort(),
   tsconfig: fileURLToPath(new URL('tsconfig.json', import.meta.url)),
   // The build checks types.
   skipErrorChecking: true,
@@ -110,21 +102,18 @@ export async function apiPages(): Promise<ApiDocs> {
       throw new Error(`TypeDoc cannot read the code: ${[...warnings].join('\n')}`);
     simplifyProject(project);
     validate(app, project);
-    const protocolRows = extractProtocolModules(project);
     await app.generateOutputs(project);
-    return { pages: readPages(out, protocolRows), warnings: [...warnings] };
+    return { pages: readPages(out), warnings: [...warnings] };
   } finally {
     rmSync(out, { recursive: true });
   }
 }
 
-/** Calls modules as programs import them, and empties what is opaque. */
+/** Calls modules as programs import them. */
 function simplifyProject(project: ProjectReflection): void {
-  for (const module of project.children ?? []) module.name = module.name.replace(/\/src\b/, '');
+  for (const module of project.children ?? [])
+    module.name = module.name.replace(/\/(src|signing)\b/g, '');
   const types = project.getReflectionsByKind(ReflectionKind.Interface) as DeclarationReflection[];
-  for (const type of types.filter((one) => OPAQUE_TYPES.has(one.getFullName()))) {
-    for (const member of [...(type.children ?? [])]) project.removeReflection(member);
-  }
   // `Agent` extends one private interface for each area. Readers see its methods as its own.
   for (const agent of types.filter((one) => one.getFullName() === 'node-agent.Agent')) {
     agent.groups = groupsByTask(agent);
@@ -171,44 +160,29 @@ function validate(app: Application, project: ProjectReflection): void {
   }
 }
 
-/** Removes the protocol modules from the project, and returns a row of the index for each. */
-function extractProtocolModules(project: ProjectReflection): readonly string[] {
-  const sources = publicEntries();
-  const modules = (project.children ?? []).filter(({ name }) => !MAIN_MODULES.includes(name));
-  for (const group of project.groups ?? [])
-    group.children = group.children.filter(({ name }) => MAIN_MODULES.includes(name));
-  return modules.map((module) => {
-    const source = relative(folder, sources.get(`@hedgerow/${module.name}`) ?? '');
-    const summary = Comment.combineDisplayParts(module.comment?.getShortSummary(true));
-    project.removeReflection(module);
-    return `| [${module.name}](${source}) | ${summary.replaceAll('\n', ' ')} |`;
-  });
-}
-
-function readPages(out: string, protocolRows: readonly string[]): ReadonlyMap<string, string> {
+function readPages(out: string): ReadonlyMap<string, string> {
   const paths = globSync('**/*.md', { cwd: out }).sort();
   return new Map(
     paths.map((path) => {
       const page = readFileSync(join(out, path), 'utf8');
-      return [path, `${NOTE}\n${path === 'README.md' ? indexPage(page, protocolRows) : page}`];
+      return [path, `${NOTE}\n${path === 'README.md' ? indexPage(page) : page}`];
     }),
   );
 }
 
-/** Orders TypeDoc's alphabetical table of modules, and adds the protocol modules. */
-function indexPage(generated: string, protocolRows: readonly string[]): string {
+/** Orders TypeDoc's alphabetical table of modules. */
+function indexPage(generated: string): string {
   const rows = generated.split('\n').filter((line) => line.startsWith('| ['));
-  const main = MAIN_MODULES.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`)));
-  const table = (lines: readonly string[]): string =>
-    ['| module of `@hedgerow/` | contents |', '| --- | --- |', ...lines].join('\n');
-  return `${[
+  return [
     '# API',
-    '## Main entry points',
-    table(main),
-    '## Protocol modules',
-    'The agent, the plugin and the simulator are built from these. Most programs do not need them. Their exports are documented in the source and in the type declarations.',
-    table(protocolRows),
-  ].join('\n\n')}\n`;
+    '',
+    'These are all public entry points. [Compatibility](../reference/compatibility.md#what-keeps-working) says which of their names are stable.',
+    '',
+    '| module of `@hedgerow/` | contents |',
+    '| --- | --- |',
+    ...MODULES.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`))),
+    '',
+  ].join('\n');
 }
 
 function collectWarnings(app: Application): ReadonlySet<string> {

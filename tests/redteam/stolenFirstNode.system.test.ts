@@ -10,7 +10,7 @@ import {
   type SignedEntry,
   signMember,
   signRecord,
-} from '@hedgerow/core/entries';
+} from '@hedgerow/core/internal/entries';
 import { decodeGenesis, genesisRecords } from '@hedgerow/core/internal/membership';
 import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -71,7 +71,12 @@ it.each([2, 3])(
     node.start();
     wait(cluster, 20_000);
     expect(request()).toBe(undefined);
-    const starts = node.state && waitingOf(node.state).filter(({ code }) => code === 'start');
+    const { state, replica } = node;
+    const nowMs = node.clock.localMs(cluster.nowMs);
+    const starts =
+      state &&
+      replica &&
+      waitingOf(state, { replica, nowMs }).filter(({ code }) => code === 'start');
     expect(starts).toMatchObject([
       { cause: 'offline', message: expect.not.stringContaining('alone') },
     ]);

@@ -1,7 +1,7 @@
 // Commands that need the authority key, for agents in the test's own process. Each waits for its result.
 
-import { encodeEntry, signAddition, signGiveUp } from '@hedgerow/core/entries';
 import type { Signer } from '@hedgerow/core/internal/crypto';
+import { encodeEntry, signAddition, signGiveUp } from '@hedgerow/core/internal/entries';
 import { type Agent, must } from '@hedgerow/node-agent';
 import { until } from './until.ts';
 

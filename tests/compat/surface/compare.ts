@@ -1,6 +1,15 @@
 // Tells additions from incompatible changes. What a program writes must still be accepted, and what it reads must still
 // be there. A new item, field, variant or optional parameter is an addition.
-import type { Container, Fields, Shape, Signature, Structure, Surface, Use } from './shapes.ts';
+import {
+  type Container,
+  type Fields,
+  type Shape,
+  type Signature,
+  type Structure,
+  type Surface,
+  type Use,
+  undocumented,
+} from './shapes.ts';
 
 /** A shape that is neither a reference nor a union. */
 type Variant = string | Container | Structure;
@@ -17,6 +26,7 @@ export function incompatibilities(released: Surface, current: Surface): readonly
   return [...released.items].flatMap(([name, { shape, use }]) => {
     const now = current.items.get(name);
     if (now === undefined) return [`${name} is gone`];
+    if (shape === undocumented) return [];
     return comparison.shapes(shape, now.shape, use).map((fault) => `${name}: ${fault.trim()}`);
   });
 }
@@ -109,7 +119,7 @@ class Comparison {
     const [provided, needed] = use === 'read' ? [now, old] : [old, now];
     const missing = Object.keys(needed)
       .filter((key) => !isOptional(key) && !Object.hasOwn(provided, key))
-      .filter((key) => find(now, key) !== undefined)
+      .filter((key) => find(now, key) !== undefined && old[key] !== undocumented)
       .map((key) => `${path(key)} is ${use === 'read' ? 'optional' : 'required'} now`);
     return [...changed, ...missing];
   }
@@ -136,6 +146,7 @@ class Comparison {
   }
 
   #part(path: string, old: Shape, now: Shape | undefined, use: Use): Incompatibilities {
+    if (old === undocumented) return [];
     const faults = now === undefined ? [' is gone'] : this.shapes(old, now, use);
     return faults.map((fault) => path + fault);
   }

@@ -3,6 +3,9 @@
 /** A name (`string`, `undefined`, `unknown`), a literal as JSON (`"ready"`, `5`), or a compound. */
 export type Shape = string | Reference | Union | Container | Structure;
 
+/** The recorded shape of a field that the user docs do not show. It may change or go. */
+export const undocumented = 'undocumented';
+
 /** A named type in `Surface.types`. */
 interface Reference {
   readonly ref: string;

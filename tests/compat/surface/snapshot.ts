@@ -3,6 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { publicEntries, root } from '../../generators/entries.ts';
+import { incompatibilities } from './compare.ts';
+import { unannounced } from './documented.ts';
 import { jsonAnswers } from './jsonAnswers.ts';
 import { programItems } from './programs.ts';
 import type { Item, Shape, Surface } from './shapes.ts';
@@ -31,7 +33,13 @@ export async function currentSurface(): Promise<Surface> {
   return { items: new Map(items), types: reader.types };
 }
 
-export function releasedSurface(): Surface {
+/** What `current` breaks of the last release, without a step in the changelog. */
+export function unannouncedBreaks(current: Surface): readonly string[] {
+  const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8');
+  return unannounced(incompatibilities(releasedSurface(), current), changelog);
+}
+
+function releasedSurface(): Surface {
   const items = new Map<string, Item>();
   const types = new Map<string, Shape>();
   for (const text of readFileSync(file, 'utf8').trimEnd().split('\n')) {

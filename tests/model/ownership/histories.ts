@@ -10,14 +10,14 @@ import {
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
+import { fakeSigner } from '@hedgerow/core/internal/crypto';
 import {
   type RecordBody,
   type RecordKind,
   recordId,
   type SignedRecord,
   signRecord,
-} from '@hedgerow/core/entries';
-import { fakeSigner } from '@hedgerow/core/internal/crypto';
+} from '@hedgerow/core/internal/entries';
 import type { ViewOptions } from '@hedgerow/core/internal/ownership';
 import fc from 'fast-check';
 import { NaiveView } from './naiveView.ts';

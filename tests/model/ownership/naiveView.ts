@@ -10,13 +10,13 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import {
   type RecordBody,
   type RecordId,
   recordId,
   type SignedRecord,
-} from '@hedgerow/core/entries';
-import type { MemberId } from '@hedgerow/core/internal/crypto';
+} from '@hedgerow/core/internal/entries';
 import type { Ownership, ViewOptions } from '@hedgerow/core/internal/ownership';
 
 /** A record of the set: its body, and all that was seen beside it. */

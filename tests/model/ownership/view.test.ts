@@ -1,5 +1,5 @@
 import { type Address, bitsOf, formatPrefix, prefixOf } from '@hedgerow/core/address';
-import { recordId, type SignedRecord } from '@hedgerow/core/entries';
+import { recordId, type SignedRecord } from '@hedgerow/core/internal/entries';
 import {
   createView,
   type Dispute,

@@ -1,6 +1,6 @@
 // Attackers that send well-formed messages with false content.
 
-import { type SignedEntry, signMember } from '@hedgerow/core/entries';
+import { type SignedEntry, signMember } from '@hedgerow/core/internal/entries';
 import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import { createKey, signerOf } from '../../../packages/node-agent/src/identity/keys/index.ts';
 import type { Attack } from './attack.ts';

@@ -3,9 +3,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@hedgerow/core';
-import { decodeEntry, entryId, type SignedEntry } from '@hedgerow/core/entries';
 import type { Message } from '@hedgerow/core/internal/cluster';
 import { encodeMessage } from '@hedgerow/core/internal/codec';
+import { decodeEntry, entryId, type SignedEntry } from '@hedgerow/core/internal/entries';
 import { yjsEncoding } from '@hedgerow/core/internal/replica';
 import {
   createKey,

@@ -1,6 +1,6 @@
 // Attackers that want what a living member owns.
 
-import { signGiveUp, signRegister } from '@hedgerow/core/entries';
+import { signGiveUp, signRegister } from '@hedgerow/core/internal/entries';
 import { encodeOverride, signOverride } from '@hedgerow/core/internal/register';
 import type { Attack } from './attack.ts';
 import { attackEachTarget, firstLogUpdate, floodStream, messageFrame } from './rogueNode.ts';

@@ -1,6 +1,6 @@
 // Situations in which something must survive a checkpoint, or must not. Each returns what is wrong, or nothing.
 import { formatPrefix, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { entryId, type RecordBody, recordId, signRecord } from '@hedgerow/core/entries';
+import { entryId, type RecordBody, recordId, signRecord } from '@hedgerow/core/internal/entries';
 import type { SimNode } from '@hedgerow/core/testing';
 import { publishInNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import {

@@ -1,5 +1,5 @@
 // Situations in which an owner has a fragmented prefix to coalesce. Each returns what is wrong, or nothing.
-import { signRecord } from '@hedgerow/core/entries';
+import { signRecord } from '@hedgerow/core/internal/entries';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import {
   cutLink,

@@ -82,9 +82,6 @@ export const layeredFolders: readonly LayeredFolder[] = [
   },
 ];
 
-/** Where the index is a public entry point, internal.ts lists what only other folders need. */
-const entryFiles = ['index.ts', 'internal.ts'];
-
 /** A module imports only from lower layers. */
 export const layerOrder: Rule = {
   says: 'a module imports only from lower layers, and only through their index.ts',
@@ -116,7 +113,7 @@ function checkLayers(
       if (other === undefined || other === moduleName) return [];
       const isBelow = (layerByModule.get(other) ?? floors.length) < layer;
       if (!isBelow) return [problem(file, node.start, `${moduleName} must not import ${other}`)];
-      if (isDirect || entryFiles.includes(posix.basename(target))) return [];
+      if (isDirect || posix.basename(target) === 'index.ts') return [];
       return [problem(file, node.start, `import ${other} only through ${other}/index.ts`)];
     });
   });

@@ -26,9 +26,6 @@ export const errorCode = {
   held: 105,
 } as const;
 
-// Hide the deprecated alias, so that a program that lists the codes sees each once.
-Object.defineProperty(errorCode, 'newerLayout', { enumerable: false });
-
 /** A CNI error, which the runtime displays. docs/reference/cni.md lists the codes. */
 export interface CniError {
   readonly code: number;

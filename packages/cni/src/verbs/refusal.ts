@@ -73,7 +73,6 @@ export function toAddError(
         refused.message,
         `repair the file system of ${place.root}; partial allocations were released, or will be by DEL`,
       );
-    case 'other-held':
     case 'held': {
       const details =
         'its container may be using them, so nothing was changed: send DEL, then repeat the ADD; if that container is gone, release them with `hedgerow addr gc`';

@@ -42,8 +42,6 @@ interface AddOptions {
   readonly netns?: string;
   /** Called when no address is free. Returns true to search again. By default the ADD does not wait. */
   readonly wait?: (pool: string) => boolean;
-  /** If false, the ADD fails instead of allocating an address in cooldown. */
-  readonly takesResting?: boolean;
   /** Whether a repeated ADD is refused, or gets the same addresses. */
   readonly repeat?: 'refuse' | 'answer';
   readonly pod?: string;
@@ -131,7 +129,6 @@ export function createTestbed(options: TestbedOptions): Testbed {
         repeat: add.repeat ?? 'refuse',
         ...{ guest: add.guest, previousName: add.previousName, onlyBlocks: add.onlyBlocks },
         isVm: add.isVm ?? false,
-        takesResting: add.takesResting ?? true,
         ...(add.pod === undefined ? {} : { pod: add.pod }),
         ...(add.stickyName === undefined ? {} : { stickyName: add.stickyName }),
       };

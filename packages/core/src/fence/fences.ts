@@ -63,12 +63,9 @@ export class Fences {
     this.recheck();
   }
 
-  /**
-   * The members that have made a statement. This method is static, because a new instance method would change a
-   * released type.
-   */
-  static writersOf(fences: Fences): readonly MemberId[] {
-    return [...fences.#pools.values()].flatMap(({ latest }) => [...latest.keys()]);
+  /** The members that have made a statement. */
+  writers(): readonly MemberId[] {
+    return [...this.#pools.values()].flatMap(({ latest }) => [...latest.keys()]);
   }
 
   /** Clears the cached fences. Call it when members, their roles or their departures may have changed. */

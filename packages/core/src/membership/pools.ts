@@ -91,13 +91,10 @@ export class Pools {
     return this.#pendingRequests;
   }
 
-  /**
-   * Returns an existing pool as it would be with these properties. This method is static, because a new instance method
-   * would change a released type.
-   */
-  static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
-    pools.#refresh();
-    const configuredPool = pools.#withChanges(pools.#initialPools.get(pool.name) ?? pool);
+  /** Returns an existing pool as it would be with these properties. */
+  preview(pool: Pool, properties: Properties): Pool {
+    this.#refresh();
+    const configuredPool = this.#withChanges(this.#initialPools.get(pool.name) ?? pool);
     return withFormerReservedAddresses(withProperties(configuredPool, properties));
   }
 
@@ -105,10 +102,10 @@ export class Pools {
    * The pool as it was created, and that pool with each single change applied that any authority has signed. Together
    * they show every value that a property has had.
    */
-  static versions(pools: Pools, pool: Pool): readonly Pool[] {
-    pools.#refresh();
-    const initialPool = pools.#initialPools.get(pool.name) ?? pool;
-    const changes = pools.#allChanges
+  versions(pool: Pool): readonly Pool[] {
+    this.#refresh();
+    const initialPool = this.#initialPools.get(pool.name) ?? pool;
+    const changes = this.#allChanges
       .filter(({ body }) => body.pool === pool.name)
       .flatMap(({ body }) => propertyNames.map((name) => pickProperty(body.properties, name)))
       .filter((change) => isValidProperty(initialPool, change));

@@ -17,7 +17,6 @@ import { workOrFallback } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { CoreReplica } from './coreReplica.ts';
 import { type CheckpointCut, canCheckpointAt, computeCheckpointBase } from './fold.ts';
-import { Log } from './log.ts';
 import type { Replica, Update } from './types.ts';
 
 /** True for a member that ended so long ago that only its tombstone is left. */
@@ -27,9 +26,7 @@ export function isRetired(replica: Pick<Replica, 'checkpoint'>, member: MemberId
 
 /** How many entries the logs hold after the cut. An entry at two positions counts twice. */
 export function entriesAfterCut(replica: Replica): number {
-  return replica instanceof CoreReplica
-    ? Log.sizeOf(CoreReplica.coreOf(replica).log)
-    : replica.size;
+  return replica instanceof CoreReplica ? CoreReplica.coreOf(replica).log.size() : replica.size;
 }
 
 /** The cut at the current end of all the replica's logs. */
@@ -45,7 +42,7 @@ export function cutOf({ logs }: CheckpointBase): CheckpointCut {
 /** The publishers of the logs that a cut names, as far as the replica has those logs. */
 export function publishersAt(replica: Replica, cut: CheckpointCut): ReadonlySet<MemberId> {
   const { log } = CoreReplica.coreOf(replica);
-  return new Set([...cut.keys()].flatMap((client) => Log.publisherOf(log, client) ?? []));
+  return new Set([...cut.keys()].flatMap((client) => log.publisherOf(client) ?? []));
 }
 
 /** How many entries the logs would still hold after this base's cut. */

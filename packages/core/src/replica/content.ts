@@ -68,10 +68,7 @@ export class UnsharedContent implements ReplicaContent {
         rejected.stranger += 1;
         continue;
       }
-      const retained = keep(
-        position,
-        log.at(position.client, Log.firstClockOf(log, position.client)),
-      );
+      const retained = keep(position, log.at(position.client, log.firstClockOf(position.client)));
       const offerOutcome = log.offer(retained);
       if (offerOutcome === 'gap' || offerOutcome === 'taken') rejected[offerOutcome] += 1;
       onOffer(position, offerOutcome);

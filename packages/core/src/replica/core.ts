@@ -162,7 +162,7 @@ export class ReplicaCore {
   proof(): readonly Place[] {
     const { client } = this.#packer;
     // If a checkpoint has replaced the start of this log, that checkpoint proves the membership instead.
-    return Log.firstClockOf(this.log, client) > 0
+    return this.log.firstClockOf(client) > 0
       ? []
       : leadingMembershipEntries(this.log.of(client), client);
   }

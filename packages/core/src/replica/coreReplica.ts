@@ -17,7 +17,7 @@ import { runToEnd } from '../work.ts';
 import { SuccessorContent } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogsPerMember, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
-import { Log, logChecksumLength, withoutPartialProof } from './log.ts';
+import { logChecksumLength, withoutPartialProof } from './log.ts';
 import { Roster } from './roster.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
@@ -178,11 +178,7 @@ export abstract class CoreReplica implements Replica {
     // its log.
     if (log.next(client) < first.clock) return [];
     const positions: Place[] = [];
-    for (
-      let clock = Math.max(since, Log.firstClockOf(log, client));
-      clock < first.clock;
-      clock += 1
-    )
+    for (let clock = Math.max(since, log.firstClockOf(client)); clock < first.clock; clock += 1)
       positions.push(log.at(client, clock) as Place);
     return positions;
   }

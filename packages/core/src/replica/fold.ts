@@ -22,7 +22,7 @@ import {
   type SignedRegister,
 } from '../entries/index.ts';
 import type { GuardianSet } from '../estate/index.ts';
-import { Fences, isFenceStatementEntry } from '../fence/index.ts';
+import { isFenceStatementEntry } from '../fence/index.ts';
 import { isLevelEntry, memberOfLevelEntry } from '../membership/levels.ts';
 import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
@@ -30,7 +30,6 @@ import type { Work } from '../work.ts';
 import { basePositions } from './basePositions.ts';
 import type { ReplicaContent } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
-import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 import type { Place } from './types.ts';
 
@@ -56,7 +55,7 @@ export type CheckpointCut = ReadonlyMap<number, number>;
 export function canCheckpointAt({ log }: Pick<ReplicaContent, 'log'>, cut: CheckpointCut): boolean {
   for (const [client, next] of cut) if (next < 1 || next > log.next(client)) return false;
   for (const client of log.vector().keys())
-    if ((cut.get(client) ?? 0) < Log.firstClockOf(log, client)) return false;
+    if ((cut.get(client) ?? 0) < log.firstClockOf(client)) return false;
   return true;
 }
 
@@ -72,7 +71,7 @@ export function* computeCheckpointBase(
   const logs = [...cut]
     .sort(([a], [b]) => a - b)
     .map(([client, next]): LogCut => {
-      return { client, publisher: Log.publisherOf(content.log, client) as MemberId, next };
+      return { client, publisher: content.log.publisherOf(client) as MemberId, next };
     });
   const { set, positions, owners, admitted } = yield* replay(content, logs);
   const view = set.ledger.view.toBase();
@@ -184,7 +183,7 @@ function membersToRetire(
   for (const owner of owners.filter((each) => !ended.has(each) || spaceOwners.has(each)))
     for (const { member } of registers.latest(owner)?.members ?? []) retiringMembers.delete(member);
   for (const { member } of admissions.roots.founders) retiringMembers.delete(member);
-  for (const member of Fences.writersOf(fences)) retiringMembers.delete(member);
+  for (const member of fences.writers()) retiringMembers.delete(member);
   const sponsors = admitted.filter(({ body }) => !retiringMembers.has(body.member));
   for (const { writer } of sponsors) retiringMembers.delete(writer);
   return retiringMembers;

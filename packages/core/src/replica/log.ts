@@ -55,21 +55,18 @@ export class Log {
     return log;
   }
 
-  /**
-   * The number of positions in a `Log`, which holds the logs of all publishers. This method and the next two are static,
-   * because new instance methods would change a released type.
-   */
-  static sizeOf(log: Log): number {
-    return log.#size;
+  /** The number of positions in a `Log`, which holds the logs of all publishers. */
+  size(): number {
+    return this.#size;
   }
 
   /** The first clock that no checkpoint has replaced. */
-  static firstClockOf(log: Log, client: number): number {
-    return log.#logs.get(client)?.firstClock ?? 0;
+  firstClockOf(client: number): number {
+    return this.#logs.get(client)?.firstClock ?? 0;
   }
 
-  static publisherOf(log: Log, client: number): MemberId | undefined {
-    return log.#logs.get(client)?.publisher;
+  publisherOf(client: number): MemberId | undefined {
+    return this.#logs.get(client)?.publisher;
   }
 
   /** Returns the first missing clock of the log `client`, or 0 if that log is unknown. */

@@ -338,7 +338,6 @@ async function explainRefusal(
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);
-    case 'other-held':
     case 'held':
       return refuse(code, `${message}: release that first; nothing was changed`);
     default:

@@ -1,6 +1,6 @@
 /** Operations that remove members: `forget` and `leave`. */
 import { ok } from '@hedgerow/core';
-import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
+import type { GiveUpOrder, Order } from '@hedgerow/core/internal/entries';
 import * as z from 'zod';
 import type {
   ForgetReport,

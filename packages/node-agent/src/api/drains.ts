@@ -1,6 +1,6 @@
 /** Operations that order drains, and report their progress. */
 import { ok } from '@hedgerow/core';
-import { maxDrainMembers } from '@hedgerow/core/entries';
+import { maxDrainMembers } from '@hedgerow/core/internal/entries';
 import * as z from 'zod';
 import type { DrainReport, DrainRequest } from '../contract/drains.ts';
 import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
-import type { SignedRecord } from '@hedgerow/core/entries';
 import type { AddNote } from '@hedgerow/core/internal/claims';
+import type { SignedRecord } from '@hedgerow/core/internal/entries';
 import { expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import type { Status } from '../contract/status.ts';

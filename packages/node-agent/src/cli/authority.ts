@@ -1,8 +1,13 @@
 /** Signing as an authority. Only commands read the authority key; the agent, which faces the network, never has it. */
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { AdmissionBody, Order, SignedAdmission, SignedEntry } from '@hedgerow/core/entries';
 import type { Signer } from '@hedgerow/core/internal/crypto';
+import type {
+  AdmissionBody,
+  Order,
+  SignedAdmission,
+  SignedEntry,
+} from '@hedgerow/core/internal/entries';
 import type { Command } from 'commander';
 import { callAgent, type WithBase64Signature } from '../api/index.ts';
 import type { AgentKey } from '../identity/keys/index.ts';
@@ -86,7 +91,7 @@ export async function publishEntries(
   { run }: Config,
   entries: readonly SignedEntry[],
 ): Promise<Result<unknown>> {
-  const { encodeEntry } = await import('@hedgerow/core/entries');
+  const { encodeEntry } = await import('@hedgerow/core/internal/entries');
   const encoded = entries.map((entry) => Buffer.from(encodeEntry(entry)).toString('base64'));
   let batch: string[] = [];
   for (const [at, entry] of encoded.entries()) {
@@ -236,7 +241,7 @@ export async function createAdmission(
   signer: Signer,
   body: Pick<AdmissionBody, 'network' | 'member' | 'role'>,
 ): Promise<SignedAdmission> {
-  const { signAdmission } = await import('@hedgerow/core/entries');
+  const { signAdmission } = await import('@hedgerow/core/internal/entries');
   const { randomBytes } = await import('node:crypto');
   const sequence = Math.floor(Date.now() / 1000);
   return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
@@ -272,7 +277,7 @@ export async function signOrderAs(
 ): Promise<OrderResult> {
   const status = await callAgent(runDir, 'GET /v1/status');
   if (!status.ok) return status;
-  const { signLeaveOrder, signOrder } = await import('@hedgerow/core/entries');
+  const { signLeaveOrder, signOrder } = await import('@hedgerow/core/internal/entries');
   const sign = action === 'leave' ? signLeaveOrder : signOrder;
   return ok({ order: encodeOrder(sign(status.value.network, signer, member)) });
 }

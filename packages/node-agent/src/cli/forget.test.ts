@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { isGiveUpOrdered } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
+import { isGiveUpOrdered } from '@hedgerow/core/internal/entries';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';

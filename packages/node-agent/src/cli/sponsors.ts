@@ -1,8 +1,8 @@
 /** Checks that the cluster has a sponsor to admit nodes, before a command creates a token or lets a member leave. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Role } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
+import type { Role } from '@hedgerow/core/internal/entries';
 import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';
 import { nameOrId } from '../support/text.ts';

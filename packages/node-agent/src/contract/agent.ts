@@ -1,9 +1,9 @@
 /** The library interface of the agent: its options, events and methods. */
 
 import type { Result } from '@hedgerow/core';
-import type { MemberBody, SignedRecord } from '@hedgerow/core/entries';
 import type { Alarm, ClusterEvent, Tuning } from '@hedgerow/core/internal/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { MemberBody, SignedRecord } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { AddressMethods } from './addresses.ts';
 import type { CheckpointMethods } from './checkpoints.ts';

@@ -2,8 +2,8 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
-import type { RulingBody } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { RulingBody } from '@hedgerow/core/internal/entries';
 import type { NamedMember } from './members.ts';
 
 /** Addresses that a member granted more than once. */

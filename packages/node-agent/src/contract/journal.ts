@@ -3,8 +3,8 @@
  * entries.
  */
 
-import type { RecordId } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { RecordId } from '@hedgerow/core/internal/entries';
 
 /** The stable code of an event, for programs. */
 export type EntryCode =

@@ -2,6 +2,7 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type {
   AdmissionBody,
   AuthoritiesBody,
@@ -9,8 +10,7 @@ import type {
   RevocationBody,
   Role,
   RulingBody,
-} from '@hedgerow/core/entries';
-import type { MemberId } from '@hedgerow/core/internal/crypto';
+} from '@hedgerow/core/internal/entries';
 
 /** A member of the cluster. */
 export interface MemberReport {

@@ -2,8 +2,8 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
-import type { AdditionBody, PropertiesBody } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { AdditionBody, PropertiesBody } from '@hedgerow/core/internal/entries';
 import type { AddressReport } from './addresses.ts';
 
 /** The current properties of a pool, with defaults filled in. */

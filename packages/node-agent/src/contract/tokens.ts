@@ -1,8 +1,8 @@
 /** The reports and methods for tokens. */
 
 import type { Result } from '@hedgerow/core';
-import type { Role } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Role } from '@hedgerow/core/internal/entries';
 
 /** The options of a join token. */
 export interface TokenOptions {
@@ -44,13 +44,11 @@ export interface Prepared {
 
 /** The agent's methods that manage join tokens. */
 export interface TokenMethods {
-  /** @deprecated Pass `{ ttlMs }`. */
-  createToken(ttlMs: number | undefined): Result<string>;
   /**
    * Creates a token for `joinCluster` and `hedgerow join`. `prepared` is an invitation signed by an authority instead of this node.
    * Codes: `not-allowed`, `no-address`.
    */
-  createToken(wish?: TokenOptions, prepared?: Prepared): Result<string>;
+  createToken(options?: TokenOptions, prepared?: Prepared): Result<string>;
   /** The join tokens that were created or used on this node. */
   tokens(): Result<readonly TokenReport[]>;
   /** Makes this node reject a token, given its id or a prefix of the id. Other sponsors still accept it. Code: `unknown-token`. */

@@ -1,6 +1,6 @@
 /** Forgets replicas that are permanently lost, by force where their registers have no quorum. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { signGiveUp } from '@hedgerow/core/entries';
+import { signGiveUp } from '@hedgerow/core/internal/entries';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetOptions, ForgetReport } from '../contract/departures.ts';
 import { loadAuthorityKey, signerOf } from '../identity/keys/index.ts';

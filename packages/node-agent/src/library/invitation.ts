@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import { encodeEntry, signAdmission } from '@hedgerow/core/entries';
+import { encodeEntry, signAdmission } from '@hedgerow/core/internal/entries';
 import type { Agent } from '../contract/agent.ts';
 import { withMemberId } from '../host/machine/announcement.ts';
 import { type AgentKey, loadAuthorityKey, signerOf, writeKey } from '../identity/keys/index.ts';

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
-import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
 import type { Signer } from '@hedgerow/core/internal/crypto';
+import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
-import type { SignedRecord } from '@hedgerow/core/entries';
+import type { SignedRecord } from '@hedgerow/core/internal/entries';
 import { type Estate, firstEstate } from '@hedgerow/core/internal/estate';
 import { type AcceptorRecord, seedBallot } from '@hedgerow/core/internal/register';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 // Durable allocations under scripted and random faults. The mutants in tests/sim/mutants/durable.ts name these tests.
 
-import { recordId, signRecord } from '@hedgerow/core/entries';
 import { fakeSigner } from '@hedgerow/core/internal/crypto';
+import { recordId, signRecord } from '@hedgerow/core/internal/entries';
 import { durableAddressCount } from '@hedgerow/core/internal/estate';
 import { featureLevel } from '@hedgerow/core/internal/membership';
 import { answersOf, durableKept } from '@hedgerow/core/internal/testing/checkers';

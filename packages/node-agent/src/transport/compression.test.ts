@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
-import { encodeEntry } from '@hedgerow/core/entries';
+import { encodeEntry } from '@hedgerow/core/internal/entries';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildDictionary, Compressor } from './compression.ts';

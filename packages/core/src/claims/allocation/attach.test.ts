@@ -67,14 +67,6 @@ describe.each([true, false])('on a file system that counts directory links: %s',
     expect(refusalCode(bed.add(podAttachment('h')))).toBe('no-space');
   });
 
-  test('ADD fails and reports the remaining cooldown if the caller refuses addresses in cooldown', () => {
-    const bed = createTestbed({ pools: [smallPool(block)], restMs: 30_000, countsLinks });
-    for (const id of ['a', 'b', 'c', 'd']) bed.add(podAttachment(id));
-    bed.del(podAttachment('b'));
-    const refused = bed.add(podAttachment('e'), { takesResting: false });
-    expect(refused.ok ? undefined : refused.error.shortage).toEqual({ resting: 1, leftMs: 30_000 });
-  });
-
   test('a container gets its own released address back without waiting for the cooldown', () => {
     const bed = createTestbed({ pools: [smallPool(block)], restMs: 30_000, countsLinks });
     for (const id of ['a', 'b', 'c', 'd']) bed.add(podAttachment(id));

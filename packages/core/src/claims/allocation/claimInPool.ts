@@ -44,8 +44,6 @@ export interface PoolClaimContext extends ClaimContext {
   readonly waitForSpace: (wish: PoolRequest, shortage: Shortage) => boolean;
   /** Reads the pool again after a wait, because its exclusions may have changed. Default: the pool is unchanged. */
   readonly poolNow?: (pool: OpenPool) => OpenPool;
-  /** False: fail instead of allocating an address in cooldown. Default: true. */
-  readonly takesResting?: boolean;
   /** False: fail instead of allocating an address that is kept cluster-wide for another name. Default: true. */
   readonly takesFollowed?: boolean;
   /** The hash of the container's sticky name: see `nameKey`. */
@@ -111,11 +109,8 @@ export function claimAnyAddress(
       !request.isFreeOnly && (names === undefined || context.takesFollowed !== false);
     const reuseCandidates =
       inCooldown.length > 0 || !mayTakeSticky ? inCooldown : outcomeOrReusable;
-    const allowed = reuseCandidates.filter(
-      ({ leftMs }) => leftMs === 0 || context.takesResting !== false,
-    );
-    if (allowed.length > 0 && !context.isPausing?.()) {
-      const reused = claimReusable(context, pool, allowed);
+    if (reuseCandidates.length > 0 && !context.isPausing?.()) {
+      const reused = claimReusable(context, pool, reuseCandidates);
       if (reused !== undefined) return reused;
       // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
       if (context.waitForSpace(request, shortageWithoutCooldowns)) continue;

@@ -40,11 +40,9 @@ export interface Shortage {
  * - `cancelled`: a concurrent DEL removed the attachment.
  * - `tidied`: links were deleted from the run directory.
  * - `io`: a file operation failed.
- *
- * Only the deprecated form of `attach` returns `other-held`, in place of `held`.
  */
 export type AttachRefusal = Refusal<
-  'no-space' | 'not-here' | 'taken' | 'held' | 'other-held' | 'cancelled' | 'tidied' | 'io'
+  'no-space' | 'not-here' | 'taken' | 'held' | 'cancelled' | 'tidied' | 'io'
 > & {
   readonly pool?: string;
   readonly shortage?: Shortage;

@@ -164,11 +164,6 @@ export interface PoolRequest {
   readonly excluded: readonly Prefix[];
   /** Allocate exactly this address, or fail. The caller must have checked that the network may use it. */
   readonly requested?: Address;
-  /**
-   * @deprecated Use a sticky pool and `stickyName`. Allocates this address if it is free on this node, even in its
-   * cooldown.
-   */
-  readonly preferred?: Address;
   /** Requests for the pools to try, in order, if this one has no free address. */
   readonly fallbacks?: readonly PoolRequest[];
   /**

@@ -26,7 +26,7 @@ export function checkDisputes(turn: Turn): void {
   for (const dispute of disputes) {
     const { signer: member, pool, prefix, records } = dispute;
     const args = { member, pool, prefix, records };
-    raiseAlarm(turn, records.join(' '), { ...alarm('dispute', 'granted-twice', args), dispute });
+    raiseAlarm(turn, records.join(' '), alarm('dispute', 'granted-twice', args));
     for (const holding of estateOf(turn.state).holdings) {
       if (holding.use !== 'committed' || holding.pool !== dispute.pool) continue;
       if (!overlaps(prefixOf(holding.prefix), prefixOf(dispute.prefix))) continue;

@@ -25,7 +25,6 @@ export {
 } from './messages.ts';
 export {
   checkpointTuning,
-  completeTuning,
   defaultTuning,
   maxOfflineBlocks,
   type Tuning,

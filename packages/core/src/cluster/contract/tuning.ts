@@ -37,8 +37,6 @@ export interface Tuning {
   readonly reclaimMs: number;
   /** The hold-down: the time before a forgotten member's open blocks are used again. */
   readonly forgetRestMs: number;
-  /** @deprecated Use `forgetRestMs`. If both differ from the default, the longer applies. */
-  readonly restMs?: number;
   /** A guardian that does not answer is asked again after this long; doubles up to `registerMaxMs`. */
   readonly registerMs: number;
   readonly registerMaxMs: number;
@@ -94,15 +92,3 @@ export const defaultTuning: Tuning = {
   meshUpTo: 12,
   neighbours: 3,
 };
-
-/**
- * Fills in the default of each missing tunable, and merges the deprecated `restMs` into `forgetRestMs`. A caller that
- * spreads the public defaults passes both fields, so a field that has its default value does not override the other.
- */
-export function completeTuning({ restMs, ...overrides }: Partial<Tuning> = {}): Tuning {
-  const tuning = { ...defaultTuning, ...overrides };
-  const defaultMs = defaultTuning.forgetRestMs;
-  if (restMs === undefined || restMs === defaultMs) return tuning;
-  const configuredMs = tuning.forgetRestMs === defaultMs ? restMs : tuning.forgetRestMs;
-  return { ...tuning, forgetRestMs: Math.max(restMs, configuredMs) };
-}

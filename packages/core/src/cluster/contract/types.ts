@@ -19,7 +19,6 @@ import type {
 import type { DurableChange } from '../../estate/changes.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { FenceStep } from '../../fence/index.ts';
-import type { Dispute } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Versioned } from '../../register/types.ts';
@@ -552,6 +551,4 @@ export interface Alarm {
   readonly records?: readonly RecordId[];
   /** Each report of the alarm appends the current number of addresses in use on this node. */
   readonly countsLive?: true;
-  /** @deprecated Use `args`. Present where a member granted the same addresses twice. */
-  readonly dispute?: Dispute;
 }

@@ -11,7 +11,7 @@ type StatusEnv = Pick<Env, 'replica' | 'nowMs'>;
 const overdueAfterMs = 30_000;
 
 /** The waiting code of a node that is leaving. Without `env`, it names no member. */
-export function waitingToLeave(state: NodeState, env?: StatusEnv): Waiting {
+export function waitingToLeave(state: NodeState, env: StatusEnv): Waiting {
   const addresses = countHeldAddresses(state);
   if (addresses > 0) return waiting('leaving', 'migration', { addresses });
   const { holdings } = estateOf(state);

@@ -113,7 +113,8 @@ test('the message for a lost quorum says how long the node can still allocate, o
   const offline = (untilMs: number) => {
     const marks = { count: 1, stored: undefined, withdrawn: new Map(), untilMs };
     const state = node.state && { ...node.state, offline: marks };
-    return state && waitingOf(state).find(({ code }) => code === 'quorum')?.message;
+    const env = node.replica && { replica: node.replica, nowMs: cluster.nowMs };
+    return state && env && waitingOf(state, env).find(({ code }) => code === 'quorum')?.message;
   };
   expect(offline(1)).toContain('offline blocks for at most 5m ');
   expect(offline(0)).toContain('containers get no addresses');

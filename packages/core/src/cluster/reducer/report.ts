@@ -123,26 +123,23 @@ export function shownHoldings(state: NodeState, nowMs: number): readonly Holding
   return state.booted || isStartConfirmed(state, nowMs) ? holdings : [];
 }
 
-/**
- * The node's waiting codes. Omitting `env` is deprecated: missing guardians and announcements are then not reported.
- */
+/** The node's waiting codes. */
 export function waitingOf(
   state: NodeState,
-  env?: Pick<Env, 'replica' | 'nowMs'>,
+  env: Pick<Env, 'replica' | 'nowMs'>,
 ): readonly Waiting[] {
   const waitingCodes: Waiting[] = [];
   if (state.retryAtMs !== undefined) {
     waitingCodes.push(waiting('storage', 'retrying', {}));
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
-    const members =
-      env === undefined || isSetOutdated(state) ? [] : membersAwaitedToConfirmCopy({ state, env });
+    const members = isSetOutdated(state) ? [] : membersAwaitedToConfirmCopy({ state, env });
     if (members.length > 0) waitingCodes.push(waiting('start', 'copied', { members }));
-    else waitingCodes.push(waitingForStart(state, env && currentMembers({ state, env })));
+    else waitingCodes.push(waitingForStart(state, currentMembers({ state, env })));
   }
   if (state.register.doubt !== undefined && !isIsolated(state))
     waitingCodes.push(waiting('start', 'suspended', {}));
   waitingCodes.push(...waitingForRegister(state, env));
-  if (env !== undefined && !isSetOutdated(state))
+  if (!isSetOutdated(state))
     waitingCodes.push(
       ...waitingForGuardians({ state, env }),
       ...waitingForAnnouncements(state, env),
@@ -176,14 +173,13 @@ function allocationMode(state: NodeState): Allocation {
 /** Returns the waiting codes for a missing quorum, and for a leave in progress. */
 function waitingForRegister(
   state: NodeState,
-  env?: Pick<Env, 'replica' | 'nowMs'>,
+  env: Pick<Env, 'replica' | 'nowMs'>,
 ): readonly Waiting[] {
   const all: Waiting[] = [];
   const { members, quorum, reachable } = guardiansOf(state);
   // Report no missing quorum if this node's checkpoint is outdated, because the guardians that it knows may have left
   // long ago. A retired node has no guardians at all.
-  const areGuardiansOutdated =
-    isSetOutdated(state) || (env !== undefined && isRetired(env.replica, state.member));
+  const areGuardiansOutdated = isSetOutdated(state) || isRetired(env.replica, state.member);
   if (reachable < quorum && !areGuardiansOutdated) {
     const counts = { quorum, guardians: members.length, reachable };
     const allocationArgs = {
@@ -271,7 +267,7 @@ function waitingToForget(
 
 function waitingForSpace(
   state: NodeState,
-  env: Pick<Env, 'replica' | 'nowMs'> | undefined,
+  env: Pick<Env, 'replica' | 'nowMs'>,
   name: string,
   demand: ReadOnly<PoolDemand>,
 ): readonly Waiting[] {
@@ -301,10 +297,10 @@ function waitingForSpace(
   if (state.fences.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const hasConnectedPeer = [...state.peers.values()].some((peer) => peer.connected);
-  const owners = env?.replica.view.shares(name);
-  const ownsAll = owners?.size === 1 && owners.has(state.member);
+  const owners = env.replica.view.shares(name);
+  const ownsAll = owners.size === 1 && owners.has(state.member);
   const hasNoDonor = latestSearch?.shortage?.kind === 'stranded' || (ownsAll && free === 0);
-  const pinsWaitingCode = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
+  const pinsWaitingCode = hasNoDonor && waitingForPins(state, env, pool);
   if (pinsWaitingCode) return [pinsWaitingCode];
   if (
     latestSearch?.shortage !== undefined &&
@@ -313,7 +309,7 @@ function waitingForSpace(
     return [shortageWaitingCode(state, pool, latestSearch, latestSearch.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
   if (ownsAll && free > 0 && isOpeningBlock(state, name)) return [];
-  const isUsedUp = ownsAll && free === 0 && env !== undefined;
+  const isUsedUp = ownsAll && free === 0;
   const holdDownWaitingCode =
     isUsedUp && waitingForHoldDown(state, pool, latestSearch?.excluded ?? [], env.nowMs, env);
   if (holdDownWaitingCode) return [holdDownWaitingCode];
@@ -395,14 +391,14 @@ function waitingForHoldDown(
   pool: Pool,
   excluded: ReadOnly<AddressSearch>['excluded'],
   nowMs: number,
-  env: Pick<Env, 'replica'> | undefined,
+  env: Pick<Env, 'replica'>,
 ): Waiting | undefined {
   const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   const leftMs = holdDownLeftMs(state, pool.name, nowMs, area);
   if (leftMs === undefined) return undefined;
   const args = { ...shortageArgs(state, pool), isRestricted: excluded.length > 0 };
   const extendedField = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
-  const formerOwner = env && formerOwnersOfHoldDowns(state, env, pool.name)[0];
+  const formerOwner = formerOwnersOfHoldDowns(state, env, pool.name)[0];
   return waiting('space', 'hold-down', {
     ...args,
     ...extendedField,
@@ -417,9 +413,9 @@ function shortageWaitingCode(
   pool: Pool,
   { excluded }: ReadOnly<AddressSearch>,
   { kind, members, stranded, held, cooling, cooldownMs = 0, atMs }: Shortage,
-  env: Pick<Env, 'replica' | 'nowMs'> | undefined,
+  env: Pick<Env, 'replica' | 'nowMs'>,
 ): Waiting {
-  const nowMs = env?.nowMs ?? atMs;
+  const { nowMs } = env;
   const args = { ...shortageArgs(state, pool), isRestricted: excluded.length > 0 };
   if (kind === 'full') return waiting('space', 'full', args);
   if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...args, members });

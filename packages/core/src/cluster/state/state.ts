@@ -15,7 +15,7 @@ import { hasLargeBlocks } from '../../pool/pool.ts';
 import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
-import { completeTuning, type Piece, type Tuning } from '../contract/index.ts';
+import { defaultTuning, type Piece, type Tuning } from '../contract/index.ts';
 import { listsBlock } from './blockLists.ts';
 import { initialCensusState } from './cases.ts';
 import { initialCloneDetection } from './copies.ts';
@@ -85,7 +85,7 @@ export function createNode(options: NodeOptions): NodeState {
     pools: localPools(publishedPools, namedRanges),
     publishedPools,
     namedRanges,
-    tuning: completeTuning(tuning),
+    tuning: { ...defaultTuning, ...tuning },
     fences: noFences,
     confirmedFor: undefined,
     explicitTuning: tuning ?? {},

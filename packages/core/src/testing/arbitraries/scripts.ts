@@ -10,13 +10,13 @@ import type {
   NetFaultKind,
   Script,
 } from '../contract/index.ts';
-import { allFaultEvents } from '../events/index.ts';
 import {
+  allFaultEvents,
   eventsForPeers,
   needsContainers,
   rangeWorkloadEvents,
   workloadEvents,
-} from '../events/internal.ts';
+} from '../events/index.ts';
 
 /** Options for generating the scheduled events of a script. */
 export interface ActionOptions {

@@ -3,8 +3,7 @@ import { mergePrefixes, prefixOf } from '../../address/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
 import { coalesceLevel } from '../../membership/levels.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { hasNoQuorum } from '../truth/index.ts';
-import { excusesDoubleGrant } from '../truth/internal.ts';
+import { excusesDoubleGrant, hasNoQuorum } from '../truth/index.ts';
 
 /** The heartbeats that an owner gets to coalesce its space. It starts at the next one, and may need a second round. */
 const graceHeartbeats = 3;

@@ -7,14 +7,15 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Limit, Machine, World } from '../contract/index.ts';
 import {
+  excusesDoubleGrant,
   hasNoGuardians,
   hasNoQuorum,
   hasShutOut,
   isBehindDoubleGrant,
   isLost,
   isRetiredIn,
+  recordExcuse,
 } from '../truth/index.ts';
-import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
 
 const undoneChange: Limit = 'a change that only force-forgotten members knew';
 

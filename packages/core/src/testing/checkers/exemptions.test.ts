@@ -8,8 +8,12 @@ import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
 import { destroyMachines, forceForget, settledCluster } from '../run/lossFixtures.ts';
-import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
-import { hasVoidAdmission, isMisledByFastClock } from '../truth/internal.ts';
+import {
+  hasNoQuorum,
+  hasVoidAdmission,
+  isMisledByFastClock,
+  OldAllocator,
+} from '../truth/index.ts';
 import type { Cluster } from '../world/index.ts';
 import { noCheckpointFork } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';

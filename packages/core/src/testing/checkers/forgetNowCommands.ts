@@ -1,7 +1,7 @@
 /** The commands in which an operator gave `--now`. One that was refused without any effect confirms nothing. */
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Machine } from '../contract/index.ts';
-import { forgetOutcomes, isForgetUnderWay, refusedForgetSettleMs } from '../machine/internal.ts';
+import { forgetOutcomes, isForgetUnderWay, refusedForgetSettleMs } from '../machine/index.ts';
 import { isNamedInCensus } from '../truth/index.ts';
 
 /** One command for one member. */

@@ -5,12 +5,12 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import {
   changedHoldings,
+  excusesDoubleGrant,
   isCounterDropped,
   isNamedInCensus,
   isWrittenOff,
   newEntries,
 } from '../truth/index.ts';
-import { excusesDoubleGrant } from '../truth/internal.ts';
 import { undeliverableGrants } from './ownerCounts.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];

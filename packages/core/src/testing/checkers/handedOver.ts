@@ -1,8 +1,7 @@
 /** S19: an address is live twice only in two pods of one VM, while it is earmarked for the second pod's node. */
 import type { Estate } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
-import { recordExcuse } from '../truth/internal.ts';
+import { hasNoQuorum, recordExcuse, wasGivenUp } from '../truth/index.ts';
 
 /**
  * True for the sticky name of a VM's pod. `safeHandover` checks a VM's second pod, which the general checkers of live

@@ -1,8 +1,13 @@
 /** L5: an operator who follows the recovery steps of `status` restores service. This file defines service; run/operator.ts is the operator. */
 import { lacksGuardians } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { isLost, isRetiredIn } from '../truth/index.ts';
-import { excusesDoubleGrant, isQuorumLost, recordExcuse } from '../truth/internal.ts';
+import {
+  excusesDoubleGrant,
+  isLost,
+  isQuorumLost,
+  isRetiredIn,
+  recordExcuse,
+} from '../truth/index.ts';
 
 /**
  * Describes the first problem that keeps the cluster from full service, or returns undefined. In full service, every

@@ -8,8 +8,13 @@ import { estateOf, isOfflineBlock, isSticky, type NodeState } from '../../cluste
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
-import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
+import {
+  excusesDoubleGrant,
+  givesWhatIsThere,
+  hasNoGuardians,
+  hasNoQuorum,
+  recordExcuse,
+} from '../truth/index.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */

@@ -8,8 +8,13 @@ import { wantedOfflineBlockCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Limit, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
-import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
-import { excusesDoubleGrant, isMisledByFastClock } from '../truth/internal.ts';
+import {
+  changedHoldings,
+  excusesDoubleGrant,
+  hasNoQuorum,
+  isMisledByFastClock,
+  isNamedInCensus,
+} from '../truth/index.ts';
 import { isOutsideZone } from './outsideZone.ts';
 import { pinsOnDisk } from './pins.ts';
 

@@ -6,12 +6,12 @@ import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import {
   changedHoldings,
+  excusesDoubleGrant,
   grantsToRetired,
   isCounterDropped,
   isWrittenOff,
   newEntries,
 } from '../truth/index.ts';
-import { excusesDoubleGrant } from '../truth/internal.ts';
 
 /** The member whose register lists a holding or a grant. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;

@@ -2,8 +2,7 @@
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Holding } from '../../estate/index.ts';
 import type { Checker, Limit, Machine } from '../contract/index.ts';
-import { changedHoldings, isWrittenOff } from '../truth/index.ts';
-import { excusesDoubleGrant } from '../truth/internal.ts';
+import { changedHoldings, excusesDoubleGrant, isWrittenOff } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins, except those that only a peer's restored disk lists. */

@@ -3,8 +3,7 @@ import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Checker, Limit, Machine, World } from '../contract/index.ts';
-import { hasNoGuardians, hasNoQuorum, isRemoved } from '../truth/index.ts';
-import { recordExcuse } from '../truth/internal.ts';
+import { hasNoGuardians, hasNoQuorum, isRemoved, recordExcuse } from '../truth/index.ts';
 import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The ranges that are in use on a machine, including those that an outdated disk has shown to its program. */

@@ -2,6 +2,7 @@
 import type { OutboxEntry } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import {
+  excusesDoubleGrant,
   followsUntold,
   hasNoGuardians,
   hasNoQuorum,
@@ -10,7 +11,6 @@ import {
   isLost,
   isRetiredIn,
 } from '../truth/index.ts';
-import { excusesDoubleGrant } from '../truth/internal.ts';
 
 /** A dead member's reserve must be reclaimed within this many reclaim delays. */
 const deadlineInReclaimDelays = 3;

@@ -11,8 +11,12 @@ import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/quorum.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
-import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
+import {
+  excusesDoubleGrant,
+  givesWhatIsThere,
+  hasNoGuardians,
+  recordExcuse,
+} from '../truth/index.ts';
 import { blockTimeoutMs, isHealthy, maxRequestGapMs, recoveryGraceMs } from './notStarved.ts';
 import { isOutsideZone } from './outsideZone.ts';
 

@@ -1,8 +1,7 @@
 /** S2: no two accepted grants over one address at one version. */
 import type { RecordStatus } from '../../ownership/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings, isNamedInCensus } from '../truth/index.ts';
-import { excusesDoubleGrant } from '../truth/internal.ts';
+import { changedHoldings, excusesDoubleGrant, isNamedInCensus } from '../truth/index.ts';
 
 interface AcceptedGrant {
   readonly version: number;

@@ -7,8 +7,13 @@ import { blockKey, fencedPrefixes, type NodeState } from '../../cluster/state/in
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, World } from '../contract/index.ts';
-import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
-import { excusesDoubleGrant, recordExcuse } from '../truth/internal.ts';
+import {
+  excusesDoubleGrant,
+  givesWhatIsThere,
+  hasNoGuardians,
+  hasNoQuorum,
+  recordExcuse,
+} from '../truth/index.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
 /**

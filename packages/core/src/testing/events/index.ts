@@ -7,9 +7,11 @@
 export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';
 export { containerHoldings } from './containerSpace.ts';
-export { waitForAddress } from './containers.ts';
+export { waitForAddress, workloadEvents } from './containers.ts';
 export { tellForget, tellGiveUp } from './departures.ts';
 export { durableEvents } from './durable.ts';
 export { nodeAt, rateOf } from './pick.ts';
 export type { RangeEventName } from './ranges.ts';
+export { eventsForPeers, needsContainers, rangeWorkloadEvents } from './ranges.ts';
+export { confirmDisk } from './starts.ts';
 export { survivableFaultEvents } from './survivable.ts';

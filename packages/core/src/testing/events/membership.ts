@@ -1,8 +1,7 @@
 /** Members join and are revoked. */
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
-import { canLose, isRetiredIn } from '../truth/index.ts';
-import { hasVoidAdmission } from '../truth/internal.ts';
+import { canLose, hasVoidAdmission, isRetiredIn } from '../truth/index.ts';
 import { defineFault } from './define.ts';
 import { minGuardedNodes } from './departures.ts';
 import { nodeAt } from './pick.ts';

@@ -10,5 +10,13 @@ export { SimDisk } from './disk.ts';
 export type { Handover } from './inner.ts';
 export { ModelRunDir } from './modelRunDir.ts';
 export { SimNode } from './node.ts';
-export { bury } from './operatorResponse.ts';
+export {
+  bury,
+  forgetOutcomes,
+  isForgetUnderWay,
+  noteForgetOrdered,
+  noteStartCompleted,
+  noteSwitchedOn,
+  refusedForgetSettleMs,
+} from './operatorResponse.ts';
 export { DiskMemory, ReplicaMemory, SharedMemory } from './replicaMemory.ts';

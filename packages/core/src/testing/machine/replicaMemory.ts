@@ -2,7 +2,6 @@
 import type { RecordId } from '../../entries/types.ts';
 import { CoreReplica } from '../../replica/coreReplica.ts';
 import { addToLedger, type Ledger } from '../../replica/ledger.ts';
-import { Log } from '../../replica/log.ts';
 import { PlainReplica, type PlainSnapshot } from '../../replica/plainReplica.ts';
 import type { Place, Replica, Update } from '../../replica/types.ts';
 import { YjsReplica } from '../../replica/yjsReplica.ts';
@@ -166,7 +165,7 @@ export function compact(disk: Disk, replica: Replica): void {
   const updates: Update[] = [];
   const { log } = CoreReplica.coreOf(replica);
   if (replica instanceof YjsReplica) updates.push(...replica.snapshot());
-  else if (Log.sizeOf(log) > 0) updates.push({ places: [...log.missing(new Map())] });
+  else if (log.size() > 0) updates.push({ places: [...log.missing(new Map())] });
   disk.compact?.(updates);
 }
 

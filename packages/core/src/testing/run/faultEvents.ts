@@ -1,7 +1,6 @@
 /** Which fault events a run can draw and play. */
 import type { FaultEvent, RunOptions } from '../contract/index.ts';
-import { allFaultEvents } from '../events/index.ts';
-import { eventsForPeers } from '../events/internal.ts';
+import { allFaultEvents, eventsForPeers } from '../events/index.ts';
 
 /** The fault events of a run with these options. */
 export function faultEventsOf({

@@ -14,8 +14,7 @@ import type {
   Violation,
   World,
 } from '../contract/index.ts';
-import { containerHoldings, waitForAddress } from '../events/index.ts';
-import { confirmDisk, workloadEvents } from '../events/internal.ts';
+import { confirmDisk, containerHoldings, waitForAddress, workloadEvents } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { strictViolation } from './excuses.ts';
 import { faultEventsOf } from './faultEvents.ts';

@@ -8,14 +8,19 @@
 export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';
 export { grantsToRetired, SimGivenUp } from './forceForgotten.ts';
 export {
+  excusesDoubleGrant,
   followsUntold,
   givesWhatIsThere,
   hasNoGuardians,
   hasNoQuorum,
   hasShutOut,
+  hasVoidAdmission,
   hearsTooFew,
   isBehindDoubleGrant,
   isKeptByLeavers,
+  isMisledByFastClock,
+  isQuorumLost,
+  recordExcuse,
 } from './limits.ts';
 export {
   isFenced,

@@ -104,7 +104,7 @@ export function checkClusterOptions(
     throw new Error(
       `the pools have more than ${maxBlocks} blocks, and the checkers track each one: use a longer prefix, such as a /112 for a /64`,
     );
-  mustKnow('tuning', Object.keys(tuning), [...Object.keys(defaultTuning), 'restMs']);
+  mustKnow('tuning', Object.keys(tuning), Object.keys(defaultTuning));
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
   checkCheckpoints(options);
   for (const checker of checkers) checkHooks(checker);

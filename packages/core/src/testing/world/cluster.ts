@@ -26,8 +26,13 @@ import {
   type WentBack,
   type World,
 } from '../contract/index.ts';
-import { firstWallMs, ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
-import { noteStartCompleted } from '../machine/internal.ts';
+import {
+  firstWallMs,
+  ModelRunDir,
+  noteStartCompleted,
+  SimDisk,
+  SimNode,
+} from '../machine/index.ts';
 import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
 import { type CheckerHook, checkClusterOptions, groupByHook, mustBe } from './checkRun.ts';

@@ -1,8 +1,8 @@
 /** What a connected peer may do when it is not a member, has reached its publishing limit, or is revoked. */
 
-import { encodeEntry } from '@hedgerow/core/entries';
 import type { Env, Message, NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { encodeEntry } from '@hedgerow/core/internal/entries';
 import { isFull, isRetired } from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
 import type { Transport } from '../../transport/index.ts';

@@ -7,9 +7,9 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
 import type { Env, Input } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/internal/entries';
 import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
 import { withMemberId } from '../../host/machine/announcement.ts';

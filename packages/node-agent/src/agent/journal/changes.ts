@@ -1,7 +1,7 @@
 /** Pure functions that derive journal entries from changes of the status, of ownership and of pools. */
 
-import type { SignedRecord } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { SignedRecord } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { poolProperties } from '@hedgerow/core/internal/pool';
 import { decodeProof } from '@hedgerow/core/internal/register';

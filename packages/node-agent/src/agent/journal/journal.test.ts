@@ -1,5 +1,5 @@
-import type { SignedRecord } from '@hedgerow/core/entries';
 import { waiting } from '@hedgerow/core/internal/diagnostics';
+import type { SignedRecord } from '@hedgerow/core/internal/entries';
 import { encodeCertificate, encodeOverride } from '@hedgerow/core/internal/register';
 import { describe, expect, test } from 'vitest';
 import type { JournalEntry } from '../../contract/journal.ts';

@@ -1,7 +1,7 @@
 /** The agent's event log. It reports each event once, and keeps the latest entries in memory. */
 
-import type { SignedRecord } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { SignedRecord } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { RateLimiter } from '@libp2p/utils';
 import type { EntryCode, JournalEntry, JournalEvent } from '../../contract/journal.ts';

@@ -2,14 +2,6 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
-  type GiveUpOrder,
-  isGiveUpOrdered,
-  isLeaveOrdered,
-  isOrdered,
-  type Order,
-  signLeaveOrder,
-} from '@hedgerow/core/entries';
-import {
   alarmsOf,
   canInheritDurableAddresses,
   knownDurableCount,
@@ -24,6 +16,14 @@ import {
   libraryWording,
   refusal,
 } from '@hedgerow/core/internal/diagnostics';
+import {
+  type GiveUpOrder,
+  isGiveUpOrdered,
+  isLeaveOrdered,
+  isOrdered,
+  type Order,
+  signLeaveOrder,
+} from '@hedgerow/core/internal/entries';
 import { isReleaseConfirmed } from '@hedgerow/core/internal/estate';
 import type {
   DepartureMethods,

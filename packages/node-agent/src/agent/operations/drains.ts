@@ -1,7 +1,7 @@
 /** The operations that order drains, and report their progress. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { maxDrainMembers } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { maxDrainMembers } from '@hedgerow/core/internal/entries';
 import type { DrainMethods, DrainReport, DrainRequest } from '../../contract/drains.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { drainReport } from '../status/drains.ts';

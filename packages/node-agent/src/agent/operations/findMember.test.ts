@@ -1,4 +1,4 @@
-import type { MemberBody } from '@hedgerow/core/entries';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import { describe, expect, it } from 'vitest';
 import { findMember } from './findMember.ts';
 

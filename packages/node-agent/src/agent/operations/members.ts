@@ -1,9 +1,9 @@
 /** The operations that manage members, authorities and the pre-shared key. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type ClusterEntry, maxAuthorities } from '@hedgerow/core/entries';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { type ClusterEntry, maxAuthorities } from '@hedgerow/core/internal/entries';
 import type { GuardianSet } from '@hedgerow/core/internal/estate';
 import { levelOfEntry } from '@hedgerow/core/internal/membership';
 import { quorumOf } from '@hedgerow/core/internal/register';

@@ -15,7 +15,6 @@ import {
   sizeNumber,
   subtract,
 } from '@hedgerow/core/address';
-import { addedPrefixes } from '@hedgerow/core/entries';
 import {
   blockOf,
   bookPool,
@@ -27,6 +26,7 @@ import {
 import { isQuotaWaived, watermarksOf } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
+import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import {
   keystoneOf,
   levelOfPool,
@@ -136,7 +136,7 @@ function planPoolChange(
   const { pools } = parts.env.replica;
   const authorityCheck = checkAuthority(parts.env, writer);
   if (!authorityCheck.ok) return authorityCheck;
-  const changedPool = Pools.preview(pools, pool, properties.value);
+  const changedPool = pools.preview(pool, properties.value);
   const [before, after] = [poolReport(parts, pool), poolReport(parts, changedPool)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
     return refuseSameProperties(pool, properties.value.disabled === null);

@@ -1,4 +1,4 @@
-import { signRevocation } from '@hedgerow/core/entries';
+import { signRevocation } from '@hedgerow/core/internal/entries';
 import { Admissions } from '@hedgerow/core/internal/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';

@@ -1,7 +1,7 @@
 /** The operations that manage join tokens. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Role } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Role } from '@hedgerow/core/internal/entries';
 import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Prepared, TokenMethods, TokenReport } from '../../contract/tokens.ts';
 import { tokenDialAddresses, withMemberId } from '../../host/machine/announcement.ts';
@@ -24,11 +24,9 @@ import { revokedSelfMessage } from './members.ts';
 
 /** Creates the agent's methods for join tokens. */
 export function tokenMethods({ guard }: MethodContext): TokenMethods {
-  const create = guard(createToken, { wish: 'an object?', prepared: 'an object?' });
+  const create = guard(createToken, { options: 'an object?', prepared: 'an object?' });
   return {
-    // Callers written for 0.1.0 pass the token's lifetime in milliseconds instead of options.
-    createToken: (options: TokenOptions | number = {}, prepared?: Prepared) =>
-      create(typeof options === 'number' ? { ttlMs: options } : options, prepared),
+    createToken: (options = {}, prepared) => create(options, prepared),
     tokens: guard(listTokens, {}),
     revokeToken: guard(revokeToken, { id: 'a text' }),
   };

@@ -1,8 +1,8 @@
 /** Collects from a running node what `unavailablePrefixes` needs. */
 import { formatPrefix, type Prefix } from '@hedgerow/core/address';
-import type { MemberBody } from '@hedgerow/core/entries';
 import type { NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';

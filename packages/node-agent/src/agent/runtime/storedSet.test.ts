@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { must, refuse } from '@hedgerow/core';
-import { signMember } from '@hedgerow/core/entries';
 import { buildCheckpoint, type CheckpointBase } from '@hedgerow/core/internal/checkpoint';
+import { signMember } from '@hedgerow/core/internal/entries';
 import { adoptCheckpoint, computeBaseAt, currentCut } from '@hedgerow/core/internal/replica';
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLog } from '../../contract/log.ts';

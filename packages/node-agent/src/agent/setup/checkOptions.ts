@@ -49,7 +49,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
 
 /** The keys that `tuning` accepts. */
 export const tuningNames: readonly string[] = [
-  ...new Set([...Object.keys(defaultTuning), 'restMs', 'checkpointEntries', 'checkpointMs']),
+  ...new Set([...Object.keys(defaultTuning), 'checkpointEntries', 'checkpointMs']),
 ];
 
 /** Validates the options of `createAgent`. Codes: `bad-option`, `relative-path`. */
@@ -122,7 +122,7 @@ function checkOfflineBlocks({ offlineBlocks = 0, tuning }: AgentOptions): Result
     const message = `offlineBlocks is ${offlineBlocks}, but must be a whole number from 0 to ${maxOfflineBlocks}.`;
     return refuse('bad-option', message);
   }
-  if (offlineBlocks === 0 || (tuning?.forgetRestMs ?? tuning?.restMs) !== 0) return ok(undefined);
+  if (offlineBlocks === 0 || tuning?.forgetRestMs !== 0) return ok(undefined);
   return refuse(
     'bad-option',
     'offlineBlocks needs a hold-down, because offline blocks are usable for half of it. Set tuning.forgetRestMs above 0, or remove offlineBlocks.',

@@ -1,7 +1,7 @@
 /** Creates a member's key, register and database together, for `init` and for a first `join`. */
 import { ok, type Result } from '@hedgerow/core';
-import type { SignedEntry } from '@hedgerow/core/entries';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { SignedEntry } from '@hedgerow/core/internal/entries';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import {
   encodeGenesis,

@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
-import { signRevocation } from '@hedgerow/core/entries';
 import type { Input } from '@hedgerow/core/internal/cluster';
 import { fakeSigner } from '@hedgerow/core/internal/crypto';
+import { signRevocation } from '@hedgerow/core/internal/entries';
 import { firstEstate } from '@hedgerow/core/internal/estate';
 import { describe, expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';

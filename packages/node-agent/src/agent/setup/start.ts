@@ -80,7 +80,7 @@ function offlineInput({
   if (ranges)
     return { offlineBlocks: maxOfflineBlocks, pinsBlocks: true, chosenBlocks: ranges.chosen };
   const { offlineBlocks, autoOfflineBlocks, forgetAfterMs, tuning } = options;
-  const hasHoldDown = (tuning?.forgetRestMs ?? tuning?.restMs) !== 0;
+  const hasHoldDown = tuning?.forgetRestMs !== 0;
   if (forgetAfterMs || !hasHoldDown) return { offlineBlocks: offlineBlocks ?? 0 };
   const pinsBlocksField = options.pinBlocks === 'on' && { pinsBlocks: true };
   if ((autoOfflineBlocks || pinsBlocksField) && offlineBlocks === undefined)

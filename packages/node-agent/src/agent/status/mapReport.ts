@@ -1,7 +1,7 @@
 /** Makes the map report out of the ownership view. Pure. */
 import { type Prefix, prefixOf, sizeNumber, sizeOf } from '@hedgerow/core/address';
-import type { MemberBody } from '@hedgerow/core/entries';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';

@@ -1,9 +1,9 @@
 /** Performs the reducer's effects on the database, the network and the run directory. */
 
 import { refuse } from '@hedgerow/core';
-import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import type { BlockUsage, ClusterEvent } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { recordId, type SignedRecord } from '@hedgerow/core/internal/entries';
 import { bytesOf, isRetired } from '@hedgerow/core/internal/replica';
 import { detach } from '../../support/bugs.ts';
 import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';

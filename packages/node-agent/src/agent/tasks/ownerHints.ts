@@ -4,11 +4,11 @@
  */
 
 import { prefixOf } from '@hedgerow/core/address';
-import type { MemberBody } from '@hedgerow/core/entries';
 import type { OwnerHint } from '@hedgerow/core/internal/claims';
 import { departedPins } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Ownership, OwnershipView } from '@hedgerow/core/internal/ownership';
 import { forgottenHostText } from '../../wording/pins.ts';
 import type { HostParts } from '../runtime/parts.ts';

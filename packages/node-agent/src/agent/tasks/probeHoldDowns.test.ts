@@ -43,7 +43,7 @@ afterEach(() => {
   probeExempt.clear();
   wanted.length = 0;
 });
-vi.mock('@hedgerow/core/entries', async (original) => ({
+vi.mock('@hedgerow/core/internal/entries', async (original) => ({
   ...(await original<object>()),
   recordId: () => 'r',
 }));

@@ -16,17 +16,16 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
+import { addressOf } from '@hedgerow/core/internal/claims';
+import { holdingsToProbe, prefixesToProbeFirst } from '@hedgerow/core/internal/cluster';
 import {
   type MemberBody,
   type RecordId,
   recordId,
   type SignedRecord,
-} from '@hedgerow/core/entries';
-import { addressOf } from '@hedgerow/core/internal/claims';
-import { holdingsToProbe, prefixesToProbeFirst } from '@hedgerow/core/internal/cluster';
+} from '@hedgerow/core/internal/entries';
 import type { Holding } from '@hedgerow/core/internal/estate';
 import { bindingsOf } from '@hedgerow/core/internal/estate';
-import { Pools } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { decodeProof } from '@hedgerow/core/internal/register';
 import type { Replica } from '@hedgerow/core/internal/replica';
@@ -175,7 +174,7 @@ function chooseBatches(
 ): readonly ProbeBatch[] {
   const chosen: ProbeBatch[] = [];
   const { shell, env } = parts;
-  const versions = Pools.versions(env.replica.pools, pool);
+  const versions = env.replica.pools.versions(pool);
   const [poolWithoutHosts] = withHostsExcluded(parts, [{ ...pool, exclude: [] }]);
   const hosts = (poolWithoutHosts?.exclude ?? []).map(prefixOf);
   const exclusions = (pool.exclude ?? []).map(prefixOf);

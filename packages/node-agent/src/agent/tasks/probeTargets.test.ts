@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { formatAddress, prefixOf } from '@hedgerow/core/address';
-import type { SignedProperties } from '@hedgerow/core/entries';
+import type { SignedProperties } from '@hedgerow/core/internal/entries';
 import { Pools } from '@hedgerow/core/internal/membership';
 import { parsePoolSpec } from '@hedgerow/core/internal/pool';
 import { expect, it } from 'vitest';
@@ -14,7 +14,7 @@ function targets(spec: string, prefix: string, changes: object[] = [], hosts: st
     pools.add({ type: 'properties', writer: 'key', body } as SignedProperties);
   }
   const now = pools.current.get('p') ?? pool;
-  const versions = Pools.versions(pools, now);
+  const versions = pools.versions(now);
   const found = addressesToProbe(now, versions, hosts.map(prefixOf), prefixOf(prefix));
   return found.addresses.map(formatAddress);
 }

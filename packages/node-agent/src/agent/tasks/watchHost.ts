@@ -1,9 +1,9 @@
 /** Watches the networks of this host: removes old routes, warns of conflicts with pools, and keeps the pool files current. */
 
-import type { MemberBody } from '@hedgerow/core/entries';
 import { isVmLauncher } from '@hedgerow/core/internal/claims';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
 import { type Condition, diagnosticKey, warningText } from '@hedgerow/core/internal/diagnostics';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import { isFenceInForce } from '@hedgerow/core/internal/fence';
 import type { ClaimWithNetns } from '../../host/leaks/claimList.ts';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';

@@ -1,7 +1,7 @@
 /** The live map's data for one moment. It consists of tables of rows, so a change can be sent as a few rows. */
 
-import type { Role } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Role } from '@hedgerow/core/internal/entries';
 import type { AddressPage, ClusterAddress } from '../../contract/clusterView.ts';
 import type {
   HoldingStatus,

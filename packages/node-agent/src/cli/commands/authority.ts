@@ -124,7 +124,7 @@ const authoritySet: CommandSpec = {
     const plan = await callAgent(config.run, 'GET /v1/authorities/vote', query);
     if (!plan.ok) return succeedIfUnchanged(context, plan);
     const { signAdmission, signAuthorities, signProperties, signRevocation, signRuling } =
-      await import('@hedgerow/core/entries');
+      await import('@hedgerow/core/internal/entries');
     const { vote, admissions, revocations, properties, rulings } = plan.value;
     const published = await publishEntries(config, [
       ...admissions.map((body) => signAdmission(signer.value, body)),

@@ -1,8 +1,8 @@
 /** `hedgerow forget` and `hedgerow leave`: remove a member from the cluster permanently. */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
+import type { GiveUpOrder } from '@hedgerow/core/internal/entries';
 import { type CallArguments, callAgent, type WithBase64Signature } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
@@ -274,7 +274,7 @@ async function signForceForgetOrders(
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { network, member: heir } = status.value;
-  const { signGiveUp } = await import('@hedgerow/core/entries');
+  const { signGiveUp } = await import('@hedgerow/core/internal/entries');
   const orders = targets.map(({ member }) => signGiveUp(network, signer.value, { member, heir }));
   return ok({ unsafe: { orders: orders.map(encodeOrder) } });
 }

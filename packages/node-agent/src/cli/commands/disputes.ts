@@ -79,7 +79,7 @@ const disputeEnd: CommandSpec = {
     };
     const plan = await callAgent(config.run, 'GET /v1/disputes/ruling', query);
     if (!plan.ok) return plan;
-    const { signRuling } = await import('@hedgerow/core/entries');
+    const { signRuling } = await import('@hedgerow/core/internal/entries');
     const resolutions = plan.value.rulings.map((body) => signRuling(signer.value, body));
     const published = await publishEntries(config, resolutions);
     return published.ok ? printResult(context, plan.value, resolvedText) : published;

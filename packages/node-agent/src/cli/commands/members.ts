@@ -54,7 +54,7 @@ const memberRevoke: CommandSpec = {
     const { yes = false } = command.opts<{ yes?: boolean }>();
     const confirmation = yes ? ok(undefined) : await confirm(io, nameOrId(plan.value));
     if (!confirmation.ok) return confirmation;
-    const { signAdmission, signRevocation } = await import('@hedgerow/core/entries');
+    const { signAdmission, signRevocation } = await import('@hedgerow/core/internal/entries');
     const { admissions, revocation } = plan.value;
     const published = await publishEntries(config, [
       ...admissions.map((body) => signAdmission(signer.value, body)),

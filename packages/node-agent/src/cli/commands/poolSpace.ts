@@ -1,9 +1,9 @@
 /** `hedgerow pool add` and `pool grow`: add address space on all nodes while they run. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
-import { addedPrefixes } from '@hedgerow/core/entries';
 import { rangeWarnings } from '@hedgerow/core/internal/book';
 import type { Signer } from '@hedgerow/core/internal/crypto';
+import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import {
   checkListLengths,
   type Pool,
@@ -83,7 +83,7 @@ export const poolAdd: CommandSpec = {
       }
       const fenced = migrating ? await fenceNewPool(config.run, pool) : ok(undefined);
       if (!fenced.ok) return fenced;
-      const { signAddition } = await import('@hedgerow/core/entries');
+      const { signAddition } = await import('@hedgerow/core/internal/entries');
       const published = await publishEntries(config, [signAddition(signer.value, addition)]);
       if (!published.ok) return published;
     }
@@ -164,7 +164,7 @@ export async function growPool(
   timeoutMs: number,
 ): Promise<Result<void>> {
   if (!isAsked) {
-    const { signAddition } = await import('@hedgerow/core/entries');
+    const { signAddition } = await import('@hedgerow/core/internal/entries');
     const published = await publishEntries(config, [signAddition(signer, addition)]);
     if (!published.ok) return published;
   }

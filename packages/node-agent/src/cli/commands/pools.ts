@@ -110,7 +110,7 @@ export async function changePool(
   const query = { pool, set: changes.join('\n'), writer };
   const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
   if (!plan.ok) return plan;
-  const { signProperties } = await import('@hedgerow/core/entries');
+  const { signProperties } = await import('@hedgerow/core/internal/entries');
   const published = await publishEntries(config, [signProperties(signer.value, plan.value.change)]);
   return published.ok ? plan : published;
 }

@@ -1,8 +1,8 @@
 /** `hedgerow token`: the tokens by which nodes join. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Role, SignedEntry } from '@hedgerow/core/entries';
 import type { Signer } from '@hedgerow/core/internal/crypto';
+import type { Role, SignedEntry } from '@hedgerow/core/internal/entries';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
@@ -223,7 +223,7 @@ async function revokeEverywhere(
   const token = revoked.ok ? revoked.value : { id, state: 'revoked' };
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
-  const { signRevocation } = await import('@hedgerow/core/entries');
+  const { signRevocation } = await import('@hedgerow/core/internal/entries');
   // A token's id is a public key, like a member's, so the same kind of entry revokes both.
   const body = { network: status.value.network, member: token.id, sequence: 1 };
   const published = await publishEntries(config, [signRevocation(signer, body)]);

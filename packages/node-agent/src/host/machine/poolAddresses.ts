@@ -10,7 +10,6 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import { hostPrefixes, type MemberBody } from '@hedgerow/core/entries';
 import {
   blockOf,
   bookPool,
@@ -18,6 +17,7 @@ import {
   reservedReason,
 } from '@hedgerow/core/internal/book';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import { hostPrefixes, type MemberBody } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 

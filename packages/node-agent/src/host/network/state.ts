@@ -1,7 +1,7 @@
 /** The desired state of the kernel for one cluster, and the inputs from which it follows. The state is plain JSON data. */
 import type { Prefix } from '@hedgerow/core/address';
-import type { MemberBody } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { Holding } from '@hedgerow/core/internal/estate';
 import type { Fence } from '@hedgerow/core/internal/fence';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';

@@ -6,9 +6,9 @@
  * and the inner list. Times are seconds since 1970, and absent fields are null.
  */
 
-import type { Role } from '@hedgerow/core/entries';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import { concat, type Signer, utf8, type Verify } from '@hedgerow/core/internal/crypto';
+import type { Role } from '@hedgerow/core/internal/entries';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 

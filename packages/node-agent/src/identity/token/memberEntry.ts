@@ -1,12 +1,12 @@
 /** Decodes and verifies entries about the cluster as a whole, which come from other members and from the command line. */
 
+import type { Verify } from '@hedgerow/core/internal/crypto';
 import {
   type ClusterEntry,
   decodeEntry,
   type MembershipEntry,
   verifyEntry,
-} from '@hedgerow/core/entries';
-import type { Verify } from '@hedgerow/core/internal/crypto';
+} from '@hedgerow/core/internal/entries';
 
 /** Decodes a membership entry and verifies its writer's signature. Undefined if it is invalid or of another type. */
 export function readMemberEntry(bytes: Uint8Array, verify: Verify): MembershipEntry | undefined {

@@ -1,4 +1,4 @@
-import { signAdmission, signRevocation } from '@hedgerow/core/entries';
+import { signAdmission, signRevocation } from '@hedgerow/core/internal/entries';
 import { Admissions } from '@hedgerow/core/internal/membership';
 import { beforeEach, expect, test } from 'vitest';
 import type { TokenOptions } from '../../contract/tokens.ts';

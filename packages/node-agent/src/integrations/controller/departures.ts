@@ -3,8 +3,8 @@
  * annotated for that. It records each order before sending it, so the rate limit survives a restart.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Order } from '@hedgerow/core/entries';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { Order } from '@hedgerow/core/internal/entries';
 import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { Log } from '../../agent/index.ts';
 import { callAgent, type WithBase64Signature } from '../../api/index.ts';

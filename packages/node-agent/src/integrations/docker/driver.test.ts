@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must, ok } from '@hedgerow/core';
-import { encodeEntry, signAddition } from '@hedgerow/core/entries';
+import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Agent, createAgent, initCluster } from '../../agent/index.ts';
 import { type Allocator, openAllocator } from '../../allocator/index.ts';

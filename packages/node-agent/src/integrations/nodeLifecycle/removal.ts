@@ -6,9 +6,9 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { contains, prefixOf } from '@hedgerow/core/address';
-import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { unattendedSteps } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { GiveUpOrder } from '@hedgerow/core/internal/entries';
 import type { Log } from '../../agent/index.ts';
 import { callAgent, type WithBase64Signature } from '../../api/index.ts';
 import type { ForgetReport, RemovalStep } from '../../contract/departures.ts';

@@ -1,8 +1,8 @@
 /** Stands for the Kubernetes manager in a simulated cluster: it repeats the drain order on one node, and takes the manager's steps of the removal plan. */
 
-import { signAdmission } from '@hedgerow/core/entries';
 import { planRemoval, unattendedSteps } from '@hedgerow/core/internal/cluster';
 import { fakeSigner } from '@hedgerow/core/internal/crypto';
+import { signAdmission } from '@hedgerow/core/internal/entries';
 import {
   type Machine,
   type SimNode,

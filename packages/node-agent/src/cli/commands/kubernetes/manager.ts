@@ -3,9 +3,9 @@
  * Kubernetes may restart the manager on any node at any time.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { signAddition, signProperties } from '@hedgerow/core/entries';
 import { rangeWarnings } from '@hedgerow/core/internal/book';
 import type { NetworkId, Signer } from '@hedgerow/core/internal/crypto';
+import { signAddition, signProperties } from '@hedgerow/core/internal/entries';
 import { poolWarnings } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../../api/index.ts';
 import type { NodeAlarm } from '../../../contract/status.ts';

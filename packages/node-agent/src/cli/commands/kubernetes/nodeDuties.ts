@@ -1,7 +1,7 @@
 /** Starts the manager's work on Nodes, and signs its orders with the authority key. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { signGiveUp, signRevocation } from '@hedgerow/core/entries';
 import type { Signer } from '@hedgerow/core/internal/crypto';
+import { signGiveUp, signRevocation } from '@hedgerow/core/internal/entries';
 import { callAgent } from '../../../api/index.ts';
 import type { RemovalStep } from '../../../contract/departures.ts';
 import type { NodeAlarm } from '../../../contract/status.ts';

@@ -17,9 +17,9 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import type { MemberBody } from '@hedgerow/core/entries';
 import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Route } from './kernel.ts';

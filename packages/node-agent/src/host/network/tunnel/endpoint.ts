@@ -1,7 +1,7 @@
 /** Decides which host addresses the tunnel uses, on this node and on other members. Pure. */
 import { isIP } from 'node:net';
 import { formatAddress } from '@hedgerow/core/address';
-import type { MemberBody } from '@hedgerow/core/entries';
+import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { AgentOptions } from '../../../contract/agent.ts';
 import { validAddresses } from '../../../support/addresses.ts';
 import { maxAnnouncedAddresses } from '../../machine/host.ts';
