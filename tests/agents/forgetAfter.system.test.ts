@@ -1,4 +1,5 @@
 // `forgetAfterMs` with real agents and short timers.
+
 import { randomUUID } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import type { Tuning } from '@hedgerow/core/internal/cluster';
@@ -9,6 +10,7 @@ import { fastTuning, foundAndStart, quickOptions, start } from '../support/embed
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
@@ -68,7 +70,7 @@ async function form(size: number, role: 'member' | 'operator', more: Partial<Tun
   };
 }
 
-const warningsOf = (agent: Agent): string => agent.status().warnings?.join('\n') ?? '';
+const warningsOf = (agent: Agent): string => warningsIn(agent.status()).join('\n');
 
 it('with forgetAfterMs, an operator forgets a stopped member with a hold-down, and a plain member logs that it cannot', async () => {
   const { agents, agent, restart, forgotten, logged } = await form(3, 'member');

@@ -69,8 +69,6 @@ it('`status --json` and `map --json` have the fields that programs rely on', asy
       remedy: text,
       runbook: text,
     })),
-    warnings: [],
-    membershipWarnings: [text, text],
     nodes: [node('a', 'here'), node('b', 'connected')],
   });
   const holdings = status.pools[0]?.holdings ?? [];

@@ -1,4 +1,5 @@
 // KubeVirt's live migration, replayed with real agents and the real plugin: the calls of its launcher pods, in their order.
+
 import type { Status } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -8,6 +9,7 @@ import { callPod } from '../support/namedPods.ts';
 import { createNodes, formCluster, untilGuarded } from '../support/processCluster.ts';
 import { networkConfig, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
@@ -147,7 +149,7 @@ it('a live migration hands over both addresses of a VM across agent restarts, an
   addressesOf(await hosts.add(alder, 'virt-launcher-dns-x7k2p', 30_000, { pools: ['plain'] }));
   await alder.json('pool', 'set', 'plain', 'cooldown=1s');
   const remedy = async () => {
-    const { warnings = [] } = await alder.ask<Status>('/v1/status');
+    const warnings = warningsIn(await alder.ask<Status>('/v1/status'));
     return /live migration.*"hedgerow (.*)"/.exec(warnings.join('\n'))?.[1];
   };
   await until('status warns', remedy);

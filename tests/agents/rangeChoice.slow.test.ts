@@ -1,5 +1,5 @@
 // Tests the sizes of ranges, the choice of ranges and addresses, values, and changes of pools, with real peers.
-import { createAgent, joinCluster, must, type Ranges } from '@hedgerow/node-agent';
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { OwnRanges } from '../../packages/node-agent/src/agent/runtime/ownRanges.ts';
 import {
@@ -14,6 +14,7 @@ import {
   withInternals,
 } from '../support/rangePeers.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 
 const { dirOf, tryOpen, open, found, add, warned } = useRangePeers();
 const large6 = 'pods6=fd00:244::/48,block=64';
@@ -34,7 +35,7 @@ it('peers get a /22 and a /64 each, allocate in them, report on them, and learn 
   ]);
   expect(must(await a.allocate('web'))[1]?.address).toBe('fd00:244::2');
   await expect.poll(() => a.agent.askNode(c.id)).toBeDefined();
-  expect(a.agent.status().warnings ?? []).not.toContainEqual(expect.stringContaining('256'));
+  expect(warningsIn(a.agent.status())).not.toContainEqual(expect.stringContaining('256'));
   must(await c.leave());
   expect(must(await b.requestRange(patiently))).toHaveLength(2);
 });

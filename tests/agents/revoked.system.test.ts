@@ -126,7 +126,7 @@ it('the authority key admits a member through any node while the founder is off'
 });
 
 it('the blocks of a revoked and forgotten member stay in hold-down while it still runs', async () => {
-  const pace = ['--heartbeat', '2s', '--reclaim-delay', '20s', '--rest', '5s'];
+  const pace = ['--heartbeat', '2s', '--reclaim-delay', '20s', '--hold-down', '5s'];
   await Promise.all(agents.map((agent) => agent.stop()));
   agents = nodes.map((node) => node.start(...pace));
   for (const agent of agents) await agent.untilReady();

@@ -1,4 +1,5 @@
 // Runs examples/host-routes on five hosts, with the packed library, its default timers, and Debian's bridge and host-local plugins.
+
 import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/node-agent';
@@ -9,6 +10,7 @@ import { canPing, createLan, ip, type Lan, type Namespace } from '../support/nam
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 import { callBridge, hostRoutesVariables, networkFor, networksOf } from './hostRoutes.ts';
 import {
   addPlace,
@@ -137,8 +139,9 @@ describe.skipIf(requires(needs))('five hosts with a range each', () => {
     peer.program = start(peer);
     expect(must(await peer.program.call('own'))[0]?.peer.addresses).toEqual([peer.host.address]);
     await expect.poll(async () => (await peer.program.call('status')).waiting).toEqual([]);
-    const { alarms, warnings = [], foreign = [] } = await peer.program.call('status');
-    expect([...alarms, ...warnings, ...foreign]).toEqual([]);
+    const status = await peer.program.call('status');
+    const { alarms, foreign = [] } = status;
+    expect([...alarms, ...warningsIn(status), ...foreign]).toEqual([]);
     await ip(peer.host, ['address', 'del', ...leftOver]);
   });
 

@@ -74,7 +74,7 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
   {
     heading: 'Warnings and advice',
     intro:
-      'A warning is a likely misconfiguration; a healthy cluster has none. Codes of severity `info` are advice, which only `member ls` and `authority ls` print. In JSON, both are in `notices`, with `code`, `cause`, `args`, `severity`, `message`, `remedy` and `runbook`. `warnings` has the text of each warning, and `membershipWarnings` that of each notice about membership.',
+      'A warning is a likely misconfiguration; a healthy cluster has none. Codes of severity `info` are advice, which only `member ls` and `authority ls` print. In JSON, both are in `notices`, with `code`, `cause`, `args`, `severity`, `message`, `remedy` and `runbook`.',
     entries: renderCatalogue(warnings, warningExamples),
   },
   {

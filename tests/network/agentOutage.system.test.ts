@@ -11,7 +11,7 @@ import { prefixesWithUse } from './registers.ts';
 
 const needs = { root: true, netns: true, binaries: ['ip', hedgerow, hedgerowIpam] };
 /** The reclaim delay is shortened from an hour to 3 s. The hold-down keeps its default. */
-const hour = ['--reclaim-delay', '3s', '--rest', '24h'];
+const hour = ['--reclaim-delay', '3s', '--hold-down', '24h'];
 
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());

@@ -34,7 +34,7 @@ describe.skipIf(blocked)('a running member that both sides of a partition try to
   let blocks: readonly string[];
 
   beforeAll(async () => {
-    ({ members } = await createHostCluster(cleanup, 5, ['--rest', '20s']));
+    ({ members } = await createHostCluster(cleanup, 5, ['--hold-down', '20s']));
     [minority, victim] = members.slice(3) as [HostNode, HostNode];
     majority = members.slice(0, 3);
     await untilGuardedByAllOthers(members);

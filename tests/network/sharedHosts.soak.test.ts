@@ -1,7 +1,9 @@
 // Routes on hosts that have more than one cluster and one network: whose each route is, and over which network it leads.
 
 import { rmSync } from 'node:fs';
+import type { Status } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { noticesOf } from '../../packages/node-agent/src/contract/notices.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { shortTimerFlags } from '../support/hostCluster.ts';
@@ -10,6 +12,7 @@ import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 import { wipe } from '../support/wipe.ts';
 
 const blocked = requires({ root: true, netns: true, binaries: ['ip', hedgerow] });
@@ -52,9 +55,8 @@ describe.skipIf(blocked)('hosts that run two clusters', () => {
   }
   /** The warnings about the host, without those about membership. */
   async function warnings(member = other[1]): Promise<string> {
-    const status = await member?.node.json<Record<string, readonly string[] | undefined>>('status');
-    const { warnings: all = [], membershipWarnings = [] } = status ?? {};
-    return all.filter((each) => !membershipWarnings.includes(each)).join('\n');
+    const status = await member?.node.json<Status>('status');
+    return status ? warningsIn({ notices: noticesOf(status).host }).join('\n') : '';
   }
 
   beforeAll(async () => {

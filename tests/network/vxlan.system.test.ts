@@ -7,6 +7,7 @@ import { canPing } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 import {
   addressInReserve,
   createRoutedCluster,
@@ -49,8 +50,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
   test('containers and hosts reach all containers in both families', async () => {
     for (const from of [pa, pb, pc, a.host, b.host, c.host])
       for (const to of [pa, pb, pc]) await untilReached(from, to);
-    const { warnings = [] } = await statusOf(a);
-    expect(warnings).toEqual([]);
+    expect(warningsIn(await statusOf(a))).toEqual([]);
   });
 
   test("the totals count each host's tunnel address as in use, and the list names it", async () => {

@@ -1,5 +1,6 @@
 // Two racks with a LAN and a pool each, behind a router. All hosts have one macvlan network. The tests build on each other.
 // They run the commands under "Give each rack its own pool" in docs/reference/pools.md. In the soak tier, one host begins with 0.1.2.
+
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Status } from '@hedgerow/node-agent';
@@ -13,6 +14,7 @@ import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome, createNode, hedgerowIpam, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { warningsIn } from '../support/warnings.ts';
 
 interface Member {
   readonly host: Host;
@@ -159,9 +161,9 @@ describe.skipIf(requires(needs))('pools by zone', () => {
     const { stdout } = await founder.node.cli('pool', 'set', 'default', 'zone=rack1', 'zone=rack2');
     expect(stdout).toContain('no longer serves rack1-11.');
     await untilOwned('default', [], one);
-    const { state, warnings } = await one.node.json<Status>('status');
-    expect(state).toBe('ready');
-    expect(warnings?.join()).toContain('no container gets an address here');
+    const status = await one.node.json<Status>('status');
+    expect(status.state).toBe('ready');
+    expect(warningsIn(status).join()).toContain('no container gets an address here');
   });
 
   it('stay unused at an heir in another rack until one of their zones has a member again', async () => {

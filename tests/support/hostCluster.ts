@@ -14,7 +14,7 @@ import { until } from './until.ts';
 
 /** Longer than a busy machine keeps a live agent from a heartbeat; as short as a test can wait. */
 export const shortTimerFlags: readonly string[] = [
-  ...['--heartbeat', '1s', '--reclaim-delay', '6s', '--rest', '10s'],
+  ...['--heartbeat', '1s', '--reclaim-delay', '6s', '--hold-down', '10s'],
 ];
 
 /** A member on a host of its own. */

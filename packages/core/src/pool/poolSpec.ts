@@ -138,7 +138,7 @@ function networkOf(text: string): Result<Prefix> {
   );
 }
 
-/** Keys of the properties that can change. `cooldown` is accepted as another name of `rest`. */
+/** Keys of the properties that can change. */
 export const propertyKeys: readonly string[] = poolProperties.map(({ key }) => key);
 
 /** Settings that cannot be changed, because the nodes' blocks and the containers' subnets depend on them. */

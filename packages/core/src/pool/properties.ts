@@ -37,7 +37,7 @@ export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined 
     const value = pool[property.field];
     if (value === undefined) continue;
     if (pool.durable && containerProperties.has(property.field))
-      return containersOnlyMessage(property.alias ?? property.key);
+      return containersOnlyMessage(property.key);
     const problem = property.problem(value, prefix, pool);
     if (problem !== undefined) return problem;
   }

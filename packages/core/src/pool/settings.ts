@@ -69,30 +69,24 @@ export function splitSettings(texts: readonly string[]): readonly RawSetting[] {
 }
 
 /**
- * The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key, and a list may be named in
+ * The setting with this key or former key. `low-free`, `low_free` and `lowFree` are the same key, and a list may be named in
  * the plural.
  */
 export function findSetting(rawKey: string): Setting | undefined {
   const normalizeKey = (key: string): string => key.toLowerCase().replace(/[-_]/g, '');
-  return poolSettings.find(({ key, alias = key, edit }) =>
-    [key, alias, ...(edit ? [`${key}s`] : [])].map(normalizeKey).includes(normalizeKey(rawKey)),
+  return poolSettings.find(({ key, formerKey = key, edit }) =>
+    [key, formerKey, ...(edit ? [`${key}s`] : [])].map(normalizeKey).includes(normalizeKey(rawKey)),
   );
 }
 
 /** Each setting as `KEY=FORM`, for messages. */
 function usageText(settings: readonly Setting[]): string {
-  return settings.map(({ key, alias = key, placeholder }) => `${alias}=${placeholder}`).join(', ');
+  return settings.map(({ key, placeholder }) => `${key}=${placeholder}`).join(', ');
 }
 
 /** Each setting with its meaning, for help texts. */
 export function settingsHelp(settings: readonly Setting[]): string {
-  return settings
-    .map(({ key, alias, placeholder, help }) =>
-      alias === undefined
-        ? `${key}=${placeholder} (${help})`
-        : `${alias}=${placeholder} or ${key}=${placeholder} (${help})`,
-    )
-    .join('; ');
+  return settings.map(({ key, placeholder, help }) => `${key}=${placeholder} (${help})`).join('; ');
 }
 
 /** The parsed settings, by field of `Pool`. Null stands for `KEY=default`. */

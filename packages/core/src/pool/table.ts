@@ -36,8 +36,8 @@ import { editZones, maxZones, parseZones, zonesProblem } from './zones.ts';
 /** The command-line syntax of one `KEY=VALUE` setting. */
 export interface SettingSyntax<Value> {
   readonly key: string;
-  /** A second key with the same meaning. */
-  readonly alias?: string;
+  /** A key that users have stored. It is still read, but never printed. */
+  readonly formerKey?: string;
   /** Placeholder of the value in help texts: `TIME`. */
   readonly placeholder: string;
   readonly help: string;
@@ -170,8 +170,8 @@ const propertyTable: PropertyTable = {
   },
   restMs: {
     level: 0,
-    ...durationProperty('rest', 'the address cooldown', maxCooldownMs),
-    alias: 'cooldown',
+    ...durationProperty('cooldown', 'the address cooldown', maxCooldownMs),
+    formerKey: 'rest',
     help: 'how long a host avoids a released address while it has other free ones',
     listLayout: 'column',
   },

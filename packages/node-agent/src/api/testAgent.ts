@@ -108,7 +108,15 @@ const resolution = { network: 'sha256:00', sequence: 1, stands: ['ab'], yields: 
 export const testAgent: AgentHandle = {
   status: () => status,
   nodes: async () => [
-    { member: '12D3a', name: 'alder', zone: '', state: 'here', dial: [], owned: [] },
+    {
+      member: '12D3a',
+      name: 'alder',
+      zone: '',
+      state: 'here',
+      dial: [],
+      nodeAddresses: [],
+      owned: [],
+    },
   ],
   askNode: async () => undefined,
   askHealth: async () => ({ outages: [], tunnel: [], containers: [] }),
@@ -198,8 +206,16 @@ export const testAgent: AgentHandle = {
   revokeToken: (id) =>
     id === token.id ? ok({ ...token, state: 'revoked' }) : refuse('unknown-token', 'there is none'),
   members: () => [
-    { member: '12D3a', name: 'alder', role: 'operator', connected: true, isGone: false },
-    { ...peerBirch, role: 'member', connected: false, isGone: false, by: '12D3a', byName: 'alder' },
+    { member: '12D3a', name: 'alder', role: 'operator', connected: true, isGone: false, dial: [] },
+    {
+      ...peerBirch,
+      role: 'member',
+      connected: false,
+      isGone: false,
+      by: '12D3a',
+      byName: 'alder',
+      dial: [],
+    },
   ],
   planRevocation: (member) =>
     member === 'self'

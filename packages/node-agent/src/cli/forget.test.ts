@@ -154,7 +154,13 @@ describe('forget', () => {
   test.each(['', ' --now', ' --unsafe'])(
     'forget%s does not take an unreachable member for a departed one of the same name',
     async (flag) => {
-      const birch = { name: 'birch', role: 'operator', connected: false, isGone: false } as const;
+      const birch = {
+        name: 'birch',
+        role: 'operator',
+        connected: false,
+        isGone: false,
+        dial: [],
+      } as const;
       const members: readonly MemberReport[] = [
         { ...birch, member: '12D3old', isGone: true },
         { ...birch, member: '12D3b' },
@@ -173,7 +179,7 @@ describe('forget', () => {
   ])(
     'takes a shared name for the unreachable member only if the connected one answers ($doesAnswer)',
     async ({ doesAnswer, code }) => {
-      const birch = { name: 'birch', role: 'operator', isGone: false } as const;
+      const birch = { name: 'birch', role: 'operator', isGone: false, dial: [] } as const;
       const members: readonly MemberReport[] = [
         { ...birch, member: '12D3other', connected: true },
         { ...birch, member: '12D3b', connected: false },

@@ -34,7 +34,6 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
     'container-node',
     'forget-after',
     'hold-down',
-    'rest',
     'hold-down-probe',
   ],
   'Files and logging': ['config', 'state', 'run', 'log-level'],

@@ -63,6 +63,5 @@ export function withServerWarnings(status: Status, servers: readonly OptionalSer
   return {
     ...status,
     notices: [...(status.notices ?? []), ...problems],
-    warnings: [...(status.warnings ?? []), ...problems.map(warningText)],
   };
 }

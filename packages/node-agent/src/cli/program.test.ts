@@ -29,6 +29,7 @@ const unparsed: readonly (readonly [string, RegExp])[] = [
   ['token crate', /Did you mean create\?/],
   ['key rotat', /Did you mean rotate\?/],
   ['status --jsn', /no option --jsn\. Did you mean --json\?/],
+  ['agent --rest 7d', /no option --rest\. Write --hold-down, with the same value/],
   ['status --json=yes', /--json takes no value/],
   ['status now', /no arguments.*"now"/],
   ['addr show 10.0.0.1 10.0.0.2', /only <address>.*"10\.0\.0\.2"/],

@@ -5,7 +5,7 @@ import { Command, type CommanderError } from 'commander';
 import { version } from '../support/version.ts';
 import { commands, sections } from './commands/all.ts';
 import type { CommandSpec } from './commands/types.ts';
-import { suggest } from './config/index.ts';
+import { allOptions, suggest } from './config/index.ts';
 import { helpPage } from './helpPage.ts';
 import type { Io } from './io.ts';
 import { addCommonOptions, addOptions } from './options.ts';
@@ -183,6 +183,8 @@ function unknownOptionText(command: Command, typedWord: string): string {
   const [flag = typedWord] = typedWord.split('=');
   const flags = command.options.flatMap(({ long }) => long ?? []);
   if (flags.includes(flag)) return `${flag} takes no value.`;
+  const renamed = allOptions.find(({ formerKey }) => formerKey && flag === `--${formerKey}`);
+  if (renamed) return `There is no option ${flag}. Write --${renamed.key}, with the same value.`;
   const commandsWithFlag = subcommands(command).filter(({ options }) =>
     options.some((o) => o.long === flag),
   );

@@ -35,7 +35,7 @@ export interface ForgetReport {
   readonly keepsDurable?: true;
   /** How many blocks the member pins, if any. Only a `forget` with `now` lets other members use them. */
   readonly pinnedBlocks?: number;
-  /** The predicted answer to a `forget`. Absent if the member has departed, and from agents of earlier releases. */
+  /** The predicted answer to a `forget`. Absent if the member has departed. */
   readonly preview?: {
     /** This says why a plain `forget` would be refused now. */
     readonly obstacle?: string;

@@ -22,8 +22,8 @@ export interface MemberReport {
   readonly connected: boolean;
   /** True if the member has left or was forgotten. */
   readonly isGone: boolean;
-  /** The multiaddrs that the member advertises. Absent from agents of earlier releases. */
-  readonly dial?: readonly string[];
+  /** The multiaddrs that the member advertises. */
+  readonly dial: readonly string[];
   /** The sponsor or authority that admitted the member. Absent for a founder. */
   readonly by?: MemberId;
   readonly byName?: string;

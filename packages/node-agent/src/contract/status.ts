@@ -42,15 +42,8 @@ export interface Status {
   readonly waiting: readonly (Waiting & StatusAdvice)[];
   /** Conditions that need an operator. */
   readonly alarms: readonly StatusAlarm[];
-  /** Warnings and advice, with their codes. Absent if there are none, and from agents of earlier releases. */
+  /** Warnings and advice, with their codes. Absent if there are none. */
   readonly notices?: readonly StatusNotice[];
-  /**
-   * Possible misconfigurations that do not stop the node, such as a pool that overlaps a network of this host: the text of each
-   * warning in `notices`. Absent or empty if there are none.
-   */
-  readonly warnings?: readonly string[];
-  /** The text of all `notices` about membership, including advice. Agents of earlier releases do not report it. */
-  readonly membershipWarnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];
   /** The members that drain or are reported as deleted, which may include this node. Absent if there are none. */
@@ -61,7 +54,7 @@ export interface Status {
   readonly pins?: readonly PinStatus[];
   /** Addresses of this node that other machines on a host network use. Absent if there are none. */
   readonly foreign?: readonly ForeignStatus[];
-  /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
+  /** False if the node has no block from which containers may get addresses. Absent in events. */
   readonly hasOpenBlock?: boolean;
   /** The pools in which this node has no usable address until it reaches other members. Absent if there are none, and in events. */
   readonly blockedPools?: readonly string[];
@@ -71,7 +64,7 @@ export interface Status {
   readonly isPeer?: true;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
   readonly recovery?: readonly RecoveryStatus[];
-  /** This node's checkpoint. Absent in events, and from agents of earlier releases. */
+  /** This node's checkpoint. Absent in events. */
   readonly checkpoint?: CheckpointReport;
 }
 
@@ -218,7 +211,7 @@ export interface PeerStatus {
   readonly forgetInMs?: number;
 }
 
-/** What the diagnostics catalogue says about a code. Agents of earlier releases send none of it. */
+/** What the diagnostics catalogue says about a code. */
 export interface StatusAdvice {
   readonly title?: string;
   readonly severity?: 'critical' | 'warning' | 'info';
@@ -315,8 +308,8 @@ export interface NodeReport {
   readonly state: 'here' | 'connected' | 'silent' | 'gone' | 'apart';
   /** The multiaddrs that the member advertises. */
   readonly dial: readonly string[];
-  /** The host addresses through which the member's containers are reached. Absent from agents of earlier releases. */
-  readonly nodeAddresses?: readonly string[];
+  /** The host addresses through which the member's containers are reached. */
+  readonly nodeAddresses: readonly string[];
   /** How many addresses the member owns in each pool, according to this node. Capped at 2^53 - 1. */
   readonly owned: readonly { readonly pool: string; readonly addresses: number }[];
   /** The status that the member just reported. Absent if it did not reply. */

@@ -217,7 +217,7 @@ test('the journal logs all current properties of a changed pool', () => {
   ]);
   expect(lines).toEqual([
     'info pool: properties of pool lan changed: all defaults',
-    'info pool: properties of pool lan changed: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none rest=0s quota=50%',
+    'info pool: properties of pool lan changed: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none cooldown=0s quota=50%',
   ]);
 });
 

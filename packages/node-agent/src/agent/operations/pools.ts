@@ -92,9 +92,7 @@ export function poolMethods({ guard }: MethodContext): PoolMethods {
   };
 }
 
-const propertyKeys = poolProperties.flatMap(({ key, alias }) =>
-  alias === undefined ? key : [alias, key],
-);
+const propertyKeys = poolProperties.map(({ key }) => key);
 const keysText = `The properties are: ${propertyKeys.join(', ')}.`;
 
 /** See `Agent.pools`. */

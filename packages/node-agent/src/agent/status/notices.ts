@@ -1,12 +1,6 @@
 /** Collects the warnings and the advice of the status. */
 import type { Waiting } from '@hedgerow/core/internal/cluster';
-import {
-  type Condition,
-  libraryWarning,
-  membershipCodes,
-  warning,
-  warningText,
-} from '@hedgerow/core/internal/diagnostics';
+import { type Condition, libraryWarning, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
 import { kindOfSteps } from '../runtime/audience.ts';
@@ -28,7 +22,7 @@ export function noticeFields(
   parts: Dependencies,
   isFullStatus: boolean,
   waiting: readonly Waiting[],
-): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
+): Pick<Status, 'notices'> {
   const kind = kindOfSteps(parts);
   const notices = [
     ...(parts.reports.forgottenHosts ?? []),
@@ -44,12 +38,7 @@ export function noticeFields(
       ? [...diskFullWarnings(parts), ...forgetPausedWarnings(parts), ...membershipWarnings(parts)]
       : []),
   ].map((each) => (kind ? libraryWarning(kind, each) : each));
-  const warnings = notices.filter(({ severity }) => severity !== 'info');
-  const membershipNotices = notices.filter(({ code }) => membershipCodes.has(code));
-  return {
-    ...(notices.length > 0 && { notices, warnings: warnings.map(warningText) }),
-    ...(isFullStatus && { membershipWarnings: membershipNotices.map(warningText) }),
-  };
+  return notices.length > 0 ? { notices } : {};
 }
 
 function diskFullWarnings({ options: { stateDir } }: Dependencies): readonly Condition[] {

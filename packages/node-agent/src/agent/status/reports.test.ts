@@ -227,20 +227,17 @@ it('withMemberNames keeps the member id in a multiaddr', () => {
   expect(withMemberNames(node(), `Kb is at ${address}`)).toBe(`birch is at ${address}`);
 });
 
-it('advice about membership is in membershipWarnings, and not in warnings', () => {
+it('advice about membership is among the notices, with the severity info', () => {
   const parts = node();
   Object.assign(parts.env.replica.admissions, {
     authorities: { current: ['Kx'] },
     roots: { founders: [{ member: 'Ka' }] },
     mayOrder: (member: string) => member === 'Ka',
   });
-  expect(statusOfHost(parts)).toMatchObject({
-    warnings: [],
-    membershipWarnings: [
-      expect.stringContaining('alder is the only operator'),
-      expect.stringContaining('only one authority key'),
-    ],
-  });
+  expect(statusOfHost(parts).notices).toMatchObject([
+    { severity: 'info', message: expect.stringContaining('alder is the only operator') },
+    { severity: 'info', message: expect.stringContaining('only one authority key') },
+  ]);
 });
 
 it.each(['n2;date', '$(date)', 'a`date`', '--now', 'a"b', '*'])(

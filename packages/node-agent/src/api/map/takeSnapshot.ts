@@ -72,7 +72,7 @@ function memberRows(
   const state = hasNoQuorum ? 'no quorum' : phase;
   const peersById = new Map(peers.map((peer) => [peer.member, peer]));
   const listedRows = members.flatMap((each): readonly (readonly [MemberId, MemberRow])[] => {
-    const { member, role, guardians, dial = [] } = each;
+    const { member, role, guardians, dial } = each;
     const peer = peersById.get(member);
     peersById.delete(member);
     const details = {
@@ -121,7 +121,7 @@ function noticeRows(status: Status, members: readonly MemberReport[]): Rows<Noti
   if (recovery.length > 0) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);
   const { host, membership } = noticesOf(status);
   for (const notice of [...host, ...membership]) {
-    const { code = '', risk, severity } = notice;
+    const { code, risk, severity } = notice;
     if (severity === 'info') continue;
     const message = warningText(notice);
     rows.push([`warning ${message}`, { kind: 'warning', code, message, ...(risk && { risk }) }]);

@@ -176,7 +176,7 @@ function divisionText({ cluster, founders, unclaimed }: SpaceDivision): string {
     ({ name, member, prefixes }) => `  ${name || member}: ${prefixesText(prefixes)}`,
   );
   const heir = founders[0]?.name || founders[0]?.member;
-  const holdDownText = `No export names ${prefixesText(unclaimed)}. ${heir} allocates from it after the hold-down (--rest, default 24 h).`;
+  const holdDownText = `No export names ${prefixesText(unclaimed)}. ${heir} allocates from it after the hold-down (--hold-down, default 24 h).`;
   return [
     `Founders of the new cluster ${cluster}:`,
     ...lines,

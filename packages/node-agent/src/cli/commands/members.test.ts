@@ -24,8 +24,8 @@ test("the token list shows each token's uses, expiry and intended member", () =>
 });
 
 test('the member list shows who admitted each member, including those that never started', () => {
-  const alder = { member: 'Ka', name: 'alder', role: 'operator', isGone: false } as const;
-  const cedar = { member: 'Kc', name: '', role: 'member', connected: false } as const;
+  const alder = { member: 'Ka', name: 'alder', role: 'operator', isGone: false, dial: [] } as const;
+  const cedar = { member: 'Kc', name: '', role: 'member', connected: false, dial: [] } as const;
   expect(
     membersText([
       { ...alder, connected: true },
@@ -78,6 +78,7 @@ test('the member list does not call a host unreachable if it needs no direct con
     role: 'member',
     connected: false,
     isGone: false,
+    dial: [],
   } as const;
   expect(membersText([cedar], [{ member: 'Kc', apart: true }])).toContain(
     'no direct connection needed',

@@ -36,9 +36,9 @@ test("the pool list uses the command line's syntax, and shows excluded addresses
     ...{ lowFree: 4, highFree: 160, reserveBlocks: 1 },
   };
   expect(poolsText([classic, lan]).split('\n')).toEqual([
-    '  classic  10.0.0.0/16   block=26  subnet=block  gateway=default      routes=default  rest=0s   quota=100%',
+    '  classic  10.0.0.0/16   block=26  subnet=block  gateway=default      routes=default  cooldown=0s   quota=100%',
     '    sticky=10m  low-free=4  high-free=160  reserve-blocks=1',
-    '  lan      192.0.2.0/24  block=28  subnet=pool   gateway=192.0.2.254  routes=none     rest=30s  quota=90%',
+    '  lan      192.0.2.0/24  block=28  subnet=pool   gateway=192.0.2.254  routes=none     cooldown=30s  quota=90%',
     '    exclude=192.0.2.0/28',
     '    exclude=192.0.2.77/32',
     '    The pool no longer allows these addresses. Containers and durable names on this host keep them until they are released:',

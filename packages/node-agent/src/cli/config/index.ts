@@ -10,6 +10,7 @@ export {
   defaultText,
   envVariableName,
   initOptions,
+  keysOf,
   nodeOptions,
   type OptionSpec,
 } from './options.ts';

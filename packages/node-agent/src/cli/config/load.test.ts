@@ -107,7 +107,7 @@ test('the displayed defaults match those of core and of the schema', () => {
   const told = Object.fromEntries(allOptions.map((option) => [option.key, defaultText(option)]));
   const { heartbeatMs, reclaimMs, forgetRestMs, lowFree } = defaultTuning;
   expect(
-    ['heartbeat', 'reclaim-delay', 'rest'].map((key) => parseDuration(told[key] ?? '')),
+    ['heartbeat', 'reclaim-delay', 'hold-down'].map((key) => parseDuration(told[key] ?? '')),
   ).toEqual([heartbeatMs, reclaimMs, forgetRestMs]);
   expect(told).toMatchObject({
     state: '/var/lib/hedgerow',
@@ -238,10 +238,10 @@ describe('a configuration error names its source:', () => {
       /--reclaim-delay: .*120s.*3 heartbeats of 60s/,
     ],
     [
-      'short hold-down, given as --rest',
-      { rest: '3s' },
+      'short hold-down, given under its former name',
       {},
-      /--rest: must be at least 4s: the plugin stops/,
+      { HEDGEROW_REST: '3s' },
+      /HEDGEROW_REST: must be at least 4s: the plugin stops/,
     ],
     ['slow heartbeat', {}, { HEDGEROW_HEARTBEAT: '1h' }, /HEDGEROW_HEARTBEAT: .*3600s/],
     ['no unit', { heartbeat: '60' }, {}, /--heartbeat: must be a duration/],
@@ -250,12 +250,6 @@ describe('a configuration error names its source:', () => {
     ['no host to dial', { peer: [':4710'] }, {}, /--peer: must be HOST:PORT/],
     ['IPv6 without brackets', { peer: ['fd00::1:4710'] }, {}, /--peer: must be HOST:PORT/],
     ['short hold-down', { 'hold-down': '3s' }, {}, /--hold-down: must be at least 4s/],
-    [
-      'conflicting flags',
-      { 'hold-down': '1h', rest: '2h' },
-      {},
-      /--hold-down \(1h\) and --rest \(2h\) conflict/,
-    ],
     [
       'conflicting variables',
       {},

@@ -12,7 +12,7 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
 import { installedRoutesVariable, recordedRoutes } from './installedRoutes.ts';
-import { allOptions, type Config, envVariableName, type OptionSpec } from './options.ts';
+import { allOptions, type Config, envVariableName, keysOf, type OptionSpec } from './options.ts';
 import { defaultConfigFile, upConfigFile } from './paths.ts';
 import { fileSchema, toConfig } from './schema.ts';
 import { canonicalValue } from './values.ts';
@@ -36,6 +36,9 @@ interface LoadedConfig {
 
 /** These variables are known, although they set no option. */
 const nonOptionVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN', installedRoutesVariable];
+
+/** Each key that a file or the environment may have, with its option. */
+const knownKeys = allOptions.flatMap((option) => keysOf(option).map((key) => ({ key, option })));
 
 type RawValues = Record<string, unknown>;
 
@@ -88,14 +91,14 @@ function readConfigLayer(
 ): Result<ReadonlyMap<string, SourcedValue>> {
   const layer = new Map<string, SourcedValue>();
   const normalize = (value: unknown): unknown => parseDuration(String(value)) ?? value;
-  for (const { key, sameAs = key } of allOptions) {
+  for (const { key, option } of knownKeys) {
     const value = values[key];
     if (value === undefined) continue;
     if (/hedgerow\d+-h[A-Z][\w-]{16}/.test(JSON.stringify(value))) {
       const advice = 'Save it in a file, and pass the path to --token-file or --rejoin.';
       return refuse('config', `${describeSource(key)} does not take a join token. ${advice}`);
     }
-    const other = layer.get(sameAs);
+    const other = layer.get(option.key);
     if (other !== undefined && normalize(other.value) !== normalize(value)) {
       const conflictText = `${other.source} (${other.value}) and ${describeSource(key)} (${value})`;
       return refuse(
@@ -103,7 +106,7 @@ function readConfigLayer(
         `${conflictText} conflict: they are two names of one option. Remove one.`,
       );
     }
-    layer.set(sameAs, { value, source: describeSource(key) });
+    layer.set(option.key, { value, source: describeSource(key) });
   }
   return ok(layer);
 }
@@ -133,13 +136,13 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
   }
   const raw: RawValues = {};
   for (const [key, value] of Object.entries(data)) {
-    const option = allOptions.find((spec) => normalizeKey(spec.key) === normalizeKey(key));
-    if (option === undefined) return { ok: false, error: unknownKeyRefusal(key, path) };
+    const known = knownKeys.find((each) => normalizeKey(each.key) === normalizeKey(key));
+    if (known === undefined) return { ok: false, error: unknownKeyRefusal(key, path) };
+    const { option } = known;
     if (value === null) continue;
-    if (option.key in raw) return refuse('config', `${path} sets ${option.key} twice. Remove one.`);
+    if (known.key in raw) return refuse('config', `${path} sets ${known.key} twice. Remove one.`);
     const rawValue = option.kind === 'count' ? value : (valuesAsStrings[key] ?? value);
-    raw[option.key] =
-      option.kind === 'list' && typeof rawValue === 'string' ? [rawValue] : rawValue;
+    raw[known.key] = option.kind === 'list' && typeof rawValue === 'string' ? [rawValue] : rawValue;
   }
   return ok(raw);
 }
@@ -171,26 +174,25 @@ function readEnvironment(env: ConfigSources['env']): {
   readonly values: RawValues;
   readonly warnings: readonly string[];
 } {
-  const byVariable = new Map(allOptions.map((spec) => [envVariableName(spec.key), spec]));
+  const byVariable = new Map(knownKeys.map((known) => [envVariableName(known.key), known]));
   const values: RawValues = {};
   const warnings: string[] = [];
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith('HEDGEROW_') || nonOptionVariables.includes(variable)) continue;
     if (text === undefined || text === '') continue;
-    const option = byVariable.get(variable);
-    if (option === undefined) {
-      const guess = suggest(variable.toLowerCase(), [...byVariable.keys()].map(lowerCase));
+    const known = byVariable.get(variable);
+    if (known === undefined) {
+      const guess = suggest(
+        variable.toLowerCase(),
+        allOptions.map(({ key }) => envVariableName(key).toLowerCase()),
+      );
       const hint = guess === undefined ? '' : ` Did you mean ${guess.toUpperCase()}?`;
       warnings.push(`Ignored ${variable}: no option has that name.${hint}`);
       continue;
     }
-    values[option.key] = option.kind === 'list' ? splitEnvList(option, text) : text;
+    values[known.key] = known.option.kind === 'list' ? splitEnvList(known.option, text) : text;
   }
   return { values, warnings };
-}
-
-function lowerCase(text: string): string {
-  return text.toLowerCase();
 }
 
 /**

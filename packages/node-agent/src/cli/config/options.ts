@@ -90,8 +90,8 @@ export type OptionSpec = {
   readonly help: string;
   /** The help text's description of a default that other code applies, such as `the host name`. */
   readonly otherwise?: string;
-  /** The key of the option of which this one is a second name. */
-  readonly sameAs?: string;
+  /** A key that users have stored. Files and the environment may still use it, but no flag has it. */
+  readonly formerKey?: string;
   /** The option of `createAgent` that gets the value. `tuning` is passed as a whole. */
   readonly agent?: keyof AgentOptions;
 } & (
@@ -421,14 +421,7 @@ export const daemonOptions: readonly OptionSpec[] = [
     key: 'hold-down',
     ...types.holdDownType,
     help: 'how long the addresses of a forgotten host are not allocated again',
-    sameAs: 'rest',
-    otherwise: durationText(defaultTuning.forgetRestMs),
-    field: 'tuning.forgetRestMs',
-  },
-  {
-    key: 'rest',
-    ...types.holdDownType,
-    help: 'another name for hold-down',
+    formerKey: 'rest',
     otherwise: durationText(defaultTuning.forgetRestMs),
     field: 'tuning.forgetRestMs',
   },
@@ -455,6 +448,11 @@ export const allOptions: readonly OptionSpec[] = [
   ...nodeOptions,
   ...daemonOptions,
 ];
+
+/** The keys under which a file or the environment may set an option. */
+export function keysOf({ key, formerKey }: OptionSpec): readonly string[] {
+  return formerKey === undefined ? [key] : [key, formerKey];
+}
 
 /** The environment variable of an option. */
 export function envVariableName(key: string): string {

@@ -8,8 +8,6 @@ import { allOptions, type Config, type OptionSpec } from './options.ts';
 
 type OptionValues = Record<string, unknown>;
 
-const nonAliasOptions = allOptions.filter(({ sameAs }) => sameAs === undefined);
-
 function schemaOf(option: OptionSpec): z.ZodType {
   const schema: z.ZodType = option.schema;
   const value = option.default ?? (option.kind === 'list' ? [] : undefined);
@@ -20,7 +18,7 @@ function schemaOf(option: OptionSpec): z.ZodType {
  * The schema of all options, by their keys in the configuration file. Unknown keys are refused before it is applied.
  */
 export const fileSchema: z.ZodType<OptionValues> = z
-  .strictObject(Object.fromEntries(nonAliasOptions.map((option) => [option.key, schemaOf(option)])))
+  .strictObject(Object.fromEntries(allOptions.map((option) => [option.key, schemaOf(option)])))
   .superRefine((file, context) => {
     for (const { key, message } of findConflicts(file)) {
       context.addIssue({ code: 'custom', path: [key], message });
@@ -31,7 +29,7 @@ export const fileSchema: z.ZodType<OptionValues> = z
 export function toConfig(file: OptionValues): Config {
   const disabledByDefault = { http: undefined, ui: undefined, rejoin: undefined };
   const config: OptionValues = { ...disabledByDefault, newCluster: {}, tuning: {} };
-  for (const { key, field } of nonAliasOptions) {
+  for (const { key, field } of allOptions) {
     if (file[key] === undefined) continue;
     const [outer = '', inner] = field.split('.');
     if (inner === undefined) config[outer] = file[key];
@@ -42,7 +40,7 @@ export function toConfig(file: OptionValues): Config {
 
 /** The options of `createAgent`. Empty values are left to the agent's defaults. */
 export function toAgentOptions(config: Config): AgentOptions {
-  const entries = nonAliasOptions.flatMap(({ field, agent }): unknown[][] => {
+  const entries = allOptions.flatMap(({ field, agent }): unknown[][] => {
     const value = config[field as keyof Config] ?? '';
     if (agent === 'offlineBlocks' && value === 'auto') return [['autoOfflineBlocks', true]];
     const isEmpty = value === '' || (Array.isArray(value) && value.length === 0);

@@ -258,7 +258,7 @@ function unreachableSpaceFaults(
 
 /** Checks whether membership depends on one node or one key. */
 export function checkOperators({ agent: { status } }: Facts): readonly Finding[] {
-  if (status?.membershipWarnings === undefined) return [];
+  if (status === undefined) return [];
   const { membership } = noticesOf(status);
   if (membership.length > 0)
     return membership.map((each) => toFinding(each.severity === 'info' ? 'ok' : 'warning', each));

@@ -33,8 +33,18 @@ const status: Status = {
 function node(name: string, state: NodeReport['state'], clockAheadMs: number): NodeReport {
   const owned = [{ pool: 'default', addresses: 64 }];
   const told = { version: '1.0.0', upMs: 1, clockAheadMs, pools: [] };
-  return { member: name, name, zone: '', state, dial: [], owned, told };
+  return { member: name, name, zone: '', state, dial: [], nodeAddresses: [], owned, told };
 }
+
+const overlap = {
+  code: 'overlap',
+  cause: 'route',
+  args: { pool: 'default', network: '10.0.2.0/24', device: 'flannel.1' },
+  severity: 'warning',
+  message: 'pool default overlaps flannel.1',
+  remedy: 'rm',
+  runbook: '',
+} as const;
 
 const nodes = [node('alder', 'here', 0), node('birch', 'connected', 40)];
 const network: NetworkFacts = {
@@ -290,11 +300,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^warning .*cedar is 60 s ahead .*do: set the clock there/,
   ],
   ['clocks', { agent: down }, /^skipped/],
-  [
-    'pools',
-    { overlaps: [{ message: 'pool default overlaps eth0' }] },
-    /^warning pool default overlaps/,
-  ],
+  ['pools', { overlaps: [overlap] }, /^warning pool default overlaps/],
   ['pools', { pools: [] }, /^skipped/],
   [
     'forwarding',
@@ -423,8 +429,15 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ],
   [
     'operators',
-    { agent: { status: { ...status, membershipWarnings: ['one operator'] } } },
-    /^warning one operator/,
+    {
+      agent: {
+        status: {
+          ...status,
+          notices: [{ ...overlap, code: 'no-operator', message: 'no operator is left' }],
+        },
+      },
+    },
+    /^warning no operator is left/,
   ],
   ['networks', withNetwork({ runDir: '/run/x' }), /^problem .*uses the run directory \/run\/x/],
   [
@@ -463,7 +476,7 @@ describe('the findings of doctor:', () => {
 });
 
 test('doctor prints problems first', () => {
-  const text = doctorText(diagnose({ ...well, agent: down, overlaps: [{ message: 'x' }] }), {
+  const text = doctorText(diagnose({ ...well, agent: down, overlaps: [overlap] }), {
     colour: false,
   });
   expect(text).toMatch(
@@ -474,8 +487,7 @@ test('doctor prints problems first', () => {
 });
 
 test("in a pod, another network's leftover is a problem, with the advice of the Node's condition", () => {
-  const args = { pool: 'default', network: '10.0.2.0/24', device: 'flannel.1' };
-  const overlaps = [{ code: 'overlap', cause: 'route', args, message: 'an overlap', remedy: 'rm' }];
+  const overlaps = [overlap];
   const agent = { ...well.agent, status: { ...status, routes: 'vxlan' as const } };
   const findingOf = (isInPod: boolean) =>
     diagnose({ ...well, agent, overlaps, isInPod }).findings.find(({ check }) => check === 'pools');

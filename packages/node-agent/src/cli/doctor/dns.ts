@@ -7,7 +7,7 @@ import type { ContainerLookup } from './nameFacts.ts';
 export function checkNames(
   facts: Pick<Facts, 'lookup' | 'names' | 'overlaps' | 'packets'>,
 ): readonly Finding[] {
-  const warnings = facts.overlaps.filter(({ code }) => code?.startsWith('dns-'));
+  const warnings = facts.overlaps.filter(({ code }) => code.startsWith('dns-'));
   return [...warnings.map((each) => toFinding('warning', each)), ...checkLookups(facts)];
 }
 

@@ -4,8 +4,7 @@ import type { Result } from '@hedgerow/core';
 import type { Alarm } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
-import type { Notice } from '../../contract/notices.ts';
-import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
+import type { NodeReport, NodeRoutes, Status, StatusNotice } from '../../contract/status.ts';
 import type { KernelDifference } from '../../host/network/index.ts';
 import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
@@ -36,7 +35,7 @@ export interface Facts {
   /** The pools in the run directory of this boot. */
   readonly pools: readonly Pool[];
   /** Warnings about pools, such as overlaps with other networks of this host. */
-  readonly overlaps: readonly Notice[];
+  readonly overlaps: readonly StatusNotice[];
   /** Sysctl values by name, such as `net.ipv4.ip_forward`. A missing one is ''. */
   readonly sysctls: Readonly<Record<string, string>>;
   /** The firewall chains that filter forwarded packets. Undefined if the firewall cannot be read. */

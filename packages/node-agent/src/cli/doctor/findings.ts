@@ -28,7 +28,7 @@ export function faultFinding<
   return toFinding(found.severity === 'critical' ? 'problem' : 'warning', found);
 }
 
-/** An alarm, a waiting entry or a warning as a finding. Older agents omit some of the fields. */
+/** An alarm, a waiting entry or a warning as a finding. */
 export function toFinding(
   level: Finding['level'],
   condition: Partial<Condition> & Pick<Condition, 'message'>,

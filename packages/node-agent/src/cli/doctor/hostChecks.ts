@@ -82,7 +82,7 @@ function checkTunnelFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
   const removedMembers = new Set(
     status.peers.flatMap((peer) => (peer.gone || peer.revoked ? peer.member : [])),
   );
-  const hosts = nodes.flatMap(({ member, nodeAddresses = [] }) =>
+  const hosts = nodes.flatMap(({ member, nodeAddresses }) =>
     removedMembers.has(member) ? [] : nodeAddresses,
   );
   const family = hosts.some((host) => isIP(host) === 4) ? 4 : 6;

@@ -1,11 +1,11 @@
 /** Recognizes the addresses that this host sends to another network, so that no check blames the tunnel for them. */
 import { covers, prefixOf } from '@hedgerow/core/address';
-import type { Notice } from '../../contract/notices.ts';
+import type { StatusNotice } from '../../contract/status.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
 import type { Facts } from './facts.ts';
 
 /** True if the warning is about a network or a route of this host that takes the packets for this address. */
-function shadows({ code, cause, args = {} }: Notice, address: string): boolean {
+function shadows({ code, cause, args }: StatusNotice, address: string): boolean {
   const { network, prefix } = args;
   if (code !== 'overlap' || typeof network !== 'string') return false;
   // Hedgerow's own routes outrank a route that covers the pool.
@@ -22,7 +22,7 @@ export function areShadowed(overlaps: Facts['overlaps'], addresses: readonly str
 }
 
 /** Names the members of which a probed address did not answer because of this overlap. */
-export function hostsBehind(overlap: Notice, probes: Facts['probes']): readonly string[] {
+export function hostsBehind(overlap: StatusNotice, probes: Facts['probes']): readonly string[] {
   return probes
     .filter(({ addresses, answered }) =>
       addresses.some((each) => !answered.includes(each) && shadows(overlap, each)),

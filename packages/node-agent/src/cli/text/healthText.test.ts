@@ -38,15 +38,9 @@ const noSpace = waiting('space', 'no-quorum', short);
 const noGuardian = (member: string) => waiting('guardians', 'unreachable', { members: [member] });
 
 test('a healthy cluster gets no advice on spare keys', () => {
-  const status = { notices: [warning('few-keys', 'one', {})], warnings: [] };
+  const status = { notices: [warning('few-keys', 'one', {})] };
   expect(textOf(status)).toBe('');
   expect(textOf(status, true)).toBe('');
-});
-
-test('the warnings of an older agent, which have no codes, are printed once', () => {
-  expect(textOf({ warnings: ['a', 'b'], membershipWarnings: ['b'] })).toBe(
-    'warnings\n  - a\n  - b',
-  );
 });
 
 test('status hides the consequences of an unreachable member, except that containers get no addresses', () => {

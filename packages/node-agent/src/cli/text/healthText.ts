@@ -3,8 +3,14 @@
  * condition and its risk.
  */
 import { nextCommand, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
-import { type Notice, noticesOf } from '../../contract/notices.ts';
-import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { noticesOf } from '../../contract/notices.ts';
+import type {
+  NodeReport,
+  RecoveryStatus,
+  Status,
+  StatusAdvice,
+  StatusNotice,
+} from '../../contract/status.ts';
 import { explainWaiting, waitingText } from '../../wording/conditions.ts';
 import { furtherStepsHint, safeStepsIfCutOff } from '../../wording/outageSteps.ts';
 import { isRoutineWait } from '../leaveProgress.ts';
@@ -113,7 +119,7 @@ function waitingLines(waiting: Status['waiting'], limit: number): readonly strin
   ];
 }
 
-function noticeLines(notices: readonly Notice[], isVerbose: boolean): readonly string[] {
+function noticeLines(notices: readonly StatusNotice[], isVerbose: boolean): readonly string[] {
   const lines = notices.flatMap((each) => [`  - ${warningText(each)}`, ...riskLines(each.risk)]);
   return isVerbose ? [...lines, ...runbookLines(notices)] : lines;
 }

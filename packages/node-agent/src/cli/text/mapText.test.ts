@@ -45,7 +45,7 @@ function node(
   state: NodeReport['state'],
   blocks?: readonly BlockUse[],
 ): NodeReport {
-  const known = { member, name: '', zone: '', state, dial: [], owned: [] };
+  const known = { member, name: '', zone: '', state, dial: [], nodeAddresses: [], owned: [] };
   if (blocks === undefined) return known;
   const used = blocks.reduce((sum, block) => sum + block.used, 0);
   const pools = [{ pool: 'default', used, free: 0, blocks }];

@@ -44,7 +44,7 @@ export function nodesText(
 
 /** Builds the rows from the status alone, which says only which peers are connected. */
 function nodesFromStatus({ peers, member, name }: PeerView): readonly NodeReport[] {
-  const emptyFields = { zone: '', dial: [], owned: [] };
+  const emptyFields = { zone: '', dial: [], nodeAddresses: [], owned: [] };
   const others = peers.map((peer): NodeReport => {
     const unconnectedState = peer.apart === true ? 'apart' : 'silent';
     const state = peer.gone === true ? 'gone' : peer.connected ? 'connected' : unconnectedState;

@@ -15,7 +15,17 @@ function node(
     clockAheadMs: 0,
     pools: [{ pool: 'p', used: 3, free, blocks }],
   };
-  return { member: name, name, zone: '', state: 'connected', dial: [], owned: [], told, ...more };
+  return {
+    member: name,
+    name,
+    zone: '',
+    state: 'connected',
+    dial: [],
+    nodeAddresses: [],
+    owned: [],
+    told,
+    ...more,
+  };
 }
 
 test('status counts the free addresses scattered over open blocks once no node has a reserve', () => {

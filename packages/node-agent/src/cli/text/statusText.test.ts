@@ -104,7 +104,7 @@ describe('the hosts in the status', () => {
     clockAheadMs: 0,
     pools: [{ pool: 'default', used, free, blocks: [] }],
   });
-  const known = { name: 'x', zone: '', dial: [], owned: [] };
+  const known = { name: 'x', zone: '', dial: [], nodeAddresses: [], owned: [] };
   const here: NodeReport = { ...known, member: '12D3a', state: 'here', told: told(3, 10) };
 
   test('are shown with their address usage, if they report it', () => {
@@ -400,6 +400,7 @@ describe('offline blocks in the status', () => {
         ...birch,
         zone: '',
         dial: [],
+        nodeAddresses: [],
         owned: [],
         state: 'connected',
         told,

@@ -60,7 +60,7 @@ function namesakeMembers({ members, nodes }: ClusterObservation): ReadonlySet<Me
 }
 
 /** True if the Node of the member's name has an address that the member has not announced. */
-export function lacksNodeAddress({ name, dial = [] }: MemberReport, nodes: Nodes): boolean {
+export function lacksNodeAddress({ name, dial }: MemberReport, nodes: Nodes): boolean {
   const host = nodes.get(name)?.address;
   return host !== undefined && !dial.some((each) => each.split('/')[2] === host);
 }

@@ -15,6 +15,7 @@ export function member(id: string, more: Partial<MemberReport> = {}): MemberRepo
     role: 'operator',
     connected: true,
     isGone: false,
+    dial: [],
     guardians,
     ...more,
   };

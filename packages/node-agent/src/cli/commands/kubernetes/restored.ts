@@ -131,6 +131,6 @@ async function evictJoinedNodes(
 }
 
 /** The address must match too, because two Kubernetes clusters can have Nodes of one name. */
-function runsOn(nodes: Nodes, { name, dial = [] }: MemberReport): boolean {
+function runsOn(nodes: Nodes, { name, dial }: MemberReport): boolean {
   return dial.some((multiaddr) => multiaddr.includes(`/${nodes.get(name)?.address}/tcp/`));
 }

@@ -21,5 +21,5 @@ export function offlineBlockDefaults(options: Options): Options {
 function suitsOfflineBlocks(options: Options): boolean {
   if (String(options['offline-blocks']) === '0') return false;
   if (parseDuration(String(options['forget-after']))) return false;
-  return parseDuration(String(options['hold-down'] ?? options['rest'])) !== 0;
+  return parseDuration(String(options['hold-down'])) !== 0;
 }

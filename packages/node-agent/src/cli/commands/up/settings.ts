@@ -8,7 +8,13 @@ import {
   scriptFile,
   scriptState,
 } from '../../../host/network/index.ts';
-import { commonOptions, daemonOptions, envVariableName, nodeOptions } from '../../config/index.ts';
+import {
+  commonOptions,
+  daemonOptions,
+  envVariableName,
+  keysOf,
+  nodeOptions,
+} from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/paths.ts';
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from '../../system/host.ts';
@@ -48,13 +54,22 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
   const userOptions = host.readConfig(defaultConfigFile);
   if (!userOptions.ok) return userOptions;
   return ok({
-    userOptions: userOptions.value,
-    upOptions: upOptions.value,
+    userOptions: withCurrentKeys(userOptions.value),
+    upOptions: withCurrentKeys(upOptions.value),
     upFileText: host.read(upConfigFile),
     isEdited: isUserFile(host, upConfigFile),
     isNewHost: !host.exists(upConfigFile) && !(host.node.hasState() && host.node.hasRunSinceBoot()),
     script: scriptState(defaultStateDir, (path) => host.read(path)),
   });
+}
+
+/** Replaces each former key, so that `up` neither overlooks nor drops its value. */
+function withCurrentKeys(settings: Settings): Settings {
+  const currentKey = (key: string): string =>
+    storedOptions.find(({ formerKey }) => formerKey === key)?.key ?? key;
+  return Object.fromEntries(
+    Object.entries(settings).map(([key, value]) => [currentKey(key), value]),
+  );
 }
 
 /**
@@ -119,11 +134,12 @@ export function mergeSettings(
   if (!('routes' in userOptions)) settings['routes'] ??= defaultUpMode.name;
   if (!('forwarding' in userOptions) && !isEdited && script !== 'edited')
     settings['forwarding'] ??= 'on';
-  for (const { key, sameAs = key } of storedOptions) {
-    const value = flags[camelCase(key)] ?? (env[envVariableName(key)] || undefined);
-    const alias = storedOptions.find((option) => option.sameAs === sameAs)?.key ?? key;
-    const userValue = userOptions[sameAs] ?? userOptions[alias];
-    if (value === undefined || `${value}` === `${userValue ?? upOptions[sameAs]}`) continue;
+  for (const option of storedOptions) {
+    const { key } = option;
+    const envValues = keysOf(option).map((each) => env[envVariableName(each)]);
+    const value = flags[camelCase(key)] ?? envValues.find(Boolean);
+    const userValue = userOptions[key];
+    if (value === undefined || `${value}` === `${userValue ?? upOptions[key]}`) continue;
     if (userValue !== undefined || isEdited) {
       const file = userValue === undefined ? upConfigFile : defaultConfigFile;
       return refuse(
@@ -131,7 +147,7 @@ export function mergeSettings(
         `--${key} ${value} differs from ${file}, which you have edited. Set ${key} there instead. Nothing was changed.`,
       );
     }
-    settings[sameAs] = value;
+    settings[key] = value;
   }
   return ok({
     ...settings,

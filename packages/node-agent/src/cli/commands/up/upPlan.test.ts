@@ -2,6 +2,7 @@
 import { must, refuse } from '@hedgerow/core';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { defaultConfigFile, upConfigFile } from '../../config/paths.ts';
+import { writeOwnFiles } from '../../system/ownFiles.ts';
 import { parsePools } from '../init.ts';
 import { FakeHost, linesOf, refusalOf, token, up, upPlan } from './testHost.ts';
 
@@ -111,6 +112,15 @@ describe('during up, the agent', () => {
     expect(agent?.options).toContain('zone: "01"');
     must(await up(host, { flags: { zone: '01' } }));
     expect(host.state.agent).toBe(agent);
+  });
+
+  it('keeps a hold-down that was given under its former name', async () => {
+    must(await up(host, { env: { HEDGEROW_REST: '7d' } }));
+    expect(host.read(upConfigFile)).toContain('hold-down: 7d');
+    must(writeOwnFiles(host, { [upConfigFile]: 'rest: 3d\n' }));
+    must(await up(host, { flags: { zone: 'a' } }));
+    expect(host.read(upConfigFile)).toContain('hold-down: 3d');
+    expect(host.read(upConfigFile)).not.toContain('rest');
   });
 
   it.each([defaultConfigFile, upConfigFile])(
