@@ -1,8 +1,5 @@
 // The agent's rules open nothing that was closed. Real packets of both families meet them in a real kernel.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   checkTransit,
@@ -11,7 +8,6 @@ import {
 import {
   applyState,
   desiredState,
-  type KernelAccess,
   type KernelInputs,
   tunnelRouteBuilder,
 } from '../../packages/node-agent/src/host/network/index.ts';
@@ -19,15 +15,12 @@ import { testInputs, testPools } from '../../packages/node-agent/src/host/networ
 import { createCleanup } from '../support/cleanup.ts';
 import { readEchoCount } from '../support/echoes.ts';
 import type { Namespace } from '../support/namespaces.ts';
-import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { type AttachedNamespace, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
 
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'] };
-/** 0.4.0, the last release that wrote its rules into the shared chains. */
-const release = 'eb43d63f';
 const device = 'hedgerowabcdef';
 const remote = ['10.0.128.2', 'fd00:a::8002'] as const;
 
@@ -218,66 +211,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
       await expectProbeAnswers(host, birch);
     });
   });
-
-  test.skipIf(requires({ release }))(
-    'an upgrade from 0.4.0 interrupts neither traffic nor protection',
-    async () => {
-      const { tree } = await releaseBuild(release);
-      const old = createRequire(import.meta.url)(
-        `${tree}/packages/node-agent/dist/host/routes/index.js`,
-      );
-      const found = await host.inputs();
-      const networks = found.networks.map((each) =>
-        each.device === 'br-b' ? { ...each, usesDriver: true as const } : each,
-      );
-      const inputs = { ...found, networks };
-      await sh('nft flush ruleset');
-      expect((await old.applyState(old.desiredState(inputs), host.kernel)).failures).toEqual({});
-      // Without the agent's rules, containers would now be cut off, and other networks would reach them.
-      await inBoth('-A FORWARD -i br-a -j DROP');
-      const flows = [
-        [web, storage],
-        [neighbour, db],
-        [guest, db],
-      ] as const;
-      await expectOpen(web, storage);
-      const lost = async () => (await readEchoCount(web, 'Out')) - (await readEchoCount(storage));
-      const before = [await lost(), await readEchoCount(db)];
-      const pings = flows.flatMap(([from, to]) =>
-        to.addresses.map((address) =>
-          spawn('nsenter', [`--net=${from.path}`, 'ping', '-i', '0.002', address], {
-            stdio: 'ignore',
-          }),
-        ),
-      );
-      const ended = pings.map((ping) => once(ping, 'exit'));
-      // Each flow sends more packets before each write, so that no intermediate state goes untested.
-      const run: KernelAccess['run'] = async (program, args, input) => {
-        if (program.endsWith('-restore') || args[0]?.startsWith('add'))
-          await untilSent(flows.map(([from]) => from));
-        return host.kernel.run(program, args, input);
-      };
-      try {
-        const { failures } = await applyState(desiredState(inputs), { ...host.kernel, run });
-        expect(failures).toEqual({});
-        await untilSent(flows.map(([from]) => from));
-      } finally {
-        for (const ping of pings) ping.kill();
-        await Promise.all(ended);
-      }
-      expect(await sh('iptables -S FORWARD')).toContain(`-j ${device}-forward`);
-      expect([await lost(), await readEchoCount(db)]).toEqual(before);
-    },
-    1_200_000,
-  );
 });
-
-async function untilSent(senders: readonly Namespace[]): Promise<void> {
-  for (const sender of senders) {
-    const sent = await readEchoCount(sender, 'Out');
-    await expect.poll(() => readEchoCount(sender, 'Out')).toBeGreaterThan(sent + 4);
-  }
-}
 
 /** Sends what the hold-down probe sends, and expects "port unreachable". */
 async function expectProbeAnswers(from: Namespace, to: AttachedNamespace): Promise<void> {

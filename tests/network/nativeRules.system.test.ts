@@ -1,7 +1,5 @@
-// The agent's firewall code against real iptables and nft, beside rules that only nft understands and after a saved ruleset,
-// an upgrade or a downgrade.
-import { createRequire } from 'node:module';
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+// The agent's firewall code against real iptables and nft, beside rules that only nft understands and after a saved ruleset.
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   checkSavedRulesets,
   unloadableRulesets,
@@ -17,16 +15,14 @@ import {
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { inlineChains } from '../support/iptables.ts';
 import { addNamespace, type Namespace } from '../support/namespaces.ts';
-import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 
-function stateOf(prefix: string, desired = desiredState): KernelState {
+function stateOf(prefix: string): KernelState {
   const pools = testPools(`a=${prefix}`, 'b=10.8.0.0/16', 'six=fd00:9::/64');
-  return desired(testInputs({ pools, options: { ...testInputs().options, dns: 'on' } }));
+  return desiredState(testInputs({ pools, options: { ...testInputs().options, dns: 'on' } }));
 }
 
 const [first, grown] = [stateOf('10.0.0.0/16'), stateOf('10.0.0.0/15')];
@@ -58,8 +54,6 @@ const shared = [
   'nat OUTPUT',
   'raw PREROUTING',
 ];
-/** 0.4.0, the last release that wrote its rules into the shared chains. */
-const release = 'eb43d63f';
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables'] };
 
 describe.skipIf(requires(needs))('the firewall rules', () => {
@@ -117,7 +111,6 @@ describe.skipIf(requires(needs))('the firewall rules', () => {
     for (const place of places)
       await sh(`nft 'insert rule ip ${place} ${rule}; insert rule ip6 ${place} ${rule}'`);
     const before = await chains();
-    await sh(rulesOfRelease030);
     await settle(first);
     expect((await settle(grown)).replace(/.* mark .*0x0*7\b.*\n/g, '')).toBe(expected);
     expect(await settle(empty)).toBe(before);
@@ -137,66 +130,10 @@ describe.skipIf(requires(needs))('the firewall rules', () => {
     expect(await sh('nft list ruleset')).not.toContain('hedgerow');
   });
 
-  it('survive iptables-save and iptables-restore, and replace leftover rules of 0.3.0', async () => {
+  it('survive iptables-save and iptables-restore', async () => {
     const expected = await settle(first);
-    await sh(`${rulesOfRelease030}; iptables-save >${file}; iptables-restore ${file}`);
+    await sh(`iptables-save >${file}; iptables-restore ${file}`);
     expect(await settle(first)).toBe(expected);
-  });
-
-  describe.skipIf(requires({ release }))('of 0.4.0', () => {
-    let old: { applyState: typeof applyState; desiredState: typeof desiredState };
-    const save = (): Promise<string> => sh('iptables-save; ip6tables-save');
-    beforeAll(async () => {
-      const { tree } = await releaseBuild(release);
-      old = createRequire(import.meta.url)(`${tree}/packages/node-agent/dist/host/routes/index.js`);
-    }, 1_200_000);
-
-    async function oldRound(): Promise<void> {
-      const state = stateOf('10.0.0.0/16', old.desiredState);
-      const { failures } = await old.applyState(state, kernel, ({ scope }) => scope === 'firewall');
-      expect(failures).toEqual({});
-    }
-
-    it("move into the agent's own chains without interruption, and move back after a downgrade", async () => {
-      await oldRound();
-      await sh('iptables -I FORWARD 2 -p gre -j DROP; iptables -A DOCKER-USER -p gre -j DROP');
-      const before = await save();
-      const afterEachWrite: (readonly string[])[] = [];
-      const run: KernelAccess['run'] = async (program, args, input) => {
-        const output = await kernel.run(program, args, input);
-        if (!program.endsWith('-save')) afterEachWrite.push(inlineChains(await save()));
-        return output;
-      };
-      await applyState(first, { ...kernel, run }, ({ name }) => name.endsWith('firewall rules'));
-      expect(afterEachWrite).toEqual([inlineChains(before), inlineChains(before)]);
-      expect(await save()).not.toMatch(/^-A [A-Z].*hedgerow.* -j [A-Z]/m);
-      const upgraded = await settle(first);
-      await oldRound();
-      // No rule leads to the agent's chains any more, so what remains in them has no effect.
-      expect((await save()).match(/^-A (?!hedgerow).*/gm)).toEqual(before.match(/^-A.*/gm));
-      expect(await settle(first)).toBe(upgraded);
-    });
-
-    it('are replaced where a native rule hides their comments', async () => {
-      for (const place of shared) await sh(`nft 'insert rule ip ${place} ct mark 0x7 accept'`);
-      // Release 0.4.0 would delete this rule of the user.
-      await sh('iptables -D FORWARD 4');
-      const expected = await settle(first);
-      await round(empty);
-      await oldRound();
-      expect(await settle(first)).toBe(expected);
-    });
-
-    it('remain, after the jumps to the new chains, if they were loaded from a ruleset that nft saved', async () => {
-      await oldRound();
-      await sh(`nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`);
-      const before = await chains();
-      const upgraded = await settle(first);
-      expect(upgraded).toMatch(/jump \w+-pools\s+ip saddr 10.0.0.0\/16 ip daddr 10.0.0.0/);
-      expect(upgraded).toMatch(/jump \w+-forward\s+ip saddr .* accept\s+.* ct status dnat/);
-      expect(upgraded).toMatch(/jump \w+-nat\s+ip saddr 10.0.0.0.* masquerade/);
-      expect(await settle(empty)).toBe(before);
-    });
   });
 
   it("of 0.3.0 make a saved ruleset unloadable, which doctor's command repairs", async () => {

@@ -1,4 +1,4 @@
-// Release 0.5.0 has four nftables tables and policy rules. Real packets of both families flow while a host upgrades and goes back.
+// Real packets of both families flow while a host upgrades from the last release and goes back.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,12 +8,12 @@ import * as current from '../../packages/node-agent/src/host/network/index.ts';
 import { testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { readEchoCount } from '../support/echoes.ts';
-import { releaseBuild } from '../support/releases.ts';
+import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { type AttachedNamespace, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
 
-const release = '91b56d35';
+const release = lastRelease;
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'], release };
 const device = 'hedgerowabcdef';
 const pools = testPools(...edgePools.map((pool) => pool.replace(/^b.*/, '$&,isolated=true')));
@@ -76,7 +76,7 @@ describe.skipIf(requires(needs))('the kernel state', () => {
   }, 1_200_000);
   afterAll(() => cleanup.run());
 
-  test('of 0.5.0 is replaced and restored without a gap in traffic or protection', async () => {
+  test('of the last release is replaced and restored without a gap in traffic or protection', async () => {
     const original = await layout();
     const lost = async () => (await readEchoCount(web, 'Out')) - (await readEchoCount(birch));
     const count = async () => [await lost(), await readEchoCount(web), await readEchoCount(db)];

@@ -90,25 +90,21 @@ describe.skipIf(blocked)('host-gw routes', () => {
   test.each([
     ['10.0.9.1/32', '192.0.2.3'],
     ['fd00::9/128', '2001:db8::3'],
-  ])(
-    "to %s replace the route that 0.2.0 wrote, and a local container's route takes precedence",
-    async (prefix, via) => {
-      const address = prefix.replace(/\/.*/, '');
-      await ip(host, ['route', 'add', prefix, 'via', via, 'proto', `${routeProtocol}`]);
-      wants([prefix, via]);
-      await reconcile();
-      expect(await ours()).toEqual([`${address} via ${via}`]);
+  ])("to %s yield to a local container's route", async (prefix, via) => {
+    const address = prefix.replace(/\/.*/, '');
+    wants([prefix, via]);
+    await reconcile();
+    expect(await ours()).toEqual([`${address} via ${via}`]);
 
-      await ip(host, ['route', 'add', prefix, 'dev', 'eth0']);
-      expect(await ip(host, ['route', 'get', address])).not.toContain('via');
-      wants();
-      await reconcile();
-      expect(problems).toEqual([]);
-      expect(await ours()).toEqual([]);
-      expect(await whole()).toContainEqual(expect.stringContaining(`${address} dev eth0`));
-      await ip(host, ['route', 'del', prefix]);
-    },
-  );
+    await ip(host, ['route', 'add', prefix, 'dev', 'eth0']);
+    expect(await ip(host, ['route', 'get', address])).not.toContain('via');
+    wants();
+    await reconcile();
+    expect(problems).toEqual([]);
+    expect(await ours()).toEqual([]);
+    expect(await whole()).toContainEqual(expect.stringContaining(`${address} dev eth0`));
+    await ip(host, ['route', 'del', prefix]);
+  });
 
   test('that cannot be installed are reported with the reason, and do not block the others', async () => {
     await ip(host, ['route', 'add', '10.1.0.0/24', 'via', '192.0.2.9', 'proto', 'static']);

@@ -8,7 +8,7 @@ import { desiredForwarding } from './firewall/forwarding.ts';
 import { containerBridges, withIsolation } from './firewall/isolation.ts';
 import { masqueradeTable } from './firewall/masquerade.ts';
 import { withPodMasquerading } from './firewall/podNetwork.ts';
-import { preserveSourceTables } from './firewall/preserveSources.ts';
+import { preserveSourceTable } from './firewall/preserveSources.ts';
 import { mssClampRules } from './firewall/segmentClamp.ts';
 import { withTransitRules } from './firewall/transit.ts';
 import { noRules } from './kernel/sections.ts';
@@ -34,7 +34,9 @@ export function desiredState(inputs: KernelInputs): KernelState {
     bridges: containerBridges(inputs),
     ...(forwarding.firewall && { clamp: mssClampRules(mssClampedPools) }),
     tables: [
-      ...(preserveSource === undefined ? [] : preserveSourceTables(network, pools, preserveSource)),
+      ...(preserveSource === undefined
+        ? []
+        : [preserveSourceTable(network, pools, preserveSource)]),
       ...(forwarding.firewall && hasIpv6
         ? [masqueradeTable(network, forwarding.firewall.sources)]
         : []),
@@ -60,7 +62,7 @@ export function unmanagedState(network: string, pools: Pools): KernelState {
 export function emptyState(network: string, pools: Pools): KernelState {
   return {
     ...unmanagedState(network, pools),
-    tables: [masqueradeTable(network, []), ...preserveSourceTables(network, pools, 'off')],
+    tables: [masqueradeTable(network, []), preserveSourceTable(network, pools, 'off')],
     dns: noRules,
     poolFilter: noRules,
     clamp: noRules,

@@ -62,9 +62,9 @@ test.each<Partial<KernelInputs>>([
   },
 );
 
-test('the agent keeps exactly one nftables table, named like the last table that 0.5.0 writes for the same options', async () => {
+test('the agent keeps exactly one nftables table, whose name follows from the options', async () => {
   const kernel = new FakeKernel();
-  for (const suffix of ['', '_pools', '_mss', '_dns']) kernel.tables.set(device + suffix, ['drop']);
+  for (const suffix of ['', '_dns']) kernel.tables.set(device + suffix, ['drop']);
   const steps: [KernelOptions, string][] = [
     [options, `${device}_dns`],
     [{ routes: 'vxlan', forwarding: 'accept' }, device],

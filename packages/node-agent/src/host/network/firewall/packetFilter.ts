@@ -2,9 +2,8 @@
  * Keeps the one nftables table that has the tunnel filter, the pool filter, the rules between pools, the segment clamp
  * and the DNS rules.
  *
- * Release 0.5.0 has a table for each. An upgrade replaces them in one transaction. After a downgrade, 0.5.0 writes them one
- * by one, and would neither update nor remove a table of another name. So this table has the name of the last one that
- * 0.5.0 writes for the same options, and stays in force until the others are back.
+ * The table has one of two names, depending on its sections. They are those of 0.7.0, which after a downgrade would
+ * neither update nor remove a table of another name.
  */
 import type { KernelAccess } from '../kernel/access.ts';
 import { type NftTable, nftArguments, planAtomicTables, planTables } from '../kernel/nftables.ts';
@@ -56,14 +55,14 @@ export async function planPacketFilter(
   ];
 }
 
-/** Returns the table, and an empty one for each other name that this or an earlier release uses. */
+/** Returns the table, and an empty one for its other name. */
 function tablesOf(
   { network, tunnel }: KernelState,
   sections: readonly RuleSection[],
 ): readonly NftTable[] {
   const isTunnelOnly = sections.every((each) => each === tunnel?.filter || isEmpty(each));
   const activeSuffix = isTunnelOnly ? '' : '_dns';
-  return ['', '_pools', '_mss', '_dns'].map((suffix) =>
+  return ['', '_dns'].map((suffix) =>
     tableFromSections(
       `${tunnelDeviceName(network)}${suffix}`,
       suffix === activeSuffix ? sections : [],

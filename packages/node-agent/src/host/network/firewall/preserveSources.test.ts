@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { preserveSourceTables } from './preserveSources.ts';
+import { preserveSourceTable } from './preserveSources.ts';
 
 const routed = (prefix: string) => ({ prefix });
 const network = `sha256:${'0123456789abcdef'.repeat(4)}`;
 const lan = { prefix: '192.0.2.0/24', routes: 'none' } as const;
-const chainsOf = (pools: Parameters<typeof preserveSourceTables>[1]) =>
-  preserveSourceTables(network, pools, 'on').flatMap(({ chains }) => chains);
+const chainsOf = (pools: Parameters<typeof preserveSourceTable>[1]) =>
+  preserveSourceTable(network, pools, 'on').chains;
 const sourceRules = (pools: Parameters<typeof chainsOf>[0]) =>
   chainsOf(pools)
     .flatMap(({ rules }) => rules)

@@ -16,27 +16,17 @@ const masqueradeMarks = '0x6000';
 
 /**
  * Returns the nftables table that exempts traffic between pools from masquerading, which is empty if no pool needs it.
- * A second, empty table removes the one of an earlier release.
  */
-export function preserveSourceTables(
+export function preserveSourceTable(
   network: string,
   pools: readonly RoutedPool[],
   option: 'on' | 'off',
-): readonly NftTable[] {
+): NftTable {
   const digits = network.replace(/^sha256:/, '');
   const rules = option === 'on' ? preserveSourceRules(pools) : [];
   // The chain has priority 90, so that it runs before other source NAT, which usually has 100.
   const chain = { name: 'sources', hook: 'type nat hook postrouting priority 90', rules };
-  const prefixes = pools.flatMap(({ prefix, grownFrom = [] }) => [prefix, ...grownFrom]);
-  return [
-    { name: `hedgerow_${digits.slice(0, 16)}`, chains: rules.length === 0 ? [] : [chain] },
-    // Remove the table of release 0.1.2, whose name had only two digits of the cluster id.
-    {
-      name: `hedgerow_sha256${digits.slice(0, 2)}`,
-      chains: [],
-      onlyWith: prefixes.map((prefix) => `saddr ${prefix} `),
-    },
-  ];
+  return { name: `hedgerow_${digits.slice(0, 16)}`, chains: rules.length === 0 ? [] : [chain] };
 }
 
 /**

@@ -12,11 +12,6 @@ import type { IpOutput } from './runIp.ts';
 export interface NftTable {
   readonly name: string;
   readonly chains: readonly NftChain[];
-  /**
-   * If set, the agent changes the kernel's table only if its listing contains one of these strings. That protects
-   * another cluster's nftables table of the same name.
-   */
-  readonly onlyWith?: readonly string[];
 }
 
 /** A chain of an nftables table. */
@@ -35,7 +30,6 @@ export async function planTables(
   const repairs: Repair[] = [];
   for (const table of tables) {
     const { status, stdout } = await listTable(kernel, table.name);
-    if (table.onlyWith?.every((text) => !stdout.includes(text))) continue;
     if (table.chains.length > 0 ? isTableIntact(kernel, table, stdout) : status !== 0) continue;
     repairs.push(replaceTablesRepair(kernel, [table]));
   }

@@ -109,7 +109,6 @@ function routeLine(prefix: string, table: number): string {
 
 /** Returns the `ip` command that adds a pool's policy rule, ahead of the kernel's rule for the main table (32766). */
 function ruleLine(pool: string, table: number): string {
-  // Without the protocol, release 0.6.0 ignores this rule after a downgrade. It empties the table.
   if (table === forcedTable) return `rule add to ${pool} table ${table} priority 1`;
   const priorityArgs =
     table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';

@@ -94,10 +94,7 @@ export function parseRoutes(json: string, bits: number): readonly Route[] {
     const dst = row.dst === 'default' ? (bits === 32 ? '0.0.0.0/0' : '::/0') : row.dst;
     const prefix = dst.includes('/') ? dst : `${dst}/${bits}`;
     const route = { prefix, via: typeof row.gateway === 'string' ? row.gateway : '' };
-    const { metric = 0 } = row;
-    if (metric === fallbackMetric) return [{ ...route, fallbackOn: row.dev ?? '' }];
-    const isOutdated = isSingleAddress(prefix) && metric !== singleAddressMetric;
-    return [isOutdated ? { ...route, outdatedMetric: metric } : route];
+    return [row.metric === fallbackMetric ? { ...route, fallbackOn: row.dev ?? '' } : route];
   });
 }
 
@@ -110,7 +107,7 @@ export function batchLine({ action, route }: RouteChange): string {
   if (route.fallbackOn !== undefined)
     return `${line} dev ${route.fallbackOn} metric ${fallbackMetric}`;
   if (!isSingleAddress(route.prefix)) return line;
-  return `${line} metric ${route.outdatedMetric ?? singleAddressMetric}`;
+  return `${line} metric ${singleAddressMetric}`;
 }
 
 /**
@@ -159,8 +156,6 @@ export function poolRouteTable(
 export interface Route {
   readonly prefix: string;
   readonly via: string;
-  /** Set on a listed route with the wrong metric, as 0.2.0 wrote it. The kernel cannot change a metric, so the route must be deleted. */
-  readonly outdatedMetric?: number;
   /** The device of a fallback route, which yields to a routing daemon's route for the same prefix. */
   readonly fallbackOn?: string;
   /** For a route through a VXLAN device: the remote host and the MAC address that `via` stands for. */

@@ -51,8 +51,7 @@ export function routeChanges(
   present: readonly Route[],
   wanted: readonly Route[],
 ): readonly RouteChange[] {
-  const current = present.filter((route) => route.outdatedMetric === undefined);
-  const existing = new Map(current.map((route) => [keyOf(route), route]));
+  const existing = new Map(present.map((route) => [keyOf(route), route]));
   const wantedKeys = new Set(wanted.map(keyOf));
   const changes: RouteChange[] = [];
   for (const route of wanted) {
@@ -62,8 +61,7 @@ export function routeChanges(
     changes.push({ action: old === undefined ? 'add' : 'replace', route });
   }
   for (const route of present) {
-    const isStale = !wantedKeys.has(keyOf(route)) || route.outdatedMetric !== undefined;
-    if (isStale) changes.push({ action: 'delete', route });
+    if (!wantedKeys.has(keyOf(route))) changes.push({ action: 'delete', route });
   }
   return changes;
 }

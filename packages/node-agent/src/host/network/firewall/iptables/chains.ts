@@ -70,7 +70,7 @@ export function ownChains(network: string, rules: readonly FirewallRule[]): read
 
 /**
  * Returns the comment of a rule or jump. Versions of iptables print one rule differently, so the agent compares the
- * digest in the comment. Release 0.4.0 knows this format: after a downgrade, it replaces each jump with its own rules.
+ * digest in the comment.
  */
 function commentOf(network: string, place: JumpPosition, text: string): string {
   return `${tunnelDeviceName(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;

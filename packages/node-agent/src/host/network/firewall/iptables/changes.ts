@@ -1,10 +1,11 @@
 /**
  * Computes the changes to one iptables table. Pure.
  *
- * A jump keeps its position, or takes that of the older rules that it replaces. So a rule that the user puts ahead of
+ * A jump keeps its position, or takes that of the script's rules that it replaces. So a rule that the user puts ahead of
  * ours stays ahead, and no two programs compete for the top of a chain.
  */
-import type { Cluster } from '../../state.ts';
+import type { Cluster, Firewall } from '../../state.ts';
+import { placeOfScriptRule } from '../upScript.ts';
 import {
   isListedAs,
   type JumpPosition,
@@ -13,22 +14,20 @@ import {
   withComment,
 } from './chains.ts';
 import { type ListedRule, type ListedTable, withoutComment } from './listing.ts';
-import { type OlderRuleClassifier, positionOfNftSavedCopies } from './olderRules.ts';
 import { type JumpPositions, jumpPositions } from './rulePositions.ts';
 
 /** A line for `iptables-restore`, or a rule or chain that nft deletes afterwards. */
 export type Change = string | { readonly kind: 'rule' | 'chain'; readonly path: string };
 
-interface TableFacts extends Cluster {
+interface TableFacts extends Cluster, Pick<Firewall, 'scriptRules'> {
   readonly listed: ListedTable;
   /** The agent's chains in this table. */
   readonly own: readonly OwnChain[];
-  readonly olderPlace: OlderRuleClassifier;
 }
 
 /** A rule in a shared chain. */
 interface SharedChainRule extends ListedRule {
-  readonly kind: 'jump' | 'older' | 'foreign';
+  readonly kind: 'jump' | 'script' | 'foreign';
   readonly place: JumpPosition | undefined;
 }
 
@@ -75,7 +74,7 @@ function isJump(chain: OwnChain, parent: string, { text }: ListedRule): boolean 
 }
 
 function classifySharedChainRule(
-  { own, olderPlace }: TableFacts,
+  { own, pools, scriptRules }: TableFacts,
   parent: string,
   rule: ListedRule,
 ): SharedChainRule {
@@ -83,15 +82,11 @@ function classifySharedChainRule(
   // `finalJumpChanges` places this jump, so the others treat it as any rule.
   if (target?.isFinal) return { ...rule, kind: 'foreign', place: undefined };
   if (target) return { ...rule, kind: 'jump', place: target.place };
-  const olderJumpPosition = olderPlace(rule);
-  return {
-    ...rule,
-    kind: olderJumpPosition === undefined ? 'foreign' : 'older',
-    place: olderJumpPosition,
-  };
+  const place = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
+  return { ...rule, kind: place === undefined ? 'foreign' : 'script', place };
 }
 
-/** Gives a shared chain one jump to each chain with rules, and deletes the rules of older releases. */
+/** Gives a shared chain one jump to each chain with rules, and deletes the rules of the firewall script. */
 function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   const { network, listed, own } = facts;
   const present = (listed.get(parent) ?? []).map((rule) =>
@@ -102,8 +97,8 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   );
   const deletion = (rule: ListedRule): Change => deletionFrom(parent, rule);
   const jumps = present.filter(({ kind }) => kind === 'jump');
-  const olderVersionRules = present.filter(({ kind }) => kind === 'older');
-  if (wanted.length === 0) return [...olderVersionRules, ...jumps].map(deletion);
+  const scriptRules = present.filter(({ kind }) => kind === 'script');
+  if (wanted.length === 0) return [...scriptRules, ...jumps].map(deletion);
   const positions = wantedJumpPositions(facts, parent, present);
   const isInPlace = ({ place }: OwnChain, at: number): boolean => {
     const jump = jumps[at];
@@ -111,8 +106,7 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     const hasComment = jump.hidesComment || jumpPositionInComment(network, jump.text) === place;
     return hasComment && countForeignRulesAhead(present, 'jump', place) === positions[place];
   };
-  if (jumps.length === wanted.length && wanted.every(isInPlace))
-    return olderVersionRules.map(deletion);
+  if (jumps.length === wanted.length && wanted.every(isInPlace)) return scriptRules.map(deletion);
   // The rules that nft deletes still count when iptables inserts the new ones.
   const foreignNumbers = present
     .filter(({ kind, handle }) => kind === 'foreign' || handle !== undefined)
@@ -123,7 +117,7 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     const command = isAtEnd ? `-A ${parent}` : `-I ${parent} ${precedingRule + at + 1}`;
     return `${command} ${withComment(network, place, `-j ${name}`)}`;
   });
-  return [...olderVersionRules.map(deletion), ...jumps.map(deletion), ...additions];
+  return [...scriptRules.map(deletion), ...jumps.map(deletion), ...additions];
 }
 
 /** Keeps the jump to a final chain at the end of its parent. Only the same jump of another cluster may follow it. */
@@ -158,8 +152,7 @@ function wantedJumpPositions(
   const others = present.filter(({ kind }) => kind === 'foreign').map(({ text }) => text);
   const positionOf = (place: JumpPosition): number | undefined =>
     countForeignRulesAhead(present, 'jump', place) ??
-    countForeignRulesAhead(present, 'older', place) ??
-    positionOfNftSavedCopies(others, place);
+    countForeignRulesAhead(present, 'script', place);
   const current = { first: positionOf('first'), last: positionOf('last') };
   const table = new Map([...listed].map(([chain, all]) => [chain, all.map(({ text }) => text)]));
   return jumpPositions({ name, others, current, table, pools });

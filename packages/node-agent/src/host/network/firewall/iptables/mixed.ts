@@ -6,7 +6,6 @@ import type { Backend } from './backends.ts';
 import type { OwnChain } from './chains.ts';
 import type { ListedRule, ListedTable, ListedTables } from './listing.ts';
 import { listRulesWithNft, type NftListedRule } from './native.ts';
-import { olderDnsParentChains } from './olderRules.ts';
 
 /** Lists these tables chain by chain. Rejects if nft cannot list them. */
 export async function listMixedTables(
@@ -14,7 +13,7 @@ export async function listMixedTables(
   tables: readonly string[],
   own: readonly OwnChain[],
 ): Promise<ListedTables> {
-  const parents = [...own.map(({ parent }) => parent), ...olderDnsParentChains];
+  const parents = own.map(({ parent }) => parent);
   const listing = new Map<string, ListedTable>();
   for (const table of tables) {
     const native = await listRulesWithNft(backend.kernel, backend.family, table);

@@ -13,7 +13,6 @@ import { type Change, tableChanges } from './changes.ts';
 import type { ListedRule, ListedTables } from './listing.ts';
 import { listMixedTables, listWithIptables } from './mixed.ts';
 import { nftTableName } from './native.ts';
-import { olderRuleClassifier } from './olderRules.ts';
 import { needsNft, parseIptablesSave } from './saved.ts';
 
 /** What one address family should have. */
@@ -83,7 +82,7 @@ async function isNatIntact(backend: Backend, goal: DesiredChains): Promise<boole
     const rules = await listWithIptables(backend, 'nat', chain);
     if (rules !== undefined) listed.set(chain, rules);
   }
-  return tableChanges({ ...goal, listed, own, olderPlace: () => undefined }).length === 0;
+  return tableChanges({ ...goal, listed, own, scriptRules: 'keep' }).length === 0;
 }
 
 /** Compares all tables, or only `onlyTable`. Resolves to undefined if the backend is not installed. */
@@ -105,12 +104,11 @@ async function planTables(
   const chains: OwnChain[] = [];
   for (const chain of goal.chains)
     chains.push((await shouldOmitChain(backend, listing, chain)) ? { ...chain, rules: [] } : chain);
-  const classifyOlderRule = olderRuleClassifier(listing, goal, chains, goal.scriptRules);
   const byTable = new Map<string, readonly Change[]>();
   for (const table of tables) {
     const own = chains.filter((chain) => chain.table === table);
     const listed = listing.get(table) ?? new Map();
-    const changes = tableChanges({ ...goal, listed, own, olderPlace: classifyOlderRule });
+    const changes = tableChanges({ ...goal, listed, own });
     if (changes.length > 0) byTable.set(table, changes);
   }
   return byTable.size === 0 ? [] : [buildRepair(backend, byTable)];
