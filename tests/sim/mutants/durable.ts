@@ -157,12 +157,4 @@ export const durable: readonly Mutant[] = [
     'countBindings(transfers)',
     '0',
   ),
-  inheritanceMutant(
-    'all members are upgraded',
-    'durableNamedEarly',
-    'names enter a register that an older guardian must read',
-    'cluster/members/durable.ts',
-    'levels.of(each) >= durableInheritanceLevel',
-    'true',
-  ),
 ];

@@ -180,12 +180,6 @@ function namesakeRefused(sim: Simulator): string | undefined {
   return whyNotSettled(fixture, fixture.holder);
 }
 
-function oldAgentRefuses(sim: Simulator): string | undefined {
-  const fixture = setUp(sim, { featureLevels: [3, 3, 3, 3, 2] });
-  if (startContainer(fixture.target, vm) !== '') return 'a handover began beside an older agent';
-  return whyNotSettled(fixture, fixture.holder);
-}
-
 /** The heir keeps the promise, also without a hold-down, and while the target cannot claim it. */
 function heirKeepsEarmark(now: boolean): (sim: Simulator) => string | undefined {
   return (sim) => {
@@ -522,7 +516,6 @@ export const handoverSituations = {
   vmStays,
   noThirdPod,
   namesakeRefused,
-  oldAgentRefuses,
   heirHoldsDown: heirKeepsEarmark(false),
   heirAtOnce: heirKeepsEarmark(true),
   targetInherits,

@@ -75,14 +75,6 @@ export const handover: readonly Mutant[] = [
     'true ?',
   ),
   situationMutant(
-    'oldAgentRefuses',
-    'promiseBesideOld',
-    'a handover begins although a member cannot read a promise',
-    'cluster/handover/common.ts',
-    'currentMembers(turn).some(isOldAgent)',
-    'false',
-  ),
-  situationMutant(
     'staleRelease',
     'promiseEndsByOldRelease',
     'the release of an earlier request cancels a promise',

@@ -45,7 +45,6 @@ export { knownDurableCount } from './guarding/index.ts';
 export { drainEndsNameLogVote } from './leaving/index.ts';
 export {
   awaitsOperator,
-  canInheritDurableAddresses,
   currentMembers,
   hasSynchronized,
   isCordoned,

@@ -16,7 +16,6 @@ export {
 } from './genesis.ts';
 export {
   checkpointLevel,
-  durableAddressLevel,
   encryptionLevel,
   featureLevel,
   highestLevel,
@@ -24,7 +23,6 @@ export {
   levelOfEntry,
   levelOfPool,
   nameValueLevel,
-  poolGrowthLevel,
   rangesLevel,
 } from './levels.ts';
 export type { NameHolder } from './memberNames.ts';

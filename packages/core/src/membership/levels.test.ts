@@ -5,7 +5,7 @@ import { checkEntry } from '../entries/entryShape.ts';
 import { signRegister } from '../entries/idsAndSignatures.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties } from '../pool/types.ts';
-import { FeatureLevels, featureLevel, levelOfEntry, levelOfPool, signLevel } from './levels.ts';
+import { FeatureLevels, featureLevel, levelOfEntry, signLevel } from './levels.ts';
 
 const network = `sha256:${'0'.repeat(64)}` as const;
 const [alder, birch] = [fakeSigner('alder'), fakeSigner('birch')];
@@ -31,27 +31,16 @@ describe('feature levels', () => {
     expect([levels.of(alder.member), levels.of(birch.member), levels.needed]).toEqual([2, 0, 0]);
   });
 
-  it('require level 1 for a change to the pool property `disabled`, even one that unsets it', () => {
-    const later = { ...pool, disabled: true } as const;
+  it('require level 5 for a change to the pool property `isolated`, even one that unsets it', () => {
+    const later = { ...pool, isolated: true } as const;
     expect(levelOfEntry(set({ quota: 50, gateway: null }))).toBe(0);
-    expect(levelOfEntry(set({ disabled: null }))).toBe(1);
+    expect(levelOfEntry(set({ isolated: null }))).toBe(5);
     expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool }))).toBe(0);
-    expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool: later }))).toBe(1);
-    expect(new FeatureLevels([pool, later], fakeVerify).needed).toBe(1);
+    expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool: later }))).toBe(5);
+    expect(new FeatureLevels([pool, later], fakeVerify).needed).toBe(5);
     const levels = new FeatureLevels([pool], fakeVerify);
-    for (const entry of [set({ disabled: true }), set({ quota: 50 })]) levels.add(entry);
-    expect(levels.needed).toBe(1);
-  });
-
-  it.each([
-    ['45f18412', 0, ''],
-    ['43d9bbca', 2, 'range static disabled'],
-  ])('let an agent of release %s receive only the properties that it knows', (_, level, added) => {
-    const first = 'gateway exclude routes restMs stickyMs quota lowFree highFree reserveBlocks';
-    const readable = poolProperties
-      .map(({ field }) => field)
-      .filter((field) => levelOfPool({ [field]: null }) <= level);
-    expect(new Set(readable)).toEqual(new Set(`${first} ${added}`.trim().split(' ')));
+    for (const entry of [set({ isolated: true }), set({ quota: 50 })]) levels.add(entry);
+    expect(levels.needed).toBe(5);
   });
 
   it('that known pool properties need are supported by this agent, and an unknown property needs a higher one', () => {

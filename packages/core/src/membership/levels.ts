@@ -19,10 +19,8 @@ import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 import { isPinStatement } from './pins.ts';
 
 /**
- * The level that this build announces from its start.
- * 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
- * adds checkpoints; 3 adds handovers and the zones of pools; 4 adds `durable=only` pools, and durable addresses that
- * outlive their node; 5 adds values and updates of the names in such pools, isolated pools, and pinned blocks.
+ * The level that this build announces from its start. It adds values and updates of the names in `durable=only` pools,
+ * isolated pools, and pinned blocks. What levels 1 to 4 added counts as level 0, because every agent that can connect reads it.
  */
 export const featureLevel = 5;
 
@@ -47,15 +45,6 @@ export const largeHostRangesLevel = 8;
 /** The highest feature level that this build reads. */
 export const highestLevel = 8;
 
-/** The feature level needed to read a register that records a handover. */
-export const handoverLevel = 3;
-
-/** The feature level needed to read durable addresses in a register and in an announcement. */
-export const durableAddressLevel = 3;
-
-/** The feature level needed to read durable names in a register, and transfers that carry durable addresses. */
-export const durableInheritanceLevel = 4;
-
 /** The feature level needed to read the values and revisions in the name log. */
 export const nameValueLevel = 5;
 
@@ -70,9 +59,6 @@ export const checkpointLevel = 2;
  * can read the resulting records.
  */
 export const partialReclaimLevel = 3;
-
-/** The feature level needed to read a request to grow a pool. */
-export const poolGrowthLevel = 1;
 
 /**
  * The feature level that a guardian needs to read the estate change `coalesce`. Agents of any level can read the
@@ -89,9 +75,9 @@ const fixedFieldLevels: Readonly<Record<Exclude<keyof Pool, PropertyName>, numbe
   prefix: 0,
   blockLength: 0,
   subnet: 0,
-  durable: 4,
-  ownsExcluded: 1,
-  grownFrom: poolGrowthLevel,
+  durable: 0,
+  ownsExcluded: 0,
+  grownFrom: 0,
 };
 
 const fieldLevels: ReadonlyMap<string, number> = new Map([
@@ -114,14 +100,8 @@ export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
   if (entry.type === 'member' && entry.body.value !== undefined) return rangesLevel;
   if (entry.type === 'member' && entry.body.tunnelKey !== undefined) return encryptionLevel;
-  if (entry.type === 'member' && entry.body.durable)
-    return entry.body.durable.isInheritable ? durableInheritanceLevel : durableAddressLevel;
   if (entry.type === 'register') return isPinStatement(entry) ? pinLevel : 0;
-  if (entry.type !== 'addition') return 0;
-  return Math.max(
-    levelOfPool(entry.body.pool),
-    entry.body.grows === undefined ? 0 : poolGrowthLevel,
-  );
+  return entry.type === 'addition' ? levelOfPool(entry.body.pool) : 0;
 }
 
 const levelEnvelopeOwner = 'feature-level';

@@ -2,8 +2,8 @@
  * Lets an idle log sleep. A sleeping replica stops its clock for up to `maxSleepMs` after each heartbeat, so the leader
  * sends few heartbeats, and no timeout ends between them. Safety depends on no clock, and thus not on this one.
  *
- * The leader offers to sleep in its heartbeat, and does so once every reachable member has agreed. Release 0.3.0
- * never agrees. A call, or any message other than a heartbeat and its answer, wakes a replica.
+ * The leader offers to sleep in its heartbeat, and does so once every reachable member has agreed. A call, or any
+ * message other than a heartbeat and its answer, wakes a replica.
  */
 import type { MemberId } from '../crypto/types.ts';
 import { idleTimeoutMs, maxSleepMs, peerTimeoutMs } from './limits.ts';

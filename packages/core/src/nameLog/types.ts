@@ -51,11 +51,7 @@ export interface NameRelease {
   readonly pools: readonly string[];
   readonly name?: string | undefined;
   readonly address?: AddressText | undefined;
-  /**
-   * Replaces `name` and `address` in a conditional release. A replica of 0.4.0 drops this field, and with it the
-   * selection, so it releases nothing and returns an empty list. Newer leaders refuse with `unknown-name` if nothing
-   * matches, so that the sender can tell the two apart.
-   */
+  /** Replaces `name` and `address` in a conditional release. The leader refuses with `unknown-name` if nothing matches. */
   readonly conditional?:
     | (Pick<NameRelease, 'name' | 'address'> & { readonly ifRevision: number })
     | undefined;

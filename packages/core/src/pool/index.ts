@@ -3,7 +3,7 @@
  * @module
  */
 
-export { autoBlockLength, largeBlockLength } from './blockSize.ts';
+export { autoBlockLength } from './blockSize.ts';
 export { durationText, parseDuration } from './duration.ts';
 export { namedRangesIn, withNamedRanges } from './namedRanges.ts';
 export {

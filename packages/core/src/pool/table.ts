@@ -100,7 +100,7 @@ const propertyTable: PropertyTable = {
     problem: gatewayProblem,
   },
   range: {
-    level: 1,
+    level: 0,
     ...rangesProperty('range'),
     help: 'the only addresses that are allocated automatically, repeatable',
     edit(current, sign, operand) {
@@ -113,7 +113,7 @@ const propertyTable: PropertyTable = {
     },
   },
   static: {
-    level: 1,
+    level: 0,
     ...rangesProperty('static'),
     help: 'addresses that are allocated only on request, repeatable',
   },
@@ -133,12 +133,12 @@ const propertyTable: PropertyTable = {
     problem: exclusionsProblem,
   },
   disabled: {
-    level: 1,
+    level: 0,
     ...flagProperty('disabled'),
     help: 'no new addresses are allocated, and running containers keep theirs',
   },
   zone: {
-    level: 3,
+    level: 0,
     key: 'zone',
     placeholder: 'NAME',
     help: 'only hosts in this zone use the pool, repeatable',

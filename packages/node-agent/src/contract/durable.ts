@@ -52,7 +52,7 @@ export interface DurableSelector {
 export interface DurableRelease extends DurableSelector {
   /**
    * Releases only in `durable=only` pools, and only if the name still has this `revision`. Further codes:
-   * `wrong-revision` and `too-old`, after which nothing was released.
+   * `wrong-revision`, after which nothing was released.
    */
   readonly ifRevision?: number | undefined;
 }

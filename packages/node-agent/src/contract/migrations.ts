@@ -109,7 +109,7 @@ export interface MigrationMethods {
   migrations(): readonly MigrationReport[];
   /**
    * Takes one step in the migration of a pool, within 10 s. Codes: `bad-option`, `unknown-pool`, `not-ready`, `not-operator`,
-   * `too-old`, `unconfirmed`, `not-migrating`, `not-imported`, `used-elsewhere`, `too-many`.
+   * `unconfirmed`, `not-migrating`, `not-imported`, `used-elsewhere`, `too-many`.
    */
   migrate(step: MigrationStep): Promise<Result<MigrationReport>>;
 }

@@ -60,8 +60,6 @@ interface Context {
   readonly dispatch: (input: Input) => void;
   /** True once this member has left or was forgotten. */
   readonly hasEnded: () => boolean;
-  /** True once every member's feature level lets it read durable names in a register. */
-  readonly isInheritable: () => boolean;
   /** A monotonic clock, in milliseconds. */
   readonly nowMs: () => number;
   readonly onDuplicate?: (message: string) => void;
@@ -341,15 +339,14 @@ export class DurableAddresses {
   #write(): void {
     const { state, dispatch } = this.#context;
     if (this.#pending.size + this.#unnamedIds.size === 0) return;
-    const storesNames = this.#context.isInheritable();
-    const changes = storesNames ? this.#missingNames() : [];
+    const changes = this.#missingNames();
     for (const [id, change] of this.#pending) {
       const applied = applyDurableChange(state.register.value.estate, change);
       const isNew = change.kind === 'bindDurable';
       const isStored = isNew
         ? this.#bindings.has(id)
         : !isSameAddress(this.#bindings.get(id), change);
-      if (applied.ok) changes.push(isNew && storesNames ? this.#withName(change) : change);
+      if (applied.ok) changes.push(isNew ? this.#withName(change) : change);
       else if (isStored || applied.error.code !== 'nothing') this.#pending.delete(id);
       this.recheck(id);
     }

@@ -42,11 +42,7 @@ import {
   writeVmReport,
 } from '@hedgerow/core/internal/claims';
 import type { BlockUsage } from '@hedgerow/core/internal/cluster';
-import {
-  canInheritDurableAddresses,
-  hasSelfDeparted,
-  isClusterSticky,
-} from '@hedgerow/core/internal/cluster';
+import { hasSelfDeparted, isClusterSticky } from '@hedgerow/core/internal/cluster';
 import type { DurableBinding } from '@hedgerow/core/internal/estate';
 import type { PoolsByName } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
@@ -397,7 +393,6 @@ export class ClaimsRunDir implements RunDir {
         state,
         dispatch: (input) => node.take(input),
         hasEnded: () => hasSelfDeparted(state, { replica }),
-        isInheritable: () => canInheritDurableAddresses({ replica: node.replica ?? replica }),
         nowMs: () => node.cluster.nowMs,
       });
       this.durable.load(disk.register.estate);

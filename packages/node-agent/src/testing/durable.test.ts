@@ -12,7 +12,6 @@ import {
   type SimNode,
   simulate,
   survivableFaultEvents,
-  tellForget,
 } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { decideForgets } from '../agent/forgetting/policy.ts';
@@ -173,27 +172,6 @@ it.each(['wipe', 'tidy'] as const)(
     fill();
   },
 );
-
-it('below feature level 4, a forget that is forwarded to a guardian is refused until the operator confirms how many durable addresses it releases', () => {
-  const { cluster, owner, powerOff, wait } = stage(8, {
-    featureLevels: [3],
-    checkers: () => [durableKept()],
-  });
-  const guardians = owner.disk.register.estate.guardians.members.map(({ member }) => member);
-  const outsider = cluster.nodes.find(
-    (each) => each !== owner && !guardians.includes(each.member),
-  ) as SimNode;
-  powerOff();
-  wait(120_000);
-  tellForget(outsider, owner.member, false, false);
-  wait(20_000);
-  expect(outsider.forgotten).toMatchObject([
-    { outcome: 'refused', message: expect.stringContaining('released: 2 on') },
-  ]);
-  tellForget(outsider, owner.member, false);
-  wait(20_000);
-  expect(outsider.forgotten.at(-1)?.outcome).toBe('done');
-});
 
 it('an operator must confirm the exact number of durable addresses for a force-forget', () => {
   const { cluster, other, owner, powerOff, wait } = stage(2, { checkers: () => [] });

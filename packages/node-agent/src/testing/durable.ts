@@ -1,13 +1,12 @@
 /** Runs the agent's durable allocations on simulated nodes, and reports the answers to the checker `durableKept`. */
 
 import { durableId } from '@hedgerow/core/internal/claims';
-import { canInheritDurableAddresses, mayChangeDurable } from '@hedgerow/core/internal/cluster';
+import { mayChangeDurable } from '@hedgerow/core/internal/cluster';
 import {
   type DurableBinding,
   durableAddressCount,
   durableKey,
 } from '@hedgerow/core/internal/estate';
-import { durableAddressLevel } from '@hedgerow/core/internal/membership';
 import { noteAnswer, noteRelease } from '@hedgerow/core/internal/testing/checkers';
 import { durableEvents } from '@hedgerow/core/internal/testing/events';
 import {
@@ -19,7 +18,6 @@ import {
   survivableFaultEvents,
   tellForget,
 } from '@hedgerow/core/testing';
-import { checkFeatureLevel } from '../agent/admission/levels.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import type { ClaimsRunDir } from './claimsRunDir.ts';
 
@@ -71,11 +69,6 @@ function allocateOrRelease(node: Machine, durable: DurableAddresses, random: Ran
   if (!state || !replica || durable.pending.has(id)) return;
   const existingBinding = durable.bindingsForName({ key, pool }).at(-1);
   if (existingBinding) return release(node, durable, existingBinding);
-  if (
-    (node.featureLevel ?? 0) < durableAddressLevel ||
-    !checkFeatureLevel({ env: { replica }, shell: { state } }, durableAddressLevel, '').ok
-  )
-    return;
   durable.storeName([id], name);
   durable.reconcile(id);
   const claimedBinding = (node.run as ClaimsRunDir).claimDurable(key, pool);
@@ -87,12 +80,9 @@ function release(node: Machine, durable: DurableAddresses, binding: DurableBindi
   durable.queueChange('unbindDurable', binding);
 }
 
-/**
- * True if the simulated operator releases this leaving node's durable addresses. It does so for every fourth node, and
- * whenever no member can inherit them.
- */
-function releasesOnLeave({ index, replica }: Machine): boolean {
-  return index % 4 === 3 || !replica || !canInheritDurableAddresses({ replica });
+/** True if the simulated operator releases this leaving node's durable addresses. It does so for every fourth node. */
+function releasesOnLeave({ index }: Machine): boolean {
+  return index % 4 === 3;
 }
 
 /** This fault removes a node that has durable addresses. The node either leaves, or dies and is forgotten. */

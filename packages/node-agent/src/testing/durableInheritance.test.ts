@@ -1,7 +1,7 @@
 // Durable addresses pass to an heir under scripted faults. The mutants in tests/sim/mutants/durable.ts name these tests.
 
 import { durableId } from '@hedgerow/core/internal/claims';
-import { durableAddressCount, durableKey, namesOf } from '@hedgerow/core/internal/estate';
+import { durableKey, namesOf } from '@hedgerow/core/internal/estate';
 import { featureLevel } from '@hedgerow/core/internal/membership';
 import { answersOf } from '@hedgerow/core/internal/testing/checkers';
 import {
@@ -186,22 +186,6 @@ it('a node refuses to hand a durable address over to a VM', () => {
   const message = { ...handover, step: { kind: 'refused', reason: 'other-workload' } };
   expect(received).toHaveBeenCalledWith(expect.objectContaining({ message }));
   expect(lent).not.toHaveBeenCalledWith(expect.objectContaining({ type: 'lent' }));
-});
-
-it('a node stores durable names in its register only once all members are upgraded, and then requires feature level 4', () => {
-  const { nodes, owner, wait, until } = stage(3, { featureLevels: [3] });
-  for (const node of nodes) {
-    expect(namesOn(owner)).toEqual([]);
-    expect(owner.replica?.levels?.needed).toBe(3);
-    node.crash('upgrade', false);
-    node.featureLevel = featureLevel;
-    node.start();
-    until(() => node.state?.booted === true);
-    wait(5_000);
-  }
-  expect(namesOn(owner)).toEqual(['a', 'b']);
-  expect(durableAddressCount(estateOf(owner))).toBe(2);
-  expect(owner.replica?.levels?.needed).toBe(4);
 });
 
 it("the simulator's public actions and checkers cover the inheritance of durable addresses", () => {

@@ -1,5 +1,3 @@
-/** Pools by zone in the main mix. They have their own random streams, so they change no other draw of a seed. */
-import { levelOfPool } from '@hedgerow/core/internal/membership';
 import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
 
 const nodeArg = { name: 'node', says: 'the node', least: 0, most: 1023 };
@@ -14,8 +12,7 @@ const setPoolZones: FaultEvent = {
   play({ nodes, replicas }, [pick = 0, bits = 0]) {
     const target = nodes[pick % nodes.length];
     const properties = { zone: bits === 0 ? null : zones.filter((_, at) => bits & (1 << at)) };
-    const isRefused = nodes.some(({ featureLevel = 0 }) => featureLevel < levelOfPool(properties));
-    if (target?.state === undefined || isRefused) return undefined;
+    if (target?.state === undefined) return undefined;
     const pools = [...target.state.pools.values()].filter(({ durable }) => !durable);
     const entries = pools.map(({ name }) => replicas.change(name, properties));
     target.take({ type: 'membership', entries });

@@ -19,7 +19,7 @@ import { type ClaimContext, claimFirstFreeCandidate } from './claim.ts';
 import { type AttachRefusal, refusalOf, refuseIo } from './refused.ts';
 import { undoClaim } from './undo.ts';
 
-/** Why a handover does not begin. */
+/** Why a handover does not begin. Only agents of 0.7.0 send `old-agent`, while some member has announced no feature level. */
 export const handoverRefusals = [
   'old-agent',
   'other-workload',

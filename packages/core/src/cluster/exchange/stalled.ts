@@ -1,7 +1,6 @@
 /**
  * A donor grants nothing more to a member that leaves a grant unaccepted. Grants are accepted in order and cannot be
- * cancelled, so every further one would be unusable too. The rule needs no cooperation, so it also covers agents up to
- * 0.2.1, which keep requesting.
+ * cancelled, so every further one would be unusable too. The rule needs no cooperation.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { answerTimeoutMs } from '../members/index.ts';

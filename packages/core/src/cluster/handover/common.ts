@@ -1,9 +1,6 @@
-/** Helpers for both sides of a handover: the holder, on which the VM runs, and the target, to which it migrates. */
-import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { handoverLevel } from '../../membership/levels.ts';
 import type { HandoverStep, Message, Piece } from '../contract/index.ts';
-import { currentMembers, mayBeReachable } from '../members/index.ts';
+import { mayBeReachable } from '../members/index.ts';
 import {
   blockKey,
   type HandoverState,
@@ -38,17 +35,6 @@ export function handoverState(state: NodeState): HandoverState {
 /** True while this node knows what it owns, and what its containers use. */
 export function isStateTrusted(state: NodeState): boolean {
   return mayOpenBlocks(state) && !state.quarantined;
-}
-
-/**
- * Why this node cannot begin a handover. Any member may become a guardian or an heir, so all must be able to read
- * `promisedTo` in an estate.
- */
-export function whyNoHandover(turn: Turn): HandoverRefusal | undefined {
-  if (!isStateTrusted(turn.state)) return 'not-ready';
-  const { levels } = turn.env.replica;
-  const isOldAgent = (member: MemberId): boolean => levels.of(member) < handoverLevel;
-  return currentMembers(turn).some(isOldAgent) ? 'old-agent' : undefined;
 }
 
 /** Sends one step of a handover to the other node. Callers repeat each step until it has taken effect. */

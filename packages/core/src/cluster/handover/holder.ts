@@ -37,8 +37,8 @@ import {
   type HandoverMessage,
   handoverState,
   handoverTimeoutMs,
+  isStateTrusted,
   sendHandoverStep,
-  whyNoHandover,
 } from './common.ts';
 
 /**
@@ -104,8 +104,7 @@ function handoverRefusal(
   target: HandoverTarget,
 ): HandoverRefusal | undefined {
   const { state } = turn;
-  const notReadyRefusal = whyNoHandover(turn);
-  if (notReadyRefusal !== undefined) return notReadyRefusal;
+  if (!isStateTrusted(state)) return 'not-ready';
   const { family, length } = prefixOf(piece.prefix);
   const holding = holdingAt(usableEstate(turn, 'transfer'), piece);
   const { used = 0, phase = 'lost' } = state.blocks.get(blockKeyOf(piece)) ?? {};

@@ -20,7 +20,6 @@ import {
   handoverTimeoutMs,
   isStateTrusted,
   sendHandoverStep,
-  whyNoHandover,
 } from './common.ts';
 
 const retryIntervalMs = 200;
@@ -59,10 +58,9 @@ export function onVmWaiting(turn: Turn, piece: Piece, vm: string): void {
   const holder = env.replica.view.lookup(piece.pool, piece.prefix)?.owner;
   if (holder === undefined || holder === state.member || env.nowMs < request.retryAtMs) return;
   request.retryAtMs = env.nowMs + retryIntervalMs;
-  const reason = whyNoHandover(turn);
-  if (reason === undefined)
+  if (isStateTrusted(state))
     sendHandoverStep(turn, holder, piece, request.id, { kind: 'request', vm });
-  else onHandoverRefused(turn, { ...piece, id: request.id }, reason);
+  else onHandoverRefused(turn, { ...piece, id: request.id }, 'not-ready');
 }
 
 /** Records why a handover was refused, and emits the event that passes the reason to plugins. */

@@ -5,7 +5,6 @@ import { countBindings, holdingsWeight, maxEstateWeightForNames } from '../../es
 import type { Holding } from '../../estate/index.ts';
 import { mayChangeDurable, usableEstate } from '../blocks/index.ts';
 import { knownDurableCount } from '../guarding/index.ts';
-import { canInheritDurableAddresses } from '../members/index.ts';
 import { blockKey, estateOf, isOfflineBlock, type NodeState, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
 
@@ -23,7 +22,7 @@ export function grantDurableBlocks(
   turn: Turn,
   recipientsOf: (pool: string) => readonly MemberId[],
 ): void {
-  const { state, env } = turn;
+  const { state } = turn;
   const { durableSerial, outbox } = estateOf(state);
   if (durableSerial === undefined || !mayChangeDurable(state)) return;
   const freeSlots = maxGrantsInFlight - outbox.filter((entry) => entry.durableKeys).length;
@@ -36,7 +35,7 @@ export function grantDurableBlocks(
       queueIntent(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
       continue;
     }
-    const to = canInheritDurableAddresses(env) ? chooseHeir(turn, recipientsOf(pool)) : undefined;
+    const to = chooseHeir(turn, recipientsOf(pool));
     if (to === undefined) continue;
     const { length } = prefixOf(prefix);
     queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, keepsDurable: true });

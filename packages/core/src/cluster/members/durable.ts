@@ -5,21 +5,8 @@
  */
 import type { MemberBody } from '../../entries/types.ts';
 import { countBindings, durableAddressCount } from '../../estate/durable.ts';
-import { durableInheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpenBlocks, type NodeState, type Turn } from '../state/index.ts';
-
-/**
- * True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all members need
- * feature level 4.
- */
-export function canInheritDurableAddresses({ replica }: Pick<Env, 'replica'>): boolean {
-  const { admissions, registers, levels } = replica;
-  if (levels.needed >= durableInheritanceLevel) return true;
-  return admissions
-    .members()
-    .every((each) => registers.isGone(each) || levels.of(each) >= durableInheritanceLevel);
-}
 
 /**
  * Returns when this node next announces its number of durable addresses, in monotonic milliseconds. The first durable
@@ -47,6 +34,7 @@ export function durableCountToAnnounce({ state, env }: Turn): MemberBody['durabl
   return {
     count: durableAddressCount(estate),
     serial: estate.durableSerial ?? 0,
-    ...(canInheritDurableAddresses(env) && { isInheritable: true }),
+    // Agents of 0.7.0 conclude from this field that every member can be an heir.
+    isInheritable: true,
   };
 }

@@ -16,7 +16,7 @@ export {
   isOnlyOneMemberStaying,
   reachesCordonedMember,
 } from './drained.ts';
-export { canInheritDurableAddresses, durableCountAnnounceAtMs } from './durable.ts';
+export { durableCountAnnounceAtMs } from './durable.ts';
 export {
   connectedPeers,
   connectedSinceMs,

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { durableKey } from '../../estate/durable.ts';
 import type { Holding, OutboxEntry } from '../../estate/index.ts';
-import { durableInheritanceLevel } from '../../membership/levels.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { maxHoldings } from '../contract/index.ts';
@@ -304,7 +303,6 @@ it('a guardian that has left does not try to accept a grant', () => {
 
 it('a guardian refuses to seal if the durable addresses do not fit the register of the heir', () => {
   const turn = heir().turn();
-  Object.defineProperty(turn.env.replica, 'levels', { value: { needed: durableInheritanceLevel } });
   const holdings = [{ ...committed, durableKeys: `${durableKey('laptop')}:5` }];
   const decided = decidedCell({ holdings, durableSerial: 1 });
   expect(describeNextStep(turn, 'forget', decided)).toBe('write seal');

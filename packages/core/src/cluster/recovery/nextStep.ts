@@ -23,7 +23,7 @@ import { maxEstateBytes } from '../../register/estateRules.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
 import { generationStamp, hasCapacityFor } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
-import { canInheritDurableAddresses, isLongSilent, isOwnRegisterSealed } from '../members/index.ts';
+import { isLongSilent, isOwnRegisterSealed } from '../members/index.ts';
 import {
   hasOwnQuorum,
   planGuardianReplacement,
@@ -140,8 +140,7 @@ function sealOrReclaim(
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: missingOrderRefusal(turn, recovery.owner) };
   const durableCount = isForget ? durableAddressCount(estate) : 0;
-  const keepsDurable =
-    durableCount > 0 && !recovery.releaseDurable && canInheritDurableAddresses(env);
+  const keepsDurable = durableCount > 0 && !recovery.releaseDurable;
   if (!keepsDurable && !isReleaseConfirmed(durableCount, recovery.releaseDurable))
     return {
       kind: 'refused',

@@ -1,6 +1,5 @@
 /** Machines that fail permanently or leave, what operators do about them, and machines that run although they should be off. */
 import { countDurableAtRisk } from '../../cluster/guarding/index.ts';
-import { canInheritDurableAddresses } from '../../cluster/members/index.ts';
 import { durableAddressCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury, noteForgetOrdered, noteSwitchedOn } from '../machine/index.ts';
@@ -115,7 +114,7 @@ export const forget: FaultEvent = defineFault('forget', (cluster, [pick, targetP
   const target = dead[targetPick % Math.max(1, dead.length)];
   const node = nodeAt(cluster, pick);
   if (target === undefined || !node.isUp) return undefined;
-  tellForget(node, target.member, now === 1, shouldReleaseDurable(node, target));
+  tellForget(node, target.member, now === 1, shouldReleaseDurable(target));
   return `${node.name} is told to forget ${target.name}`;
 });
 
@@ -138,17 +137,14 @@ export const wrongForgetEvent: FaultEvent = defineFault(
       return undefined;
     if (!canLose(cluster, target)) return undefined;
     cluster.wronglyForgotten.add(member);
-    tellForget(node, member, now === 1, shouldReleaseDurable(node, target));
+    tellForget(node, member, now === 1, shouldReleaseDurable(target));
     return `${node.name} is told to forget ${target.name}, which still runs`;
   },
 );
 
-/**
- * True if the simulated operator releases the target's durable addresses. It does so for every fourth machine, and
- * whenever no member can inherit them.
- */
-function shouldReleaseDurable({ replica }: Machine, target: Machine): boolean {
-  return target.index % 4 === 3 || !replica || !canInheritDurableAddresses({ replica });
+/** True if the simulated operator releases the target's durable addresses. It does so for every fourth machine. */
+function shouldReleaseDurable(target: Machine): boolean {
+  return target.index % 4 === 3;
 }
 
 /** Runs `forget` on `node`, with an authority's key if the node may not order it itself. */

@@ -16,7 +16,7 @@ interface LevelContext extends Reader {
 }
 
 /** Other members that have not announced the required feature level. */
-export interface OutdatedMembers {
+interface OutdatedMembers {
   /**
    * The outdated members that are connected. They certainly need an upgrade, because a running agent announces its
    * feature level as soon as it has read its register.
@@ -42,7 +42,7 @@ export function membersBelowLevel(
 }
 
 /** The members below `level`, divided by whether they are connected. */
-export function outdatedMembers({ env, shell }: LevelContext, level: number): OutdatedMembers {
+function outdatedMembers({ env, shell }: LevelContext, level: number): OutdatedMembers {
   const { member: self, peers } = shell.state;
   const outdated = membersBelowLevel(env, self, level);
   const isConnected = (member: MemberId): boolean => peers.get(member)?.connected === true;

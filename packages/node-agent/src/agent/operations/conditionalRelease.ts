@@ -1,11 +1,11 @@
 /** Releases a name of the `durable=only` pools only if it still has the revision that the caller saw. */
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { type DurableOnlyQuery, submitValueCommand } from './sharedNames.ts';
 import { checkRevision } from './sharedUpdate.ts';
 
-/** See `DurableRelease.ifRevision`. `NameRelease.conditional` explains the two answers that this function translates. */
+/** See `DurableRelease.ifRevision`. */
 export async function releaseAtRevision(
   parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
   { pools, name, address, signal }: DurableOnlyQuery,
@@ -19,10 +19,5 @@ export async function releaseAtRevision(
     { type: 'release', pools, conditional: releaseRequest },
     { signal },
   );
-  if (!released.ok) return released.error.code === 'unknown-name' ? ok([]) : released;
-  if (released.value.length > 0) return released;
-  return refuse(
-    'too-old',
-    'Nothing was released, because the call reached a replica of 0.4.0, which cannot check `ifRevision` in a release. Upgrade all replicas, then repeat the call.',
-  );
+  return !released.ok && released.error.code === 'unknown-name' ? ok([]) : released;
 }

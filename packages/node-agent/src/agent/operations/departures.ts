@@ -3,7 +3,6 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   alarmsOf,
-  canInheritDurableAddresses,
   knownDurableCount,
   mayChangeDurable,
   previewForget,
@@ -236,7 +235,7 @@ function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
       size: reportedSize(prefix),
     })),
     ...(durableCount > 0 && { durable: durableCount }),
-    ...(durableCount > 0 && canInheritDurableAddresses(env) && { keepsDurable: true }),
+    ...(durableCount > 0 && { keepsDurable: true }),
     ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
@@ -295,9 +294,9 @@ export function leave(
   ).length;
   // The last member also counts the names of `durable=only` pools, because they are lost when it leaves.
   const count = ownCount + (isAlone(parts) ? sharedNameCount(parts) : 0);
-  const mustRelease = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
+  const mustRelease = count > 0 && (Boolean(options.releaseDurable) || isAlone(parts));
   if (mustRelease && !isReleaseConfirmed(count, options.releaseDurable))
-    return refuseDurableRelease('This host', count);
+    return refuseDurableRelease(count);
   // Refuse with `alone` only after the durable addresses were checked above. On that refusal `hedgerow down` ends the
   // cluster, which would lose those addresses without a confirmation.
   if (isAlone(parts)) return refusal('alone', 'leave', {});
@@ -337,15 +336,10 @@ function isAlone({ env, state }: DepartureDeps): boolean {
   );
 }
 
-/** True if another member can inherit this node's durable addresses. */
-function hasHeir(parts: DepartureDeps): boolean {
-  return !isAlone(parts) && canInheritDurableAddresses(parts.env);
-}
-
-function refuseDurableRelease(nodeName: string, count: number, where = ''): Result<never> {
+function refuseDurableRelease(count: number): Result<never> {
   return refuse(
     'durable',
-    `${nodeName} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, leave${where} with \`releaseDurable\` ${count}.`,
+    `This host has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, leave with \`releaseDurable\` ${count}.`,
   );
 }
 
@@ -416,7 +410,7 @@ const leaveBlockingCodes: ReadonlySet<string> = new Set([
 export function leaveReport(parts: DepartureDeps): LeaveReport {
   const { leaveState } = parts.departures;
   const durableField = parts.durable.bound.size > 0 &&
-    hasHeir(parts) && { keepsDurable: true as const };
+    !isAlone(parts) && { keepsDurable: true as const };
   if (leaveState !== 'leaving') return { state: leaveState, waiting: [], ...durableField };
   if (parts.shell.state.quarantined)
     return { state: 'quarantined', waiting: [], message: quarantineMessage(parts) };
@@ -506,14 +500,11 @@ async function orderLeave(
       'ranges',
       `${name || member} is a peer of openRanges, and only its program knows whether its ranges are in use. Nothing was changed. That program must call leave().`,
     );
-  const count = knownDurableCount(parts.shell.state, env, member);
-  if (count > 0 && !canInheritDurableAddresses(env))
-    return refuseDurableRelease(name || member, count, ' on that host');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(
     'not-connected',
-    `Cannot send the leave order: ${name || member} is unreachable, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that host. If it is permanently off, use "hedgerow forget".`,
+    `Cannot send the leave order: ${name || member} is unreachable. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that host. If it is permanently off, use "hedgerow forget".`,
   );
 }
 

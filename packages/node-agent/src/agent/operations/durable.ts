@@ -9,19 +9,13 @@ import {
   durableId,
   locateBinding,
 } from '@hedgerow/core/internal/claims';
-import {
-  canInheritDurableAddresses,
-  hasConfirmedQuorum,
-  maxHoldings,
-  mayChangeDurable,
-} from '@hedgerow/core/internal/cluster';
+import { hasConfirmedQuorum, maxHoldings, mayChangeDurable } from '@hedgerow/core/internal/cluster';
 import {
   type DurableBinding,
   durableKey,
   estateWeight,
   maxDurableAddresses,
 } from '@hedgerow/core/internal/estate';
-import { durableAddressLevel } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { addressOptionKinds } from '../../allocator/allocate.ts';
 import { allocationOf } from '../../allocator/context.ts';
@@ -33,7 +27,6 @@ import type {
 } from '../../contract/durable.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { checkFeatureLevel } from '../admission/levels.ts';
 import { addressLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -214,8 +207,7 @@ async function runExclusively(
   try {
     // Refuse the call once this node has begun to leave. An heir may already have its durable names, so this node can
     // neither confirm nor release them.
-    if (parts.departures.leaveState !== 'no' && canInheritDurableAddresses(parts.env))
-      return refuse('leaving', leavingMessage);
+    if (parts.departures.leaveState !== 'no') return refuse('leaving', leavingMessage);
     return await work();
   } finally {
     for (const id of ids) {
@@ -294,7 +286,7 @@ function checkNoOtherAddress(
  * recheck drops those claims after a refusal.
  */
 async function claimMissingAddresses(
-  { parts, signal, waitUntil }: CallContext,
+  { parts, signal }: CallContext,
   slots: readonly NameInPool[],
   request: DurableRequest,
 ): Promise<Result<readonly DurableBinding[]>> {
@@ -308,8 +300,6 @@ async function claimMissingAddresses(
     // The slot is outdated if the name gained or lost an inherited address while this call waited.
     if (key !== durableKey(name) || withChosenBinding(parts, slot).id !== id)
       return refuse('unconfirmed', unconfirmedMessage);
-    // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
-    await waitUntil(() => checkFeatureLevel(parts, durableAddressLevel, '').ok);
     const capacityCheck = checkCapacity(parts, 1);
     if (!capacityCheck.ok) return capacityCheck;
     parts.durable.reconcile(id);
@@ -335,7 +325,7 @@ function checkCapacity(parts: Dependencies, extraCount: number): Result<void> {
       'limit',
       `This host has reached its limit, with ${count} durable addresses. Release some, or allocate on another host.`,
     );
-  return checkFeatureLevel(parts, durableAddressLevel, 'A durable allocation');
+  return ok(undefined);
 }
 
 async function release(

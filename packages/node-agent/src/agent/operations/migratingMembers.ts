@@ -14,17 +14,13 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import { formatList } from '../../support/text.ts';
-import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from '../status/nodeSummary.ts';
 import { queryNode } from '../status/nodes.ts';
 
-/** The feature level from which agents obey fences. */
-const fenceLevel = 1;
-
 /**
  * Refuses a step before anything is published, if some member could not confirm a fence over `range`. The check only
- * gives an earlier error: safety rests on the confirmations. Codes: `too-old`, `not-operator`.
+ * gives an earlier error: safety rests on the confirmations. Code: `not-operator`.
  */
 export async function checkMembersCanConfirm(
   parts: Parts,
@@ -36,15 +32,6 @@ export async function checkMembersCanConfirm(
     (member) => member !== self && !(isFenced && hasConfirmedFence(fence, member)),
   );
   const membersWithoutStatement = others.filter((member) => fence?.statements.has(member) !== true);
-  const outdatedMemberIds = membersTooOld(parts).filter((member) =>
-    membersWithoutStatement.includes(member),
-  );
-  if (outdatedMemberIds.length > 0) {
-    return refuse(
-      'too-old',
-      `The agent on ${outdatedMemberIds.join(', ')} is too old to fence pool ${pool}, and could allocate addresses that the old allocator uses. Upgrade it, then repeat this command. Nothing was changed.`,
-    );
-  }
   if (isFenced || isOperator(self)) return ok(undefined);
   const poolUseFlags = await Promise.all(
     membersWithoutStatement.map((member) => isUsingPool(parts, pool, member)),
@@ -57,11 +44,6 @@ export async function checkMembersCanConfirm(
     );
   }
   return ok(undefined);
-}
-
-/** Connected members that have not announced that they obey fences. */
-export function membersTooOld(parts: Parts): readonly MemberId[] {
-  return outdatedMembers(parts, fenceLevel).old;
 }
 
 async function isUsingPool(parts: Parts, pool: string, member: MemberId): Promise<boolean> {
@@ -146,7 +128,7 @@ const scanAnswerSchema = z.tuple([
 type ScanAnswer = z.infer<typeof scanAnswerSchema>;
 
 const maxNamedMembers = 5;
-const noAnswerText = 'it does not answer, or its agent is too old to check';
+const noAnswerText = 'it does not answer';
 
 /**
  * Looks for orphaned addresses on this host, and encodes the reply to the operator that is about to end a migration.

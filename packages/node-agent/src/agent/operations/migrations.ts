@@ -42,7 +42,6 @@ import {
   checkMembersCanConfirm,
   checkMigrationEnd,
   checkRangeUnused,
-  membersTooOld,
   refuseUnconfirmed,
   unreachableForFence,
 } from './migratingMembers.ts';
@@ -80,8 +79,6 @@ export function migrationMethods({ parts, stopSignal }: MethodContext): Migratio
 const stepTimeoutMs = 8_000;
 const pollIntervalMs = 20;
 const propagationTimeoutMs = 3_000;
-/** An agent that has just connected announces its feature level within this time. */
-const announceTimeoutMs = 3_000;
 /** The time allowed for the members' last search for orphaned addresses, which follows the end of a migration. */
 const finalScanMs = 1_000;
 
@@ -192,10 +189,6 @@ async function raiseFence(
     unreachableForFence(parts, currentFacts(), step.range);
   if (!(await waitUntil(() => listUnreachable().length === 0)))
     return refuseUnconfirmed(pool, listUnreachable(), 'Nothing was changed.');
-  const announceDeadlineMs = performance.now() + announceTimeoutMs;
-  await waitUntil(
-    () => membersTooOld(parts).length === 0 || performance.now() >= announceDeadlineMs,
-  );
   const membersCheck = await checkMembersCanConfirm(parts, currentFacts(), step.range);
   const recordResult = membersCheck.ok
     ? await recordStep(parts, pool, step, waitUntil)

@@ -27,19 +27,13 @@ import { isQuotaWaived, watermarksOf } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { addedPrefixes } from '@hedgerow/core/internal/entries';
-import {
-  keystoneOf,
-  levelOfPool,
-  Pools,
-  poolGrowthLevel,
-} from '@hedgerow/core/internal/membership';
+import { keystoneOf, levelOfPool, Pools } from '@hedgerow/core/internal/membership';
 import {
   autoBlockLength,
   checkPools,
   findSetting,
   fixedKeys,
   hasLargeBlocks,
-  largeBlockLength,
   type Pool,
   type Properties,
   type PropertyName,
@@ -192,7 +186,6 @@ function checkSettingsSupported(parts: Dependencies, settings: Pool | Properties
   const newerKeys = poolProperties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
-  if ('durable' in settings) newerKeys.unshift('"durable"');
   if ('prefix' in settings && hasLargeBlocks(settings))
     newerKeys.unshift(`"block=${settings.blockLength}"`);
   return checkFeatureLevel(parts, levelOfPool(settings), `Setting ${newerKeys.join(' and ')}`);
@@ -384,7 +377,7 @@ function planPoolAddition(
   if (!rangesCheck.ok) return rangesCheck;
   const hasBlockSize = specifiesBlockLength(text);
   const parsedPool = parsed.value;
-  const pool = hasBlockSize ? parsedPool : withRemovableExclusions(parts, parsedPool);
+  const pool = hasBlockSize ? parsedPool : withOwnedExclusions(parsedPool);
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
@@ -418,17 +411,6 @@ function parseAddedPool(parts: Dependencies, text: string): Result<Pool> {
 
 function isWider(outer: Cidr, inner: Cidr): boolean {
   return outer !== inner && covers(prefixOf(outer), prefixOf(inner));
-}
-
-/**
- * Sets `ownsExcluded` on a new pool whose automatic block size would otherwise make its exclusions permanent. If some
- * member's agent is too old to read that field, returns the pool with large blocks instead.
- */
-function withRemovableExclusions(parts: Dependencies, pool: Pool): Pool {
-  const poolOwningExclusions = withOwnedExclusions(pool);
-  if (poolOwningExclusions === pool || checkSettingsSupported(parts, poolOwningExclusions).ok)
-    return poolOwningExclusions;
-  return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
 /** Compares only name, prefix, subnet, `durable` and, if `hasBlockSize`, block size. Other properties may have been changed since. */
@@ -492,8 +474,6 @@ function planPoolGrowth(
   // Validate again, because the reserved addresses that the pool retains count against the limit on exclusions.
   const validated = parseProperties(grownPool, []);
   if (!validated.ok) return refuseUnchanged(validated.error);
-  const levelCheck = checkFeatureLevel(parts, poolGrowthLevel, 'Growing a pool');
-  if (!levelCheck.ok) return levelCheck;
   const { network } = parts.state.store.identity;
   return ok({
     addition: { network, sequence: pools.nextSequence(pool), ...request },

@@ -2,12 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
-import {
-  canInheritDurableAddresses,
-  createNode,
-  type Env,
-  hasSelfDeparted,
-} from '@hedgerow/core/internal/cluster';
+import { createNode, type Env, hasSelfDeparted } from '@hedgerow/core/internal/cluster';
 import type { Replica } from '@hedgerow/core/internal/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
@@ -158,7 +153,6 @@ function createDurableAddresses(node: StoredNode, parts: () => Parts): DurableAd
       parts().journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
     onDuplicate: (message) =>
       parts().journal.write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
-    isInheritable: () => canInheritDurableAddresses(env),
     nowMs: () => performance.now(),
     log: (fields, message) => node.log.info(fields, message),
     hasEnded: () => hasSelfDeparted(shell.state, env),

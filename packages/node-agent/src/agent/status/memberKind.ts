@@ -17,7 +17,5 @@ export async function queryKind(
   if (reply.isPeer) return 'peer';
   const summary = await queryNode(parts, member);
   if (summary === undefined) return undefined;
-  if (summary.pools.length > 0) return 'host';
-  // A peer of release 0.6.0 does not say that it is one, and reports no pools.
-  return reply.isPeer === undefined ? 'peer' : 'replica';
+  return summary.pools.length > 0 ? 'host' : 'replica';
 }

@@ -5,7 +5,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { MemberNames } from '../../host/dns/claims.ts';
 import { copiesToSend } from '../../host/dns/copies.ts';
 import { readCopies, writeCopies } from '../../host/dns/copiesFile.ts';
-import { bootGraceMs } from '../../host/dns/copyState.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import { ownContainers } from '../../host/dns/ownContainers.ts';
 import { type NameTable, nameTable } from './dnsTable.ts';
@@ -15,6 +14,7 @@ type Database = 'running' | 'replica' | 'stopped' | 'booting' | 'removed';
 /** `silent`: the host is off, but still seems reachable. */
 type Link = 'up' | 'silent' | 'down';
 
+const hourMs = 3_600_000;
 const names = ['shop-db-1', 'db', 'db.shop'];
 
 function temporaryDirectory(): string {
@@ -27,8 +27,6 @@ function temporaryDirectory(): string {
 class Host {
   database: Database = 'removed';
   link: Link = 'up';
-  /** A host of 0.5.0 reports no copies. */
-  isOld = false;
   /** The copies that this host serves, and its warnings. */
   served: readonly string[] = [];
   said = '';
@@ -61,7 +59,7 @@ class Host {
   /** Asks one host for its names, and computes the table. */
   ask(other: Host, all: readonly Host[], nowMs: number): void {
     const replies = (this.#lists.get(other.name)?.replies ?? 0) + 1;
-    const copies = other.isOld ? undefined : copiesToSend(other.#copies(), other.name);
+    const copies = copiesToSend(other.#copies(), other.name);
     if (other !== this && other.link === 'up')
       this.#lists.set(other.name, { ...other.#list(), copies, replies });
     this.#lists.set(this.name, this.#list());
@@ -140,82 +138,60 @@ function createCluster() {
 }
 
 /** alder runs a leftover copy too. */
-function withLeftover({ isOld = false } = {}): ReturnType<typeof createCluster> {
+function withLeftover(): ReturnType<typeof createCluster> {
   const cluster = createCluster();
-  for (const host of [cluster.alder, cluster.birch]) host.isOld = isOld;
   cluster.change(cluster.alder, { database: 'running' });
   return cluster;
 }
 
-const releases = [
-  ['this release', { isOld: false }],
-  ['0.5.0', { isOld: true }],
-] as const;
+it('DNS does not switch to a second copy of a database until the stopped first one is removed', () => {
+  const { birch, cedar, change } = withLeftover();
+  expect(cedar.said).toMatch(
+    /^[^\n]*Compare the data of shop-db-1 on alder, shop-db-1 on birch[^\n]*$/,
+  );
+  change(birch, { database: 'stopped' });
+  expect(cedar.served).toEqual([]);
+  expect(cedar.said).toMatch(
+    /^db\.shop[^\n]*On birch, run "docker start shop-db-1".*"docker rm shop-db-1"[^\n]*$/,
+  );
+  change(birch, { database: 'running' });
+  expect([cedar.served, [...cedar.history]]).toEqual([['birch'], ['birch']]);
+  change(birch, { database: 'removed' });
+  expect(cedar).toMatchObject({ served: ['alder'], said: '' });
+});
 
-it.each(releases)(
-  'DNS does not switch to a second copy of a database until the stopped first one is removed (hosts of %s)',
-  (_, age) => {
-    const { birch, cedar, change, settle } = withLeftover(age);
-    expect(cedar.said).toMatch(
-      /^[^\n]*Compare the data of shop-db-1 on alder, shop-db-1 on birch[^\n]*$/,
-    );
-    change(birch, { database: 'stopped' });
-    expect(cedar.served).toEqual([]);
-    expect(cedar.said).toMatch(
-      /^db\.shop[^\n]*On birch, run "docker start shop-db-1".*"docker rm shop-db-1"[^\n]*$/,
-    );
-    change(birch, { database: 'running' });
-    expect([cedar.served, [...cedar.history]]).toEqual([['birch'], ['birch']]);
-    change(birch, { database: 'removed' });
-    if (age.isOld) settle(bootGraceMs);
-    expect(cedar).toMatchObject({ served: ['alder'], said: '' });
-  },
-);
+it('DNS keeps serving the same one of two database copies through reboots of all hosts', () => {
+  const { hosts, birch, cedar, change, settle } = withLeftover();
+  change(birch, { link: 'down' });
+  expect(cedar).toMatchObject({
+    served: ['birch'],
+    said: expect.stringContaining('forget birch'),
+  });
+  for (const host of hosts) host.reboot();
+  settle(hourMs);
+  change(birch, { link: 'up', database: 'booting' });
+  cedar.restartAgent();
+  settle(hourMs);
+  change(birch, { database: 'running' });
+  for (const host of [birch, cedar])
+    expect([host.served, [...host.history]]).toEqual([['birch'], ['birch']]);
+});
 
-it.each(releases)(
-  'DNS keeps serving the same one of two database copies through reboots of all hosts (hosts of %s)',
-  (_, age) => {
-    const { hosts, birch, cedar, change, settle } = withLeftover(age);
-    change(birch, { link: 'down' });
-    expect(cedar).toMatchObject({
-      served: ['birch'],
-      said: expect.stringContaining('forget birch'),
-    });
-    for (const host of hosts) host.reboot();
-    settle(10 * bootGraceMs);
-    change(birch, { link: 'up', database: 'booting' });
-    cedar.restartAgent();
-    settle(bootGraceMs - 1);
-    change(birch, { database: 'running' });
-    for (const host of [birch, cedar])
-      expect([host.served, [...host.history]]).toEqual([['birch'], ['birch']]);
-  },
-);
+it('DNS keeps its copy of a database if that host reboots before it seems unreachable', () => {
+  const { birch, cedar, change } = withLeftover();
+  change(birch, { link: 'silent' });
+  change(birch, { link: 'up', database: 'booting' });
+  change(birch, { database: 'running' });
+  expect([cedar.served, [...cedar.history]]).toEqual([['birch'], ['birch']]);
+});
 
-it.each(releases)(
-  'DNS keeps its copy of a database if that host reboots before it seems unreachable (hosts of %s)',
-  (_, age) => {
-    const { birch, cedar, change } = withLeftover(age);
-    change(birch, { link: 'silent' });
-    change(birch, { link: 'up', database: 'booting' });
-    change(birch, { database: 'running' });
-    expect([cedar.served, [...cedar.history]]).toEqual([['birch'], ['birch']]);
-  },
-);
-
-it.each([
-  ['this release', { isOld: false }, []],
-  ['0.5.0', { isOld: true }, ['alder']],
-])(
-  'DNS waits without a limit for Docker to start a database copy, unless its host is too old to report copies: %s',
-  (_, age, served) => {
-    const { birch, cedar, change, settle } = withLeftover(age);
-    change(birch, { link: 'down' });
-    change(birch, { link: 'up', database: 'booting' });
-    settle(bootGraceMs);
-    expect(cedar.served).toEqual(served);
-  },
-);
+it('DNS waits without a limit for Docker to start a database copy', () => {
+  const { birch, cedar, change, settle } = withLeftover();
+  change(birch, { link: 'down' });
+  change(birch, { link: 'up', database: 'booting' });
+  settle(hourMs);
+  expect(cedar.served).toEqual([]);
+});
 
 it('a host that joins while the served copy of a database is stopped does not serve the other copy', () => {
   const { hosts, birch, change, settle } = withLeftover();

@@ -15,7 +15,7 @@ import { NameExchange } from './dnsExchange.ts';
 const json = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const db = ['db', ['10.0.1.1']];
 
-/** Creates the exchange of alder, whose peer birch sends this reply. */
+/** Creates the exchange of alder, whose peer birch sends this reply. A list stands for a reply with only these names. */
 async function alderWith(reply: unknown, claims: readonly NameClaim[] = []) {
   const birch = { reply, questions: [] as string[] };
   const owners = new Map([
@@ -31,7 +31,8 @@ async function alderWith(reply: unknown, claims: readonly NameClaim[] = []) {
     ownerOf: (address) => owners.get(address),
     async query(_member, question) {
       birch.questions.push(JSON.parse(String(question)).type);
-      return birch.reply === undefined ? 'unreachable' : json(birch.reply);
+      if (birch.reply === undefined) return 'unreachable';
+      return json(Array.isArray(birch.reply) ? { names: birch.reply } : birch.reply);
     },
   });
   onTestFinished(() => exchange.stop());
@@ -103,7 +104,9 @@ it('a node notifies peers only when its names change, and answers only queries a
   exchange.publish(groupByName([['web', '10.0.0.1']]), []);
   exchange.publish(groupByName([['web', '10.0.0.1']]), []);
   expect(birch.questions).toEqual(['names', 'changed']);
-  expect(exchange.answer(json({ type: 'names' }), 'birch')).toEqual(json([['web', ['10.0.0.1']]]));
+  expect(exchange.answer(json({ type: 'names' }), 'birch')).toEqual(
+    json({ names: [['web', ['10.0.0.1']]], projects: [], copies: [], claims: [] }),
+  );
   expect(exchange.answer(json({ type: 'totals' }), 'birch')).toBeUndefined();
 });
 
@@ -116,18 +119,12 @@ it('DNS prefers the records of a reachable member, and drops those of a departed
   expect(served()).toEqual(['db,10.0.0.1']);
 });
 
-it('nodes exchange Compose projects with their names, and accept a 0.3.0 reply without them', async () => {
+it('nodes exchange Compose projects with their names', async () => {
   const projects = [{ name: 'shop', addresses: ['10.0.1.1'], stopped: ['web'] }];
-  const { exchange, birch } = await alderWith({ names: [db], projects });
+  const { exchange } = await alderWith({ names: [db], projects });
   expect(exchange.byMember().get('birch')).toEqual({
     records: [['db', '10.0.1.1']],
     projects,
-    replies: expect.any(Number),
-  });
-  birch.reply = [db];
-  await exchange.refresh('birch');
-  expect(exchange.byMember().get('birch')).toEqual({
-    records: [['db', '10.0.1.1']],
     replies: expect.any(Number),
   });
   exchange.publish(groupByName([['db', '10.0.1.1']]), projects);
@@ -142,11 +139,10 @@ it('a node ignores a reported copy of a service whose container name is unsafe i
   expect(exchange.byMember().get('birch')?.copies).toEqual([copy]);
 });
 
-it('a node sends name claims with their age, except to 0.3.0, and the receiver processes each once', async () => {
+it('a node sends name claims with their age, and the receiver processes each once', async () => {
   const goneAt = Date.now() - 600_000;
   const claim = { name: 'db', project: 'blog', members: ['cedar'], wasServed: true, goneAt };
   const sender = (await alderWith([], [claim, { ...claim, name: 'a b' }])).exchange;
-  expect(sender.answer(json({ type: 'names' }), 'birch')).toEqual(json([['stored', ['10.0.1.1']]]));
   const reply = sender.answer(json({ type: 'names', withProjects: true }), 'birch');
   const { exchange } = await alderWith(JSON.parse(String(reply)));
   expect(exchange.takeClaims()).toEqual([{ ...claim, goneAt: expect.closeTo(goneAt, -5) }]);

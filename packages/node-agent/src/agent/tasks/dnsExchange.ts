@@ -63,11 +63,7 @@ const retryMs = { first: 2000, longest: 300_000 };
 /** Copies and claims fill a reply up to this size, which is just below the transport's limit. */
 const maxReplyBytes = 260_000;
 
-/** 0.3.0 ignores `withProjects`, and replies with its names alone. */
-const questionSchema = z.object({
-  type: z.enum(['names', 'changed']),
-  withProjects: z.boolean().optional(),
-});
+const questionSchema = z.object({ type: z.enum(['names', 'changed']) });
 const nameEntriesSchema = boundedList(
   z.tuple([z.string(), boundedList(z.string(), 2 * dnsLimits.addresses)]),
   dnsLimits.names,
@@ -94,20 +90,12 @@ const serviceCopySchema = z.object({
   container: z.string(),
   runtime: z.enum(['docker', 'podman']).optional().catch(undefined),
 });
-const replySchema = z.union([
-  z.object({
-    names: nameEntriesSchema,
-    projects: boundedList(projectSchema, 2 * dnsLimits.names).optional(),
-    claims: boundedList(claimSchema, maxSentClaims).default([]),
-    copies: boundedList(serviceCopySchema, maxSentCopies).optional(),
-  }),
-  nameEntriesSchema.transform((names) => ({
-    names,
-    projects: undefined,
-    claims: [],
-    copies: undefined,
-  })),
-]);
+const replySchema = z.object({
+  names: nameEntriesSchema,
+  projects: boundedList(projectSchema, 2 * dnsLimits.names).optional(),
+  claims: boundedList(claimSchema, maxSentClaims).default([]),
+  copies: boundedList(serviceCopySchema, maxSentCopies).optional(),
+});
 
 /** Warnings print the name of a copy's container within a command. */
 function isPrintable({ name, container }: SentServiceCopy): boolean {
@@ -183,7 +171,6 @@ export class NameExchange {
         list: [],
         projects: [],
       };
-      if (!question.withProjects) return encode([...list]);
       const freeBytes = (reply: object): number => maxReplyBytes - encode(reply).length;
       const names = { names: [...list], projects };
       const ownReply = {
@@ -240,6 +227,7 @@ export class NameExchange {
   async #query(member: MemberId, type: 'names' | 'changed'): Promise<Uint8Array | undefined> {
     const source = this.#sources.get(member);
     if (source === undefined || this.#isStopped) return undefined;
+    // Without `withProjects`, an agent of 0.7.0 would reply with a bare list of names.
     const reply = await this.#cluster.query(member, encode({ type, withProjects: true }));
     if (typeof reply !== 'string') {
       source.retries = 0;

@@ -20,11 +20,11 @@ export interface NameClaim {
   readonly goneAt?: number | undefined;
 }
 
-/** The names of one member. `projects` is undefined until the member has reported them, which 0.3.0 never does. */
+/** The names of one member. `projects` is undefined until the member has reported them. */
 export interface MemberNames {
   readonly records: readonly NameRecord[];
   readonly projects: readonly Project[] | undefined;
-  /** Undefined until the member has reported them, which 0.5.0 never does. */
+  /** Undefined until the member has reported them. */
   readonly copies?: readonly SentServiceCopy[] | undefined;
   /** How often the member has sent its names since this agent's start. */
   readonly replies?: number;

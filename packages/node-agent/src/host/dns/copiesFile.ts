@@ -10,6 +10,7 @@ const serviceCopySchema = z.object({
   runtime: z.enum(['docker', 'podman']).optional(),
   id: z.string().optional(),
   state: z.enum(['running', 'stopped', 'unreachable']),
+  /** Stored by releases up to 0.7.0, and no longer used. */
   bootingSince: z.number().optional(),
 });
 const copiesSchema = z.array(

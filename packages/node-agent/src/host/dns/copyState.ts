@@ -11,8 +11,6 @@ export interface ServiceCopy extends Container {
    * for a while, so only a later reply proves that the copies have run together. It is absent from then on.
    */
   readonly firstSeenIn?: number | undefined;
-  /** Since when the member seems to wait for Docker after a boot, in milliseconds since the epoch. */
-  readonly bootingSince?: number | undefined;
 }
 
 /** A running container's name and address. `project` is undefined until the member has reported it. */
@@ -45,9 +43,6 @@ interface CopyEvidence {
   /** The copy as any member has reported it. */
   readonly reported: SentServiceCopy | undefined;
 }
-
-/** After a boot, 0.5.0 lists no container until Docker runs. Its copies count as stopped for this long. */
-export const bootGraceMs = 300_000;
 
 /** Returns a member's copy of a service, or undefined if it has none. */
 export function serviceCopyOnMember(
@@ -85,8 +80,7 @@ export function serviceCopyOnMember(
   if (!isReachable || replies === 0) return { ...copy, state: 'unreachable' };
   if (selfReportedCopy !== undefined || isListedAsStopped(names, service))
     return { ...copy, state: 'stopped' };
-  const bootingSince = bootingSinceOf(names, before, facts.nowMs);
-  return bootingSince === undefined ? undefined : { ...copy, state: 'stopped', bootingSince };
+  return undefined;
 }
 
 function ownServiceCopy(
@@ -117,18 +111,4 @@ function findContainer(
 
 function isListedAsStopped({ projects = [] }: MemberNames, { name, project }: Service): boolean {
   return projects.some((each) => each.name === project && each.stopped.includes(name));
-}
-
-/**
- * Returns since when a member of 0.5.0 has listed no container, unless that is longer than `bootGraceMs`. Every empty
- * list counts as a boot, because a host can reboot before it seems unreachable.
- */
-function bootingSinceOf(
-  { copies, projects = [] }: MemberNames,
-  before: ServiceCopy | undefined,
-  nowMs: number,
-): number | undefined {
-  if (copies !== undefined || projects.length > 0 || before === undefined) return undefined;
-  const since = before.bootingSince ?? nowMs;
-  return Math.abs(nowMs - since) < bootGraceMs ? since : undefined;
 }

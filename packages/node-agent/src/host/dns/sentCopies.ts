@@ -12,7 +12,7 @@ export interface Service {
 /** The container of a copy. */
 export interface Container {
   readonly container: string;
-  /** Absent if its member has not reported it, as 0.5.0 does not. */
+  /** Absent if its member has not reported it. */
   readonly runtime?: 'docker' | 'podman' | undefined;
   /** The id of a Podman container on this host. */
   readonly id?: string | undefined;
