@@ -114,6 +114,7 @@ export type {
   ForeignStatus,
   GuardianStatus,
   HoldingStatus,
+  MapHost,
   MapPiece,
   MapReport,
   MapShare,

@@ -1,5 +1,13 @@
-/** The ranges of a peer, without waiting or I/O. `openRanges` and the simulator both drive this code. */
+/** The ranges of a peer, and the list of all members' ranges, without waiting or I/O. `openRanges` and the simulator both drive this code. */
+
+export {
+  announcedRanges,
+  maxListedRanges,
+  mayOmitRanges,
+  withoutRangeGateways,
+  withRangeGateways,
+} from './announced.ts';
 export { RangeKeeper, type RangeRecord, type Settlement } from './keeper.ts';
-export { type ListedRange, listRanges } from './list.ts';
+export { announcesRanges, type ListedRange, listRanges, publishedRanges } from './list.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
 export { wantOfPools, wantOfPrefixes } from './want.ts';

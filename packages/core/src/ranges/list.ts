@@ -1,44 +1,69 @@
 /**
- * Lists the ranges of all peers, from the pin statements in the replicated set.
+ * Lists the ranges of all members: those of peers from their pin statements, and those of hosts from their announcements.
  *
  * Guarantee: no list has two ranges that overlap. A statement can be outdated or false, so it counts only for whole blocks
  * that the ownership view assigns to its signer. That view has one owner for each address.
  */
 import { compareAddress, prefixOf } from '../address/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
-import { listsBlock } from '../cluster/state/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Replica } from '../replica/types.ts';
+import { announcedRanges } from './announced.ts';
 import type { RangeKeeper } from './keeper.ts';
 
-/** A range, and the peer that has it. */
+/** A range, and the host or peer that has it. */
 export interface ListedRange extends Piece {
   readonly member: MemberId;
 }
 
-/** The ranges of all peers in address order, as far as this peer knows them. */
+/** The ranges of all members in address order, as far as this peer knows them. Its own are those that it may use. */
 export function listRanges(keeper: RangeKeeper): readonly ListedRange[] {
   const { state, env } = keeper.ports;
-  const found = new Map<string, ListedRange>();
-  for (const { member, blocks } of env.replica.pins.inForce()) {
-    if (member === state.member) continue;
-    for (const { pool, prefix } of blocks)
-      if (isBlockOf(env.replica, member, { pool, prefix }))
-        found.set(prefix, { pool, prefix, member });
-  }
-  for (const block of keeper.usable) found.set(block.prefix, { ...block, member: state.member });
-  return [...found.values()].sort((a, b) => compareAddress(prefixOf(a.prefix), prefixOf(b.prefix)));
+  return inAddressOrder([
+    ...ownedRanges(env.replica).filter(({ member }) => member !== state.member),
+    ...keeper.usable.map((block) => ({ ...block, member: state.member })),
+  ]);
 }
 
-/** The other peer that has this block as a range. That includes a departed one whose ranges were not freed. */
+/** The ranges that all members have published, in address order. */
+export function publishedRanges(replica: Replica): readonly ListedRange[] {
+  return inAddressOrder(ownedRanges(replica));
+}
+
+/** The other member that has this block as a range. That includes a departed peer whose ranges were not freed. */
 export function findRangeHolder({ ports }: RangeKeeper, block: Piece): MemberId | undefined {
   const { replica } = ports.env;
-  return replica.pins
+  const departed = pinnedRanges(replica).filter(({ member }) => replica.registers.isGone(member));
+  return [...ownedRanges(replica), ...departed].find(
+    ({ member, pool, prefix }) =>
+      member !== ports.state.member && pool === block.pool && prefix === block.prefix,
+  )?.member;
+}
+
+/** True if the member has announced a range, which only a host does. */
+export function announcesRanges({ pools, members }: Replica, member: MemberId): boolean {
+  return announcedRanges([...pools.current.values()], members.get(member) ?? {}).length > 0;
+}
+
+function ownedRanges(replica: Replica): readonly ListedRange[] {
+  const pools = [...replica.pools.current.values()];
+  const announced = [...replica.members].flatMap(([member, body]) =>
+    announcedRanges(pools, body).map((range) => ({ ...range, member })),
+  );
+  const claimed = [...pinnedRanges(replica), ...announced];
+  return claimed.filter((range) => isBlockOf(replica, range.member, range));
+}
+
+function pinnedRanges({ pins }: Replica): readonly ListedRange[] {
+  return pins
     .inForce()
-    .filter(({ blocks }) => listsBlock(blocks, block))
-    .map(({ member }) => member)
-    .filter((member) => member !== ports.state.member)
-    .find((member) => isBlockOf(replica, member, block) || replica.registers.isGone(member));
+    .flatMap(({ member, blocks }) => blocks.map(({ pool, prefix }) => ({ pool, prefix, member })));
+}
+
+/** Of two entries for one prefix, the later one stays. */
+function inAddressOrder(ranges: readonly ListedRange[]): readonly ListedRange[] {
+  const distinct = new Map(ranges.map((range) => [range.prefix, range])).values();
+  return [...distinct].sort((a, b) => compareAddress(prefixOf(a.prefix), prefixOf(b.prefix)));
 }
 
 function isBlockOf({ pools, view }: Replica, member: MemberId, { pool, prefix }: Piece): boolean {

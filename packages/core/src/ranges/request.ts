@@ -14,7 +14,7 @@ import type { Pool } from '../pool/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { describeHoldDown } from './holdDown.ts';
 import type { RangeKeeper } from './keeper.ts';
-import { findRangeHolder } from './list.ts';
+import { announcesRanges, findRangeHolder } from './list.ts';
 
 /** What a request is for: any range in each of `pools`, or exactly `blocks`. */
 export type RangeWant =
@@ -102,6 +102,11 @@ export class RangeAttempt {
       const holder = findRangeHolder(keeper, block);
       if (holder === undefined) continue;
       const name = env.replica.members.get(holder)?.name || holder;
+      if (announcesRanges(env.replica, holder))
+        return refuse(
+          'taken',
+          `${block.prefix} is a range of host ${name} (${holder}), which keeps it until it leaves the cluster. Request another range.`,
+        );
       return refuse(
         'taken',
         `${block.prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or remove() that peer if it is destroyed.`,

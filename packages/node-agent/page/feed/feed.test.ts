@@ -12,6 +12,7 @@ const before: Snapshot = {
   notices: {},
   durablePools: {},
   pins: {},
+  ranges: {},
 };
 const change = (pieces: Snapshot['pieces'], ...gone: string[]): Change => ({
   atMs: 1,

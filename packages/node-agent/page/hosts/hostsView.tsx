@@ -1,4 +1,4 @@
-/** The first view: the hosts, their containers, and which hosts reach each other. */
+/** The first view: the hosts, their ranges and containers, and which hosts reach each other. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
@@ -12,6 +12,7 @@ import { HolderList } from './holderList.tsx';
 import { type Holder, type Host, hostsOf, isDown } from './hosts.ts';
 import { type Listing, noListing } from './listing.ts';
 import { maxHostsInTable, Reachability } from './reachability.tsx';
+import { type PoolSpace, spaceByHost } from './space.ts';
 
 interface Props {
   readonly snapshot: Snapshot;
@@ -29,6 +30,10 @@ export function HostsView(props: Props) {
     () => hostsOf(snapshot, listing),
     [snapshot.members, snapshot.durablePools, listing],
   );
+  const space = useMemo(
+    () => spaceByHost(snapshot),
+    [snapshot.pools, snapshot.pieces, snapshot.ranges],
+  );
   const initialCount = hosts.length > maxHostsInTable ? 4 : 12;
   return (
     <main class="hosts">
@@ -41,6 +46,7 @@ export function HostsView(props: Props) {
             {...props}
             listing={listing}
             host={host}
+            space={space.get(host.member) ?? []}
             initialCount={initialCount}
           />
         ))}
@@ -70,8 +76,13 @@ function Card({
   choice,
   onAddress,
   host,
+  space,
   initialCount,
-}: Props & { readonly host: Host; readonly initialCount: number }) {
+}: Props & {
+  readonly host: Host;
+  readonly space: readonly PoolSpace[];
+  readonly initialCount: number;
+}) {
   const { member, name, address, holders, unreachable = [] } = host;
   const element = useRef<HTMLElement>(null);
   const isChosen = choice.member === member;
@@ -97,6 +108,14 @@ function Card({
         <small>{stateText(host)}</small>
       </h3>
       <p>{[address, reportText(host, listing)].filter(Boolean).join(' · ')}</p>
+      <dl class="space">
+        {space.map(({ pool, text }) => (
+          <div key={pool}>
+            <dt>{pool}</dt>
+            <dd>{text}</dd>
+          </div>
+        ))}
+      </dl>
       {unreachableNames.length > 0 && (
         <p class="fault">Cannot reach {formatList(unreachableNames, 3)}</p>
       )}

@@ -14,6 +14,7 @@ const snapshot = {
   notices: {},
   durablePools: {},
   pins: {},
+  ranges: {},
 } as const;
 const own = sceneOf(snapshot, 'default') as Scene;
 const blocks = [

@@ -26,6 +26,7 @@ const snapshot: Snapshot = {
   notices: {},
   durablePools: {},
   pins: {},
+  ranges: {},
 };
 const scene = sceneOf(snapshot, 'default') as Scene;
 const size = { width: 1000, height: 800 };

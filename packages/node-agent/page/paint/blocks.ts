@@ -9,6 +9,9 @@ import type { Cell, Picture } from './picture.ts';
 /** The minimum side, in pixels, at which each detail is drawn. */
 const minDetailPx = { level: 9, address: 7, edge: 12, label: 30, holder: 76 } as const;
 
+/** A block with more addresses is always drawn as a fill level, because a /64 cannot be listed. */
+const maxDrawnAddresses = 256;
+
 const freeColour = 'oklch(1 0 0 / 0.35)';
 
 /** Draws each visible block as a dot, a fill level or single addresses, depending on its size on screen. */
@@ -26,6 +29,7 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
     }
     const side = Math.min(screenRect.width, screenRect.height);
     const showsAddresses =
+      block.size <= maxDrawnAddresses &&
       Math.sqrt((screenRect.width * screenRect.height) / block.size) >= minDetailPx.address;
     const cells = showsAddresses ? picture.cellsIn(block) : undefined;
     if (cells !== undefined) paintAddresses(context, picture, block, cells);

@@ -1,7 +1,8 @@
 /** The details panel for the selection: a prefix on the map, or a member. */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import { keyOf, type Snapshot } from '../../src/api/map/snapshot.ts';
+import { rangesText } from '../../src/wording/hostSpace.ts';
 import { areasAt, usedAddressCount } from '../map/scene.ts';
 import { nameOf } from '../text/names.ts';
 import {
@@ -114,6 +115,12 @@ function MemberDetails({
           <>
             <dt>Role</dt>
             <dd>{row.role}</dd>
+          </>
+        )}
+        {snapshot.pools[scene.name]?.hasRanges && (
+          <>
+            <dt>Ranges</dt>
+            <dd>{rangesText(snapshot.ranges[keyOf(scene.name, member)])}</dd>
           </>
         )}
         <dt>Owns</dt>

@@ -2,6 +2,7 @@
 import { bitsOf, covers, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import { formatCount } from '../../src/support/text.ts';
 import { areasAt, type Block, type Scene } from '../map/scene.ts';
 import { nameOf } from './names.ts';
 
@@ -24,7 +25,7 @@ export function blockAt({ blocks }: Scene, place: Prefix): Block | undefined {
 export function usageText({ use, isClosed, used, size }: Block): string {
   if (use === 'reserve') return 'in reserve';
   if (use === 'resting') return 'in hold-down';
-  return `${isClosed ? 'closed' : 'open'}, ${used} of ${size} in use`;
+  return `${isClosed ? 'closed' : 'open'}, ${used} of ${formatCount(size)} in use`;
 }
 
 /** `40 of 192 addresses in use, in 3 blocks`, or '' if none of the blocks is open. */
@@ -33,7 +34,7 @@ export function totalUsageText(blocks: readonly Block[]): string {
   if (inUse.length === 0) return '';
   const used = inUse.reduce((sum, block) => sum + block.used, 0);
   const size = inUse.reduce((sum, block) => sum + block.size, 0);
-  return `${used} of ${size} addresses in use, in ${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'}`;
+  return `${used} of ${formatCount(size)} addresses in use, in ${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'}`;
 }
 
 /** The blocks inside a place. */

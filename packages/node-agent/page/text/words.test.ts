@@ -22,6 +22,7 @@ const snapshot: Snapshot = {
   notices: {},
   durablePools: {},
   pins: {},
+  ranges: {},
 };
 const scene = sceneOf(snapshot, 'default') as Scene;
 

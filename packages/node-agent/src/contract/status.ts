@@ -262,6 +262,18 @@ export interface PoolMap {
   readonly pieces: readonly MapPiece[];
   /** Each owner's share of the pool, largest first. */
   readonly shares: readonly MapShare[];
+  /** In a pool with `subnet=block`: the hosts and peers that have ranges in it, by name, including those that are off. */
+  readonly hosts?: readonly MapHost[];
+}
+
+/** A host or peer with its ranges in one pool. */
+export interface MapHost {
+  readonly member: MemberId;
+  readonly name: string;
+  /** In address order. */
+  readonly ranges: readonly Cidr[];
+  /** Present if the host's announcement is full, so that it may have further ranges. Its own status lists all. */
+  readonly isIncomplete?: true;
 }
 
 /** One prefix and its owner. */

@@ -7,9 +7,20 @@ export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : suffix}`;
 }
 
-/** Formats a number of addresses. Reports cap it at 2^53 - 1, beyond which JSON numbers are inexact. */
+/** No host has this many addresses allocated or reserved in its blocks. */
+const maxSubtracted = 2 ** 32;
+
+/**
+ * Caps a number of addresses at 2^53 - 1, beyond which JSON numbers are inexact. A number just below that is a capped
+ * size from which allocations were subtracted, so it is capped too.
+ */
+export function cappedCount(addresses: number): number {
+  return addresses > Number.MAX_SAFE_INTEGER - maxSubtracted ? Number.MAX_SAFE_INTEGER : addresses;
+}
+
+/** Formats a number of addresses that may have been capped. */
 export function formatCount(addresses: number): string {
-  return addresses < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
+  return cappedCount(addresses) < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
 }
 
 /** A count with its noun: "1 address", "256 addresses". */

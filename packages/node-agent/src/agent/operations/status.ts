@@ -1,3 +1,4 @@
+import { publishedRanges } from '@hedgerow/core/internal/ranges';
 import type { StatusMethods } from '../../contract/status.ts';
 import { drainAddTimings } from '../../rundir/addTimings.ts';
 import { runLocation } from '../runtime/locations.ts';
@@ -40,7 +41,8 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
     dnsNames: () => parts.host?.tasks.dns.list() ?? [],
     map: (pool) => {
       const { view, members } = env.replica;
-      return mapReport({ network, member, pools: blockPools(parts), members, view }, pool);
+      const ranges = publishedRanges(env.replica);
+      return mapReport({ network, member, pools: blockPools(parts), members, view, ranges }, pool);
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),

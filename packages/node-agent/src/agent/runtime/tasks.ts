@@ -56,6 +56,8 @@ export interface Tasks {
   readonly announcer: Task & {
     /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
     announceLevels(): void;
+    /** Announces this host's ranges, if they have changed. */
+    announceRanges(): void;
     /**
      * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
      * members accept only announced senders.

@@ -3,15 +3,17 @@ import { type Prefix, prefixOf, sizeNumber, sizeOf } from '@hedgerow/core/addres
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
-import type { Pool } from '@hedgerow/core/internal/pool';
-import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';
+import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
+import { type ListedRange, mayOmitRanges } from '@hedgerow/core/internal/ranges';
+import type { MapHost, MapReport, MapShare, PoolMap } from '../../contract/status.ts';
 
 /** The data from which the report of `hedgerow map` is built. */
 interface MapSources {
   readonly network: NetworkId;
   readonly member: MemberId;
   readonly pools: readonly Pool[];
-  readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'name'>>;
+  readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'name' | 'inPools'>>;
+  readonly ranges: readonly ListedRange[];
   readonly view: Pick<OwnershipView, 'pieces' | 'shares'>;
 }
 
@@ -22,7 +24,8 @@ export function mapReport(sources: MapSources, pool?: string): MapReport {
   return { network, member, pools: pools.map((each) => poolMap(sources, each)) };
 }
 
-function poolMap({ view, members }: MapSources, pool: Pool): PoolMap {
+function poolMap(sources: MapSources, pool: Pool): PoolMap {
+  const { view, members } = sources;
   const prefix = prefixOf(pool.prefix);
   const pieces = [...view.pieces(pool.name)].map(({ prefix, version, owner, disputed }) => ({
     prefix,
@@ -38,7 +41,30 @@ function poolMap({ view, members }: MapSources, pool: Pool): PoolMap {
       shareOf(prefix, member, members.get(member)?.name ?? '', addresses),
     );
   const { name, blockLength, range } = pool;
-  return { name, prefix: pool.prefix, blockLength, ...(range && { range }), pieces, shares };
+  const hostsField = hasHostRanges(pool) && { hosts: hostsOf(sources, pool, shares) };
+  const rangeField = range && { range };
+  return { name, prefix: pool.prefix, blockLength, ...rangeField, pieces, shares, ...hostsField };
+}
+
+/** Only an owner can have a range. One whose announcement is full is listed even if no range of this pool fitted. */
+function hostsOf(
+  { members, ranges }: MapSources,
+  pool: Pool,
+  owners: readonly MapShare[],
+): readonly MapHost[] {
+  const rangesInPool = ranges.filter((range) => range.pool === pool.name);
+  const rangesByMember = Map.groupBy(rangesInPool, ({ member }) => member);
+  return owners
+    .map(
+      ({ member, name }): MapHost => ({
+        member,
+        name,
+        ranges: rangesByMember.get(member)?.map(({ prefix }) => prefix) ?? [],
+        ...(mayOmitRanges(members.get(member) ?? {}) && { isIncomplete: true }),
+      }),
+    )
+    .filter((host) => host.ranges.length > 0 || host.isIncomplete)
+    .sort((a, b) => (`${a.name} ${a.member}` < `${b.name} ${b.member}` ? -1 : 1));
 }
 
 function shareOf(pool: Prefix, member: MemberId, name: string, addresses: bigint): MapShare {

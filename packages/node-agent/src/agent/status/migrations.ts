@@ -61,21 +61,21 @@ export function migrationReport(
       ...namedMember(env, member),
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
-      ...(prefix && heldByHostField({ env, host, shell }, prefix, fence, member)),
+      ...(prefix && heldByHostField({ env, host, shell }, pool, fence, member)),
     })),
   };
 }
 
 function heldByHostField(
   { env, host, shell }: Dependencies,
-  pool: Prefix,
+  poolName: string,
   fence: Fence,
   member: MemberId,
 ): Pick<MigratingMember, 'heldByHost'> {
+  const pool = env.replica.pools.current.get(poolName);
   const [held = [], body] = [fence.held.get(member), env.replica.members.get(member)];
   if (held.length === 0) return {};
-  const announced =
-    body === undefined ? [] : announcedAddressesInPool({ prefix: formatPrefix(pool) }, body);
+  const announced = body && pool ? announcedAddressesInPool(pool, body) : [];
   const ownNetwork = member === shell.state.member ? host?.findings.currentNetwork() : undefined;
   const ownHostAddresses = new Set(ownNetwork?.addresses.map(formatAddress));
   const heldHostAddresses = held.filter(

@@ -11,6 +11,7 @@ import {
 import { durableAddressCount } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { PoolStatus } from '../../contract/status.ts';
+import { cappedCount } from '../../support/text.ts';
 import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { reportedSize } from './mapReport.ts';
@@ -47,7 +48,7 @@ export function poolStatus(sources: PoolSources & Pick<Parts, 'ranges'>, pool: P
         ...(isClosed ? { closed: true } : {}),
       };
     });
-  const { committed } = freeOf(shell.state, name);
+  const committed = cappedCount(freeOf(shell.state, name).committed);
   const reserve = holdings
     .filter(({ use }) => use === 'reserve')
     .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))

@@ -35,7 +35,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     },
     state: { key: { member: 'Ka' }, store: { storeId: 's1' } },
     shell: {
-      state: { register: { value: { estate: { holdings: [] } } } },
+      state: { pools: new Map(), register: { value: { estate: { holdings: [] } } } },
       dispatch: (input: Input) => told.push(input),
     },
     transport: { addresses: () => [] },

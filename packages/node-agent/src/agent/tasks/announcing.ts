@@ -1,11 +1,17 @@
 /**
- * Announces this node's addresses, and again when they change, because other members route to them. Networks can come
- * up after the agent, and DHCP leases can end.
+ * Announces this node's addresses and a host's ranges, and again when they change, because other members route to them.
+ * Networks can come up after the agent, and DHCP leases can end.
  */
 
 import { must } from '@hedgerow/core';
-import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
-import type { Input } from '@hedgerow/core/internal/cluster';
+import { type Cidr, contains, formatPrefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { type Input, ownRanges } from '@hedgerow/core/internal/cluster';
+import { hasHostRanges } from '@hedgerow/core/internal/pool';
+import {
+  announcedRanges,
+  withoutRangeGateways,
+  withRangeGateways,
+} from '@hedgerow/core/internal/ranges';
 import { dialAddresses } from '../../host/machine/announcement.ts';
 import { hostAddresses, maxAnnouncedAddresses } from '../../host/machine/host.ts';
 import { ownPoolAddresses } from '../../host/machine/poolAddresses.ts';
@@ -35,6 +41,8 @@ type Dependencies = Pick<
 const checkIntervalMs = 30_000;
 /** The changes of the replicated set within this time share one check of all members' feature levels. */
 const levelDebounceMs = 200;
+/** The inputs within this time share one check of the host's ranges. */
+const rangeDebounceMs = 20;
 
 type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
 
@@ -53,18 +61,13 @@ export function announceAddresses(
   let levelTimer: NodeJS.Timeout | undefined;
   let lastPoolAddresses: readonly Cidr[] = [];
   const mayAnnounce = createRateLimit();
-  /**
-   * True if the announcement has a new host address inside a pool. Such an announcement skips the rate limit, because
-   * other members could allocate that address until they learn of it.
-   */
-  const hasNewPoolAddress = ({ inPools = [] }: AnnouncementBody): boolean =>
-    inPools.some((prefix) => !lastPoolAddresses.includes(prefix));
   const announce = (): void => {
     hosts = readHostAddresses();
     const body = buildAnnouncement(parts, withVpnAddresses(parts, hosts), readPoolAddresses());
     const text = JSON.stringify(body);
     const levelAnnouncement = prepareLevelAnnouncement(parts);
-    const hasNewAddresses = text !== lastBodyJson && (hasNewPoolAddress(body) || mayAnnounce());
+    const hasNewAddresses =
+      text !== lastBodyJson && (isUrgent(parts, body, lastPoolAddresses) || mayAnnounce());
     if (!hasNewAddresses && JSON.stringify(levelAnnouncement) === lastLevelJson) return;
     if (lastBodyJson !== '' && text !== lastBodyJson) {
       const { nodeAddresses, dial, inPools } = body;
@@ -80,6 +83,7 @@ export function announceAddresses(
   };
   const timer = intervalTask(checkIntervalMs, announce);
   return {
+    announceRanges: createRangeCheck(parts, () => isRunning && announce()),
     check() {
       if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
     },
@@ -105,6 +109,36 @@ export function announceAddresses(
       timer.stop();
       clearTimeout(levelTimer);
     },
+  };
+}
+
+/**
+ * True for an announcement that skips the rate limit. Other members could allocate a new host address inside a pool until
+ * they learn of it, and would route by an outdated list of ranges.
+ */
+function isUrgent(
+  { pools }: Dependencies,
+  body: AnnouncementBody,
+  inPools: readonly Cidr[],
+): boolean {
+  if (body.inPools?.some((prefix) => !inPools.includes(prefix))) return true;
+  return announcedRanges(pools, body).length < announcedRanges(pools, { inPools }).length;
+}
+
+/** Returns a function that soon calls `onChange` if this host's ranges have changed. It is cheap to call after every input. */
+function createRangeCheck(parts: Dependencies, onChange: () => void): () => void {
+  let lastRangesJson = '[]';
+  let isScheduled = false;
+  function compare(): void {
+    isScheduled = false;
+    const rangesJson = JSON.stringify(ownRanges(parts.shell.state));
+    if (rangesJson !== lastRangesJson) onChange();
+    lastRangesJson = rangesJson;
+  }
+  return () => {
+    if (isScheduled || !parts.pools.some(hasHostRanges)) return;
+    isScheduled = true;
+    setTimeout(compare, rangeDebounceMs).unref();
   };
 }
 
@@ -170,7 +204,14 @@ function buildAnnouncement(
     hosts;
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detectedEndpoints;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
-  const addressesInPools = isCutOff ? (lastAnnouncement?.inPools ?? []) : poolAddresses;
+  const ownAddresses = isCutOff
+    ? withoutRangeGateways(parts.pools, lastAnnouncement ?? {}).map(formatPrefix)
+    : poolAddresses;
+  const addressesInPools = withRangeGateways(
+    parts.pools,
+    ownAddresses,
+    ownRanges(parts.shell.state),
+  );
   return {
     name,
     zone,

@@ -163,6 +163,7 @@ function createShellPorts(
       tasks.durable.check();
       tasks.copies.check();
       tasks.announcer.announceLevels();
+      tasks.announcer.announceRanges();
       parts.ranges?.onIdle();
       parts.host?.routes?.onIdle();
     },

@@ -7,6 +7,7 @@ import type { Change, HistoryData, Rows, Snapshot } from './snapshot.ts';
 /** The empty snapshot. */
 export const emptySnapshot: Snapshot = {
   pools: {},
+  ranges: {},
   durablePools: {},
   pins: {},
   members: {},

@@ -2,6 +2,7 @@
  * Samples the agent and records what changed, for the live map. Guarantees that sampling takes a small fraction of one
  * CPU, however large the cluster is: a costly sample delays the next one.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RecoveryStatus, Status } from '../../contract/status.ts';
@@ -10,7 +11,7 @@ import { advisedSteps } from '../../wording/removals.ts';
 import type { AgentHandle } from '../handle.ts';
 import { diffSnapshots, History } from './history.ts';
 import type { Change, HistoryData, Snapshot } from './snapshot.ts';
-import { mapTables, statusTables } from './takeSnapshot.ts';
+import { type MapTables, mapTables, statusTables } from './takeSnapshot.ts';
 
 /** The methods of an agent that the recorder uses. */
 export type RecordedAgent = Pick<
@@ -49,8 +50,8 @@ export class HistoryRecorder {
     this.#agent = agent;
     const initialSnapshot = { ...mapTables(agent.map()), ...this.#status() };
     this.#history = new History({ start: initialSnapshot, startMs: Date.now(), changes: [] });
-    agent.on('ownership', this.#onOwnership);
-    agent.on('members', this.#onMembers);
+    agent.on('ownership', this.#onChange);
+    agent.on('members', this.#onChange);
     this.#scheduleSample();
   }
 
@@ -78,16 +79,14 @@ export class HistoryRecorder {
 
   stop(): void {
     clearTimeout(this.#timer);
-    this.#agent.off('ownership', this.#onOwnership);
-    this.#agent.off('members', this.#onMembers);
+    this.#agent.off('ownership', this.#onChange);
+    this.#agent.off('members', this.#onChange);
   }
 
-  readonly #onOwnership = (): void => {
+  readonly #onChange = (): void => {
     this.#isMapStale = true;
     this.#scheduleSample(true);
   };
-
-  readonly #onMembers = (): void => this.#scheduleSample(true);
 
   /** Schedules the next sample, replacing any that was scheduled. */
   #scheduleSample(isAfterChange = false): void {
@@ -111,11 +110,11 @@ export class HistoryRecorder {
   #takeSample(): void {
     const before = process.cpuUsage();
     const { now } = this.#history;
-    const map = this.#isMapStale
-      ? mapTables(this.#agent.map())
-      : { pools: now.pools, pieces: now.pieces };
+    const next = { ...now, ...this.#status() };
+    // The ranges of peers are their pins, and no event reports a change of those.
+    const isMapStale = this.#isMapStale || !isDeepStrictEqual(next.pins, now.pins);
     this.#isMapStale = false;
-    const change = diffSnapshots(now, { ...map, ...this.#status() });
+    const change = diffSnapshots(now, { ...next, ...(isMapStale && mapTables(this.#agent.map())) });
     if (change !== undefined) {
       const atMs = Math.max(Date.now(), this.#history.past.changes.at(-1)?.atMs ?? 0);
       this.#history.add({ atMs, ...change });
@@ -128,7 +127,7 @@ export class HistoryRecorder {
     this.#sampleCpuMs = (user + system) / 1000;
   }
 
-  #status(): Omit<Snapshot, 'pools' | 'pieces'> {
+  #status(): Omit<Snapshot, keyof MapTables> {
     const status = this.#agent.status();
     const members = this.#agent.members();
     const recovery = adaptStepsToEnv(process.env, this.#recoverySteps(status, members), status);

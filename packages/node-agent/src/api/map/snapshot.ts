@@ -5,6 +5,7 @@ import type { Role } from '@hedgerow/core/internal/entries';
 import type { AddressPage, ClusterAddress } from '../../contract/clusterView.ts';
 import type {
   HoldingStatus,
+  MapHost,
   MapPiece,
   PinStatus,
   PoolMap,
@@ -19,7 +20,9 @@ export type Rows<Row> = Readonly<Record<string, Row>>;
 /** The state of the cluster at one moment, as the live map shows it. */
 export interface Snapshot {
   /** The pools, by name. */
-  readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'>>;
+  readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'> & { readonly hasRanges?: true }>;
+  /** The ranges of each host and peer, by `keyOf` pool and member. */
+  readonly ranges: Rows<Pick<MapHost, 'ranges' | 'isIncomplete'>>;
   /** The pools with `durable=only`, by name. They have no blocks and no owners. */
   readonly durablePools: Rows<Pick<PoolMap, 'prefix'>>;
   /** The blocks that current and forgotten members pin, by member. */
@@ -89,7 +92,7 @@ export interface HistoryData {
   readonly changes: readonly Change[];
 }
 
-/** The key of a prefix of a pool. Names of pools have no spaces. */
+/** The key of a prefix or a member in a pool. Names of pools have no spaces. */
 export function keyOf(pool: string, prefix: string): string {
   return `${pool} ${prefix}`;
 }

@@ -12,11 +12,22 @@ import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from 
 
 const minuteMs = 60_000;
 
-/** The tables derived from the ownership view. They need rebuilding only when ownership changes. */
-export function mapTables({ pools }: MapReport): Pick<Snapshot, 'pools' | 'pieces'> {
+/** The tables that change only with ownership, announcements or pins. */
+export type MapTables = Pick<Snapshot, 'pools' | 'pieces' | 'ranges'>;
+
+/** The tables derived from the map report. */
+export function mapTables({ pools }: MapReport): MapTables {
   return {
     pools: Object.fromEntries(
-      pools.map(({ name, prefix, blockLength }) => [name, { prefix, blockLength }]),
+      pools.map(({ name, prefix, blockLength, hosts }) => [
+        name,
+        { prefix, blockLength, ...(hosts && { hasRanges: true }) },
+      ]),
+    ),
+    ranges: Object.fromEntries(
+      pools.flatMap(({ name, hosts = [] }) =>
+        hosts.map(({ member, name: _, ...ranges }) => [keyOf(name, member), ranges]),
+      ),
     ),
     pieces: Object.fromEntries(
       pools.flatMap(({ name, pieces }) =>
@@ -31,7 +42,7 @@ export function statusTables(
   status: Status,
   members: readonly MemberReport[],
   nowMs: number,
-): Omit<Snapshot, 'pools' | 'pieces'> {
+): Omit<Snapshot, keyof MapTables> {
   const durablePools = status.sharedNames?.pools ?? [];
   return {
     durablePools: Object.fromEntries(durablePools.map(({ name, prefix }) => [name, { prefix }])),

@@ -19,6 +19,7 @@ function report(pieces: readonly Ownership[], shares: readonly (readonly [string
         ['ma', { name: 'alder' }],
         ['mb', { name: 'birch' }],
       ]),
+      ranges: [],
       view: { pieces: () => pieces, shares: () => new Map(shares) },
     },
     'default',
@@ -63,6 +64,10 @@ describe('the map', () => {
     const rows = [
       `  ${a}  alder              59.4 %  152    ma`,
       `  ${b}  birch (this host)  34.4 %  88     mb`,
+      '',
+      '  HOST   OWNS',
+      '  alder  10.0.0.0/25, 10.0.0.216/29, 10.0.0.224/28',
+      '  birch  10.0.0.128/26, 10.0.0.192/28, 10.0.0.208/29',
     ];
     expect(mapText(half, { colour: false }).split('\n')).toEqual([
       'default  10.0.0.0/24  6 prefixes, one cell is a /28',
@@ -123,12 +128,13 @@ describe('the map', () => {
       member: 'm',
       pools: [{ name: 'six', prefix: 'fd00::/48', blockLength: 122, subnet: 'pool' }],
       members: new Map(),
+      ranges: [],
       view: { pieces: () => [piece('fd00::/48', 'm')], shares: () => new Map([['m', 1n << 80n]]) },
     });
     expect(whole.pools[0]?.shares).toEqual([
       { member: 'm', name: '', addresses: Number.MAX_SAFE_INTEGER, share: 1 },
     ]);
-    expect(mapText(whole, { colour: false })).toMatch(/100\.0 % {2}2\^53 or more +m$/);
+    expect(mapText(whole, { colour: false })).toMatch(/100\.0 % {2}2\^53 or more +m$/m);
   });
 });
 
@@ -162,6 +168,6 @@ describe("a member's letter and colour on the map", () => {
 test('the map of a pool with ranges says that its shares count the whole prefix', () => {
   const pools = half.pools.map((pool) => ({ ...pool, range: ['10.0.0.200-10.0.0.210'] }));
   expect(mapText({ ...half, pools }, { colour: false })).toMatch(
-    /whole prefix\. Only 10.0.0.200-10.0.0.210 is allocated automatically\.$/,
+    /whole prefix\. Only 10.0.0.200-10.0.0.210 is allocated automatically\.$/m,
   );
 });

@@ -16,6 +16,7 @@ import type {
 import { withPrefixLength } from '../../support/addresses.ts';
 import { formatCount, plural, shortId } from '../../support/text.ts';
 import type { KnownDuplicate } from '../../wording/duplicates.ts';
+import { ownedText, rangesText } from '../../wording/hostSpace.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
@@ -105,7 +106,19 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
     ...legendLines(usageSigns, cells),
     table(shareRows),
     ...rangeNote(pool),
+    ...hostTable(pool, sortedShares),
   ].join('\n');
+}
+
+/** Each owner with its ranges, or with the space that it owns in a pool without ranges. */
+function hostTable({ hosts, pieces }: PoolMap, owners: readonly MapShare[]): readonly string[] {
+  const hostsByMember = new Map(hosts?.map((host) => [host.member, host]));
+  const piecesByOwner = Map.groupBy(pieces, ({ owner }) => owner);
+  const rows = owners.map(({ member, name }) => [
+    name || shortId(member),
+    hosts ? rangesText(hostsByMember.get(member)) : ownedText(piecesByOwner.get(member) ?? []),
+  ]);
+  return rows.length === 0 ? [] : ['', table([['HOST', hosts ? 'RANGES' : 'OWNS'], ...rows])];
 }
 
 function rangeNote({ range }: PoolMap): readonly string[] {

@@ -1,5 +1,6 @@
 /** The table of members in `hedgerow status`, with departed and unreachable ones first. */
-import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
+import { prefixOf } from '@hedgerow/core/address';
+import type { NodeReport, PeerStatus, PoolUse, Status } from '../../contract/status.ts';
 import { hostAddress } from '../../support/outage.ts';
 import { formatCount, plural, roundedDurationText, shortId } from '../../support/text.ts';
 import { colourByTone, type Screen, tableWithHeader } from './terminal.ts';
@@ -9,7 +10,7 @@ const maxRows = 20;
 
 const stateOrder = ['gone', 'silent', 'here', 'connected', 'apart'];
 
-type PeerView = Pick<Status, 'isPeer' | 'peers' | 'member' | 'name'>;
+type PeerView = Pick<Status, 'isPeer' | 'peers' | 'member' | 'name' | 'pools'>;
 
 /** The members of a cluster, with how each uses its addresses as far as this node can know. */
 export function nodesText(
@@ -19,6 +20,7 @@ export function nodesText(
 ): string {
   const all = nodes ?? nodesFromStatus(status);
   const sorted = [...all].sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state));
+  const groups = groupsOf(status.pools);
   const rows = sorted.slice(0, maxRows).map((node) => {
     const peer = status.peers.find((each) => each.member === node.member);
     const { version = '', upMs } = node.told ?? {};
@@ -29,17 +31,18 @@ export function nodesText(
         : stateText(node, peer, colour),
       hostAddress(node.dial),
       node.zone,
-      usageText(node),
+      ...groups.map((group) => usageText(poolsIn(group, node))),
       version,
       upMs === undefined ? '' : roundedDurationText(upMs),
       shortId(node.member),
     ];
   });
   // Leave the column of node names untitled, because a title would widen it when the names are short.
-  const titles = ['', 'STATE', 'ADDRESS', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
+  const usageTitles = groups.map(({ label }) => `${label} IN USE`.trim());
+  const titles = ['', 'STATE', 'ADDRESS', 'ZONE', ...usageTitles, 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
   const moreLine = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
-  return `${plural(all.length, 'host')}${totalUsageText(all)}\n${tableWithHeader(titles, rows)}${moreLine}`;
+  return `${plural(all.length, 'host')}${totalUsageText(all, groups)}\n${tableWithHeader(titles, rows)}${moreLine}`;
 }
 
 /** Builds the rows from the status alone, which says only which peers are connected. */
@@ -53,13 +56,22 @@ function nodesFromStatus({ peers, member, name }: PeerView): readonly NodeReport
   return [{ ...emptyFields, member, name, state: 'here' }, ...others];
 }
 
-function totalUsageText(nodes: readonly NodeReport[]): string {
+function totalUsageText(nodes: readonly NodeReport[], groups: readonly PoolGroup[]): string {
   const reportingNodes = nodes.filter((node) => node.told !== undefined);
-  if (!reportingNodes.some(totalUsage)) return '';
-  const used = reportingNodes.reduce((sum, node) => sum + (totalUsage(node)?.used ?? 0), 0);
+  if (reportingNodes.every((node) => node.told?.pools.length === 0)) return '';
+  const counts = groups.map((group) =>
+    sumOf(
+      nodes.flatMap((node) => poolsIn(group, node)),
+      'used',
+    ),
+  );
+  const countText =
+    groups.length === 1
+      ? plural(counts[0] ?? 0, 'address')
+      : `${groups.map(({ label }, at) => `${counts[at]} ${label}`).join(' and ')} addresses`;
   const scopeText =
     reportingNodes.length === nodes.length ? '' : ` on the ${reportingNodes.length} that reported`;
-  return `, ${plural(used, 'address')} in use${scopeText}`;
+  return `, ${countText} in use${scopeText}`;
 }
 
 function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {
@@ -96,27 +108,42 @@ function countdownText(peer: PeerStatus | undefined): string {
     : `; will be forgotten in ${roundedDurationText(peer.forgetInMs)}`;
 }
 
-/** A node's allocated addresses and the capacity of its open blocks, over all pools: `24 of 61`. */
-function usageText(node: NodeReport): string {
-  const usage = totalUsage(node);
-  if (usage === undefined) return '';
-  const blocks = node.told?.pools.flatMap((pool) => pool.blocks) ?? [];
+/** A node's allocated addresses and the capacity of its open blocks, over these pools: `24 of 61`. */
+function usageText(pools: readonly PoolUse[]): string {
+  // A node with only `durable=only` pools has no addresses of its own.
+  if (pools.length === 0) return '';
+  const [used, free] = [sumOf(pools, 'used'), sumOf(pools, 'free')];
+  const blocks = pools.flatMap((pool) => pool.blocks);
   // Do not report a disabled or static pool as full, although it has no free address.
   const isWithheld =
-    usage.free === 0 &&
+    free === 0 &&
     blocks.length > 0 &&
-    !blocks.some(({ used, usable }) => used > 0 && usable > 0) &&
-    usage.used > 0;
-  return isWithheld ? `${usage.used}` : `${usage.used} of ${formatCount(usage.used + usage.free)}`;
+    !blocks.some((block) => block.used > 0 && block.usable > 0) &&
+    used > 0;
+  return isWithheld ? `${used}` : `${used} of ${formatCount(used + free)}`;
 }
 
-function totalUsage({
-  told,
-}: NodeReport): { readonly used: number; readonly free: number } | undefined {
-  // A node with only `durable=only` pools has no addresses of its own.
-  if (told?.pools.length === 0) return undefined;
-  return told?.pools.reduce(
-    (sum, { used, free }) => ({ used: sum.used + used, free: sum.free + free }),
-    { used: 0, free: 0 },
-  );
+/** Pools whose counts are added up. */
+interface PoolGroup {
+  /** The address family, or '' if the group has all pools. */
+  readonly label: string;
+  includes(pool: string): boolean;
+}
+
+/** Keeps the families of dual stack apart. A sum would count each container twice, and a /64 would hide a full /24. */
+function groupsOf(pools: Status['pools']): readonly PoolGroup[] {
+  const familyOf = new Map(pools.map(({ name, prefix }) => [name, prefixOf(prefix).family]));
+  if (new Set(familyOf.values()).size < 2) return [{ label: '', includes: () => true }];
+  return [4, 6].map((family) => ({
+    label: `IPv${family}`,
+    includes: (pool) => familyOf.get(pool) === family,
+  }));
+}
+
+function poolsIn(group: PoolGroup, { told }: NodeReport): readonly PoolUse[] {
+  return told?.pools.filter(({ pool }) => group.includes(pool)) ?? [];
+}
+
+function sumOf(pools: readonly PoolUse[], count: 'used' | 'free'): number {
+  return pools.reduce((sum, pool) => sum + pool[count], 0);
 }

@@ -19,6 +19,7 @@ import {
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { hostPrefixes, type MemberBody } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { withoutRangeGateways } from '@hedgerow/core/internal/ranges';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 
 /** The host addresses that other members announce, by member. */
@@ -35,15 +36,18 @@ export function ownPoolAddresses(
 }
 
 /**
- * Returns the host addresses that a member announces inside a pool. They are capped at half of the pool, so that a
- * Byzantine member cannot make the others withhold all of it.
+ * Returns the host addresses that a member announces inside a pool, without the gateways of its ranges. They are capped at
+ * half of the pool, so that a Byzantine member cannot make the others withhold all of it.
  */
 export function announcedAddressesInPool(
-  pool: Pick<Pool, 'prefix'>,
-  { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
+  pool: Pool,
+  body: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
 ): readonly Prefix[] {
   const poolPrefix = prefixOf(pool.prefix);
-  const announced = [...validAddresses(nodeAddresses).map(hostPrefix), ...inPools.map(prefixOf)];
+  const announced = [
+    ...validAddresses(body.nodeAddresses).map(hostPrefix),
+    ...withoutRangeGateways([pool], body),
+  ];
   const prefixesInPool = announced.filter((each) => covers(poolPrefix, each));
   return prefixesInPool.length === 0
     ? []

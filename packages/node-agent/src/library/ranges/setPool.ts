@@ -2,7 +2,7 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
-import { listRanges } from '@hedgerow/core/internal/ranges';
+import { announcesRanges, listRanges } from '@hedgerow/core/internal/ranges';
 import { setPool } from '../setPool.ts';
 import { requestLevel } from './level.ts';
 import type { Peer } from './peer.ts';
@@ -23,7 +23,7 @@ export async function setRangePool(
     if (exclusion !== undefined && range.pool === pool.value.name)
       return refuse(
         'taken',
-        `${exclusion} cannot be excluded, because it overlaps the range ${range.prefix}. Call returnRange() on its peer first.`,
+        `${exclusion} cannot be excluded, because it overlaps the range ${range.prefix}. ${announcesRanges(peer.ranges.node.env.replica, range.member) ? 'Its host must leave the cluster' : 'Call returnRange() on its peer'} first.`,
       );
   }
   if (current === undefined && hasLargeBlocks(pool.value)) {
