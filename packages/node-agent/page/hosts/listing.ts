@@ -6,7 +6,7 @@ import type { ClusterAddress, MissingMember } from '../../src/contract/clusterVi
 /** The report of one host. */
 interface HostReport {
   readonly addresses: readonly ClusterAddress[];
-  /** Undefined if the host did not reply, or its agent is too old to tell. */
+  /** Undefined if the host did not reply. */
   readonly unreachable?: readonly MemberId[];
   /** Why the host gave no report. `addresses` are then those of its last one. */
   readonly missing?: MissingMember;

@@ -44,8 +44,7 @@ export function servedMembers(all: readonly MemberId[]): {
 /** The DNS names of this node's containers. */
 export interface LocalNames {
   readonly list: AddressesByName;
-  /** Undefined while the Docker driver is that of 0.3.0. */
-  readonly projects: readonly Project[] | undefined;
+  readonly projects: readonly Project[];
   /** Undefined until Docker has listed its containers since the boot. */
   readonly containers: readonly DockerContainer[] | undefined;
   /** The named containers of other runtimes than Docker. */
@@ -80,14 +79,13 @@ export function localNames(
   );
   const all = groupByName(records);
   const listedAddresses = new Set([...truncateToLimits(all).values()].flat());
-  const containers = docker.details?.containers;
+  const containers = docker.details.containers;
   const traits = containerTraits(containers ?? [], isInPool);
   const runningAddresses = named
     .filter(({ address }) => listedAddresses.has(address))
     .map((each) => ({ ...each, ...traits.get(each.address) }));
-  const projects =
-    docker.details && projectsOf(runningAddresses, stoppedNames(docker, rows, isInPool));
-  const truncatedNames = truncateToLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
+  const projects = projectsOf(runningAddresses, stoppedNames(docker, rows, isInPool));
+  const truncatedNames = truncateToLimits(all, Buffer.byteLength(JSON.stringify(projects)));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
@@ -115,7 +113,7 @@ function namedAddresses(
   rows: readonly AddressReport[],
 ): readonly NamedAddress[] {
   const projectOf = new Map(
-    docker.details?.projects.flatMap(({ name, endpoints }) => endpoints.map((key) => [key, name])),
+    docker.details.projects.flatMap(({ name, endpoints }) => endpoints.map((key) => [key, name])),
   );
   return rows.flatMap(
     ({ address, network, container, interface: ifname, pod, durable }): NamedAddress[] => {
@@ -159,7 +157,7 @@ function stoppedNames(
   isInPool: (address: string) => boolean,
 ): readonly Pick<Project, 'name' | 'stopped'>[] {
   const allocated = new Set(rows.map(({ container, address }) => endpointKey(container, address)));
-  return (details?.projects ?? []).map(({ name, endpoints, stopped }) => {
+  return details.projects.map(({ name, endpoints, stopped }) => {
     const released = endpoints
       .filter((key) => !allocated.has(key) && isInPool(endpointAddress(key)))
       .flatMap((key) => names[key] ?? []);

@@ -26,22 +26,20 @@ export interface DockerContainer {
   }[];
 }
 
-/** The content of the file. The driver of 0.3.0 writes no `details`. */
+/** The content of the file. */
 export interface DockerNamesFile {
   readonly names: DockerNames;
-  readonly details:
-    | {
-        readonly projects: readonly {
-          readonly name: string;
-          /** The `endpointKey` of each address of its running containers. */
-          readonly endpoints: readonly string[];
-          /** The names of its stopped containers. */
-          readonly stopped: readonly string[];
-        }[];
-        /** The driver of 0.4.0 omits them. */
-        readonly containers?: readonly DockerContainer[];
-      }
-    | undefined;
+  readonly details: {
+    readonly projects: readonly {
+      readonly name: string;
+      /** The `endpointKey` of each address of its running containers. */
+      readonly endpoints: readonly string[];
+      /** The names of its stopped containers. */
+      readonly stopped: readonly string[];
+    }[];
+    /** Absent until Docker has listed its containers since the boot. */
+    readonly containers?: readonly DockerContainer[];
+  };
 }
 
 /** Returns the path of the file in which the Docker driver lists the names of containers. */
@@ -64,7 +62,7 @@ export function endpointAddress(key: string): string {
   return key.slice(key.indexOf(' ') + 1);
 }
 
-/** Returns the text of the file. The names are at its top level, where the agent of 0.3.0 reads them. */
+/** Returns the text of the file. The names are at its top level, beside `details`. */
 export function dockerNamesFileText({ names, details }: DockerNamesFile): string {
   return JSON.stringify({ ...names, details });
 }
@@ -72,7 +70,9 @@ export function dockerNamesFileText({ names, details }: DockerNamesFile): string
 /** Reads what the Docker driver wrote. A missing or malformed file yields no containers. */
 export function readDockerNamesFile(runDir: string): DockerNamesFile {
   try {
-    const { details, ...names } = JSON.parse(textOrEmpty(dockerNamesPath(runDir)));
+    const { details = { projects: [] }, ...names } = JSON.parse(
+      textOrEmpty(dockerNamesPath(runDir)),
+    );
     return { names, details };
   } catch {
     return { names: {}, details: { projects: [] } };

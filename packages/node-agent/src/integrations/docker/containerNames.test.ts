@@ -114,7 +114,7 @@ it('reports the dependencies, search list and names of each container', patience
     own: { address: '172.18.0.3', aliases: ['db'] },
   });
   await expect
-    .poll(async () => (await list()).file.details?.containers, patience)
+    .poll(async () => (await list()).file.details.containers, patience)
     .toMatchObject([
       { name: 'app', searchesDomain: true, dependsOn: ['db', 'mq'] },
       {

@@ -1,5 +1,5 @@
 // The driver on its socket, beside an agent that runs, and without one.
-import { globSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { Agent as HttpAgent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,6 @@ import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Agent, createAgent, initCluster } from '../../agent/index.ts';
 import { type Allocator, openAllocator } from '../../allocator/index.ts';
-import { NetworkPreviousAddresses } from '../../allocator/previous.ts';
 import { silentLog } from '../../contract/log.ts';
 import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 import { type Driver, startDriver } from './driver.ts';
@@ -76,15 +75,6 @@ it("the driver answers Docker's plugin handshake as an IPAM driver", async () =>
   const spaces = { LocalDefaultAddressSpace: 'docker', GlobalDefaultAddressSpace: 'docker' };
   expect(await call('GetDefaultAddressSpaces')).toEqual(spaces);
   expect(await call('NetworkDriver.CreateNetwork')).toHaveProperty('Err');
-});
-
-it('the driver records previous addresses in a run directory of 0.3.0, which has no folder for them', async () => {
-  await call('RequestAddress', requestBodies.container(await networkOn('fd00::/112'), newMac()));
-  const [folder = 'missing'] = globSync(`${runDir}/*/pools/six/previous`);
-  rmSync(folder, { recursive: true });
-  const previous = new NetworkPreviousAddresses(runDir, 'docker');
-  for (const address of held()) previous.record(address, ['old']);
-  expect(previous.filterKnown('six', ['old'])).toEqual(['old']);
 });
 
 it('the driver closes each connection after its reply, because Docker retries without the body on a stale one', async () => {
