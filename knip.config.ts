@@ -48,7 +48,8 @@ const config: KnipConfig = {
       // tsconfig.json names preact for the live map, whose package has it.
       ignoreDependencies: ['@biomejs/biome', 'cborg', 'preact'],
     },
-    'packages/core': { project: 'src/**/*.ts' },
+    // Each folder's index is an entry point, under `internal/`. Only what another file imports belongs in it.
+    'packages/core': { project: 'src/**/*.ts', includeEntryExports: true },
     'packages/cni': { entry: 'src/{node,quickjs}/{entry,driverEntry}.ts', project: 'src/**/*.ts' },
     'packages/node-agent': {
       // The two in src/cli are programs that the launchers start.
@@ -87,6 +88,11 @@ const config: KnipConfig = {
       // Named in the options of Stryker, which loads it.
       ignoreDependencies: ['@stryker-mutator/vitest-runner'],
     },
+  },
+  ignoreIssues: {
+    // The public entry points.
+    'packages/core/src/{,address/,testing/,testing/arbitraries/}index.ts': ['exports', 'types'],
+    'packages/core/src/entries/signing.ts': ['exports'],
   },
   // A module that QuickJS itself has.
   ignoreDependencies: ['quickjs'],

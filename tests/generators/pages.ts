@@ -47,6 +47,8 @@ const IGNORED_WARNINGS = [
   /\((Property|\w+Signature)\), defined in (?!@hedgerow\/core\/src\/testing\/)/,
   // Elsewhere in core a type may have parts that are named for its own file only.
   / is referenced by core\/(?!testing\.)/,
+  // The protocol's own types are not public. Editors show them from the type declarations.
+  /defined in @hedgerow\/core\/src\/(?!testing\/)\S+ is referenced by /,
 ];
 
 const options: TypeDocOptions & Partial<PluginOptions> = {
