@@ -89,11 +89,6 @@ const config: KnipConfig = {
       ignoreDependencies: ['@stryker-mutator/vitest-runner'],
     },
   },
-  ignoreIssues: {
-    // The public entry points.
-    'packages/core/src/{,address/,testing/,testing/arbitraries/}index.ts': ['exports', 'types'],
-    'packages/core/src/entries/signing.ts': ['exports'],
-  },
   // A module that QuickJS itself has.
   ignoreDependencies: ['quickjs'],
   // Programs of the machine, such as `ip`: tests ask for them by `requires`, and .ci/run installs them.

@@ -1,6 +1,11 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
+import * as core from '@hedgerow/core';
+import * as address from '@hedgerow/core/address';
+import * as entries from '@hedgerow/core/entries';
+import * as testing from '@hedgerow/core/testing';
+import * as arbitraries from '@hedgerow/core/testing/arbitraries';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
 import { publicEntries, root } from '../generators/entries.ts';
@@ -31,6 +36,12 @@ function reachedFrom(entries: readonly string[]) {
 
 it('each public entry point is listed by name and exists', () => {
   expect([...publicEntries()].filter(([, file]) => !existsSync(file))).toEqual([]);
+});
+
+// These imports also tell knip that the public names are in use.
+it('each public entry point of core loads, and exports nothing undefined', () => {
+  for (const entry of [core, address, entries, testing, arbitraries])
+    expect(Object.values(entry)).not.toContain(undefined);
 });
 
 it.each(['cluster/reducer', 'unlisted'])('@hedgerow/core/%s cannot be imported', (subpath) => {

@@ -21,8 +21,8 @@ export const bursts: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/supply/watermarks.ts',
-        search: 'env.nowMs - justOpenedWindowMs) >= count) return;',
-        replace: 'env.nowMs - justOpenedWindowMs) < 0) return;',
+        search: 'env.nowMs - justOpenedWindowMs) >= count;',
+        replace: 'env.nowMs - justOpenedWindowMs) < 0;',
       },
       {
         file: 'cluster/supply/blockRequests.ts',

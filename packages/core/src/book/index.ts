@@ -25,5 +25,5 @@ export {
   parseRequested,
   type RequestRefusal,
 } from './requested.ts';
-export { blockOf, bookPool, gatewayOf, type IpEntry, ipEntry } from './subnet.ts';
-export type { BookPool, Place, ReservedReason } from './types.ts';
+export { blockOf, bookPool, gatewayOf, ipEntry } from './subnet.ts';
+export type { BookPool, ReservedReason } from './types.ts';

@@ -2,7 +2,7 @@
  * The run directory: allocation and release with `rename`, `symlink` and `rmdir`.
  * @module
  */
-export { defaultRestMs } from '../book/index.ts';
+
 export {
   addressOf,
   buildBinding,
@@ -18,7 +18,6 @@ export {
   forget,
   freeAside,
   putBack,
-  putBackAll,
   restoreHiddenSteps,
   setAside,
 } from './agent/hiddenClaims.ts';
@@ -26,7 +25,6 @@ export { convertLayout1 } from './agent/layout1.ts';
 export type { ObservedBinding } from './agent/observedNames.ts';
 export { listObservedNames } from './agent/observedNames.ts';
 export {
-  type Drained,
   drainBlock,
   drainedState,
   openPlace,
@@ -38,7 +36,7 @@ export {
 export { type AttachContext, attach, heldBy } from './allocation/attach.ts';
 export { requestChain } from './allocation/choose.ts';
 export { defaultWaitMs } from './allocation/claimInPool.ts';
-export { type Collected, collectGarbage } from './allocation/collect.ts';
+export { collectGarbage } from './allocation/collect.ts';
 export type { BlockStock } from './allocation/freeAddresses.ts';
 export { countFreeByBlock, countFreeForRequest } from './allocation/freeAddresses.ts';
 export type { HandoverRole } from './allocation/handover.ts';
@@ -117,8 +115,6 @@ export {
   hasNoRecord,
   holderAt,
   type ListedAttachment,
-  type ListedClaim,
-  type ListedEntry,
   listAttachment,
   listAttachments,
   listEntries,
@@ -149,12 +145,10 @@ export {
 } from './layout/paths.ts';
 export { aliasesOf, calledText, podOf } from './layout/podName.ts';
 export {
-  type FileRefusal,
   formatPoolFile,
   listPools,
   maxPoolFileBytes,
   type OpenPool,
-  type PoolFile,
   parsePoolFile,
   poolInZone,
   withoutFence,
@@ -169,15 +163,13 @@ export {
   splitKeys,
   unnamedHolderKey,
 } from './layout/previous.ts';
-export { type ClaimRecord, type NamespaceSight, parseRecord } from './layout/record.ts';
-export { areRecordsComplete, completeRecords, giveUpRecords } from './layout/records.ts';
-export { blockUsage, isFull, type PublishedBlock } from './layout/usage.ts';
+export { type NamespaceSight, parseRecord } from './layout/record.ts';
+export { areRecordsComplete, giveUpRecords } from './layout/records.ts';
+export { blockUsage, isFull } from './layout/usage.ts';
 export { tryWriting, unwritableText } from './layout/writeCheck.ts';
 export {
   createMemoryFiles,
-  type FileOperation,
   type MemoryFiles,
-  type MemoryFilesOptions,
 } from './memoryFiles.ts';
 export {
   type AddNote,
@@ -198,14 +190,13 @@ export {
   askForBlock,
   clearWanted,
   exclusionsHash,
-  newBlockMs,
   type PoolRequest,
   readWanted,
   renewRequestMs,
   type SpaceRequest,
 } from './messages/blockRequests.ts';
 export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
-export { isStickyAcrossNodes, readStickyNames, writeStickyNames } from './messages/namesFile.ts';
+export { isStickyAcrossNodes, writeStickyNames } from './messages/namesFile.ts';
 export { type OwnerHint, writeOwners } from './messages/owners.ts';
 export { startWaitMs, wasJustStarted } from './messages/starting.ts';
 export type { TicketName, WakeupTicket } from './messages/tickets.ts';

@@ -6,7 +6,7 @@ import { add, type Disk, directory, type Entry, find, list, remove, rename } fro
 import type { FileStat, Files } from './types.ts';
 
 /** One file operation, as it is passed to the hook `MemoryFilesOptions.before`. */
-export interface FileOperation {
+interface FileOperation {
   readonly name: keyof Files;
   readonly path: string;
   /** Where a rename goes to. */

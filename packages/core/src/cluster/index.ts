@@ -24,17 +24,14 @@ export type {
   BlockUsage,
   CloneRecord,
   ClusterEvent,
-  DisownedStart,
   Effect,
   Env,
-  FreeHint,
   Input,
   Message,
   NameBinding,
   OfflineMarks,
   Phase,
   Piece,
-  RefusalReason,
   Tuning,
   Waiting,
 } from './contract/index.ts';
@@ -71,7 +68,6 @@ export {
   planRemoval,
   previewForget,
   remediesOf,
-  type StepResult,
   shownHoldings,
   step,
   unattendedSteps,
@@ -79,7 +75,6 @@ export {
   waitingOf,
 } from './reducer/index.ts';
 export {
-  type Guardians,
   guardiansOf,
   hasConfirmedQuorum,
   isIsolated,
@@ -91,10 +86,8 @@ export {
 export { GossipBatches } from './replication/index.ts';
 export {
   createNode,
-  estateOf,
   isClone,
   isLargeCluster,
-  type NodeOptions,
   type NodeState,
   stillUsed,
   watermarksOf,

@@ -18,8 +18,6 @@ export {
 export {
   forgetCommand,
   type RecoveryAction,
-  type RecoveryContext,
-  type RecoveryStep,
   type Remedy,
   recoveryActions,
   recoveryStep,
@@ -42,7 +40,7 @@ export {
   warning,
   warningText,
 } from './render.ts';
-export { type LibraryKind, type MemberKind, termsByKind } from './terms.ts';
+export { type LibraryKind, termsByKind } from './terms.ts';
 export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
 export { adviceForUp, replaceThisHostAdvice } from './upAdvice.ts';
 export { type Allocation, type WaitingArguments, waitingCatalogue } from './waiting.ts';

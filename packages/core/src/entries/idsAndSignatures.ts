@@ -56,7 +56,7 @@ export function canonicalMemberBytes(body: MemberBody): Uint8Array {
 }
 
 /** Deterministic bytes of a proof about a register. */
-export function canonicalRegisterBytes({ network, owner, certificate }: RegisterBody): Uint8Array {
+function canonicalRegisterBytes({ network, owner, certificate }: RegisterBody): Uint8Array {
   return encode([proofTag, network, owner, certificate]);
 }
 
@@ -82,7 +82,7 @@ export function memberEntryId(body: MemberBody): RecordId {
  * SHA-256 of the canonical proof. The writer is left out, because a certificate is valid regardless of who publishes
  * it. Copies from several members are therefore one entry, and any of their signatures will do.
  */
-export function registerEntryId(body: RegisterBody): RecordId {
+function registerEntryId(body: RegisterBody): RecordId {
   return sha256Hex(canonicalRegisterBytes(body));
 }
 
@@ -111,7 +111,7 @@ export function memberSigningBytes(body: MemberBody): Uint8Array {
 }
 
 /** The bytes that the publisher of a proof signs. */
-export function registerSigningBytes(body: RegisterBody): Uint8Array {
+function registerSigningBytes(body: RegisterBody): Uint8Array {
   return concat(proofSigningTag, canonicalRegisterBytes(body));
 }
 
@@ -145,13 +145,13 @@ export function verifyRecord(record: SignedRecord, verify: Verify): boolean {
 }
 
 /** True when the member itself signed this announcement. */
-export function verifyMember(entry: SignedMember, verify: Verify): boolean {
+function verifyMember(entry: SignedMember, verify: Verify): boolean {
   if (entry.writer !== entry.body.member) return false;
   return verify(entry.writer, memberSigningBytes(entry.body), entry.signature);
 }
 
 /** Verifies the writer's signature on a register proof. `RegisterBook` verifies the certificate inside. */
-export function verifyRegister(entry: SignedRegister, verify: Verify): boolean {
+function verifyRegister(entry: SignedRegister, verify: Verify): boolean {
   return verify(entry.writer, registerSigningBytes(entry.body), entry.signature);
 }
 

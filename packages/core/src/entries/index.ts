@@ -15,16 +15,12 @@ export {
 export { maxAuthorities } from './clusterShape.ts';
 export { maxDrainMembers } from './drainOrder.ts';
 export { decodeEntry, encodeEntry, maxEntryBytes, strictCbor } from './entryCodec.ts';
-export { checkEntry, maxAnnounced, maxCertificateBytes, maxPredecessors } from './entryShape.ts';
+export { checkEntry, maxPredecessors } from './entryShape.ts';
 export { hostPrefixes, maxHostAddresses, maxHostPrefixes } from './hostPrefixes.ts';
 export {
-  canonicalMemberBytes,
-  canonicalRecordBytes,
   entryId,
   memberEntryId,
-  memberSigningBytes,
   recordId,
-  recordSigningBytes,
   signMember,
   signRecord,
   signRegister,
@@ -33,7 +29,6 @@ export {
 } from './idsAndSignatures.ts';
 export {
   type GiveUpOrder,
-  type GiveUpTrust,
   isGiveUpOrdered,
   isLeaveOrdered,
   isOrdered,
@@ -42,8 +37,8 @@ export {
   signLeaveOrder,
   signOrder,
 } from './order.ts';
-export { addedPrefixes, addedRoots, additionIn } from './poolAddition.ts';
-export { maxVersion } from './shapeFields.ts';
+export { addedPrefixes } from './poolAddition.ts';
+
 export type {
   AdditionBody,
   AdmissionBody,
@@ -55,18 +50,12 @@ export type {
   RecordBody,
   RecordId,
   RecordKind,
-  RegisterBody,
   RevocationBody,
   Role,
   RulingBody,
-  SignedAddition,
   SignedAdmission,
-  SignedAuthorities,
   SignedEntry,
-  SignedMember,
   SignedProperties,
   SignedRecord,
   SignedRegister,
-  SignedRevocation,
-  SignedRuling,
 } from './types.ts';

@@ -6,12 +6,9 @@
 export { isShut } from './census.ts';
 export { applyChange } from './change.ts';
 export type {
-  Census,
   Change,
-  ChangeRefusal,
   DurableBinding,
   DurableChange,
-  Recovery,
 } from './changes.ts';
 export { coalesceBodies } from './coalesce.ts';
 export {

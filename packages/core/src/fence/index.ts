@@ -14,7 +14,6 @@ export { Fences, type FencesByPool, noFences } from './fences.ts';
 export { clipToPool, type FencedPool, fitIntoPoolFile, withFence } from './published.ts';
 export {
   isFenceStatementEntry,
-  type MigrationStage,
   maxHeldAddresses,
   signStatement,
 } from './statement.ts';

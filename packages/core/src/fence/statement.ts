@@ -11,7 +11,7 @@ import { maxVersion } from '../entries/shapeFields.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 
 /** A node's progress in a migration. `returned` means that its old allocator runs again after an undo. */
-export type MigrationStage = 'none' | 'importing' | 'imported' | 'returned';
+type MigrationStage = 'none' | 'importing' | 'imported' | 'returned';
 
 /** Pairs of a member's short id (`shortMemberId`) and a counter. */
 export type MemberCounters = readonly (readonly [tag: string, count: number])[];

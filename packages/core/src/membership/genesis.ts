@@ -23,7 +23,7 @@ import type { Founder, Genesis } from './types.ts';
 const genesisFormatTag = 'hedgerow/genesis/1';
 
 /** Maximum size of an encoded genesis, which is sent whole to each joining node. */
-export const maxGenesisBytes: number = 256 * 1024;
+const maxGenesisBytes: number = 256 * 1024;
 
 const member: z.ZodType<MemberId> = z
   .string()

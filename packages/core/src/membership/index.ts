@@ -3,7 +3,7 @@
  * @module
  */
 
-export { Admissions, provesAdmission, type Standing, type TrustRoots } from './admissions.ts';
+export { Admissions, provesAdmission } from './admissions.ts';
 export {
   checkGenesis,
   decodeGenesis,
@@ -15,7 +15,6 @@ export {
   soleFounder,
 } from './genesis.ts';
 export {
-  checkpointLevel,
   encryptionLevel,
   featureLevel,
   highestLevel,
@@ -30,5 +29,5 @@ export { lostMemberNamed, resolveMemberName } from './memberNames.ts';
 export { signPins } from './pins.ts';
 export type { PoolsByName } from './pools.ts';
 export { Pools } from './pools.ts';
-export { Rulings, type WaitingRuling } from './resolutions.ts';
+
 export type { Founder, Genesis } from './types.ts';

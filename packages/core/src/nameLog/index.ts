@@ -10,12 +10,10 @@ export type {
   NameBinding,
   NameChange,
   NameCommand,
-  NameLogIdentity,
   NameLogOutput,
   NameLogStatus,
   NameLogView,
   NameOutcome,
-  NameRefusal,
   NameRequest,
   NameTableReader,
 } from './types.ts';

@@ -10,7 +10,6 @@ export {
   checkPools,
   hasHostRanges,
   hasLargeBlocks,
-  type PoolRefusal,
   poolWarnings,
   refuseDurableOnlyMigration,
 } from './pool.ts';
@@ -20,7 +19,6 @@ export {
   parsePoolSpec,
   parseProperties,
   parseRangePool,
-  propertyKeys,
   specifiesBlockLength,
 } from './poolSpec.ts';
 export { ownable, withOwnedExclusions, withProperties } from './properties.ts';
@@ -34,5 +32,5 @@ export {
 export type { PoolProperty } from './table.ts';
 export { poolProperties } from './table.ts';
 export type { Pool, Properties, PropertyName } from './types.ts';
-export { defaultWatermarks, highestWatermarks } from './watermarks.ts';
+export { highestWatermarks } from './watermarks.ts';
 export { servesZone } from './zones.ts';

@@ -138,9 +138,6 @@ function networkOf(text: string): Result<Prefix> {
   );
 }
 
-/** Keys of the properties that can change. */
-export const propertyKeys: readonly string[] = poolProperties.map(({ key }) => key);
-
 /** Settings that cannot be changed, because the nodes' blocks and the containers' subnets depend on them. */
 export const fixedKeys: readonly string[] = ['name', 'prefix', 'block', 'subnet', 'durable'];
 

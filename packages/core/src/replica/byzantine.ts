@@ -7,7 +7,7 @@ import type { Place, Update, Vector } from './types.ts';
 import { encodeUpdate, encodeVector } from './wire.ts';
 
 /** Describes an update that starts a new log: the signer's proof of admission, then one entry under an arbitrary id. */
-export interface Published {
+interface Published {
   readonly network: NetworkId;
   readonly signer: Signer;
   readonly storeId: string;

@@ -28,7 +28,7 @@ import type { FileErrorCode, Files } from '../types.ts';
 import { isPoolName, layoutVersion, poolsPath, type RunPlace } from './paths.ts';
 
 /** The content of `pool.json`. Reserved addresses are not listed: `core/book` derives them from the pool. */
-export interface PoolFile extends Pool {
+interface PoolFile extends Pool {
   readonly layout: number;
   /** The cooldown in milliseconds, from 0 to one day: the pool's own, or else the agent's default. */
   readonly restMs: number;

@@ -173,7 +173,7 @@ export function readAgentFile(
 }
 
 /** Checks the text of an `agent.json`; fields of the wrong type read as their empty values. */
-export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
+function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
   const object = parseLayoutFile('agent.json', text);
   if (!object.ok) return object;
   const { member, name, bootId, ready, wasReady, reasons, forgetRestMs, pools } = object.value;

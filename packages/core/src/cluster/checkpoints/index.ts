@@ -9,5 +9,5 @@ export { onCheckpointStored } from './adopt.ts';
 export { onCheckpointPart, onCheckpointRequest } from './download.ts';
 export { hasOtherCheckpoint, onCheckpointNotice } from './notices.ts';
 export { advanceCheckpoints, checkpointsOnHeartbeat, checkpointsWakeMs } from './schedule.ts';
-export { type CheckpointStatus, checkpointStatus, isCheckpointRefused } from './status.ts';
+export { checkpointStatus, isCheckpointRefused } from './status.ts';
 export { onTakeCheckpoint } from './trust.ts';

@@ -23,4 +23,4 @@ export {
   waitingForHoldDowns,
   waitingOf,
 } from './report.ts';
-export { type StepResult, step } from './step.ts';
+export { step } from './step.ts';

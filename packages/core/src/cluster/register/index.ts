@@ -60,7 +60,7 @@ export {
   seedGuardians,
   takeDecidedWrites,
 } from './own.ts';
-export { type Guardians, guardiansOf, hasOwnQuorum, storesRegisterAlone } from './quorum.ts';
+export { guardiansOf, hasOwnQuorum, storesRegisterAlone } from './quorum.ts';
 export { hasLostQuorum, resumeRestoredRegister, signLostQuorumStatement } from './restored.ts';
 export { checkLogForRollback, checkRecordsForRollback } from './rollback.ts';
 export {

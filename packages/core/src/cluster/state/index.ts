@@ -61,7 +61,6 @@ export {
   isOutsideZone,
   localPools,
   mayOpenBlocks,
-  type NodeOptions,
   type NodeState,
   newPoolDemand,
   recordedOfflineBlocks,
