@@ -5,14 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { dnsHostsPath } from '@hedgerow/core/internal/claims';
-import {
-  createAgent,
-  initCluster,
-  joinCluster,
-  loadAuthority,
-  must,
-  openIpam,
-} from '@hedgerow/node-agent';
+import { initCluster, loadAuthority, must, openIpam } from '@hedgerow/node-agent';
 import { expect, it, vi } from 'vitest';
 import * as routing from '../../packages/node-agent/src/agent/runtime/routing.ts';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
@@ -23,7 +16,7 @@ import { listen, own, pods, refused, useRangePeers } from '../support/rangePeers
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
 
-const { dirOf, open, found, add, warned } = useRangePeers();
+const { dirOf, open, add, warned } = useRangePeers();
 const entry = fileURLToPath(new URL('../../packages/node-agent/src/index.ts', import.meta.url));
 
 const lacksStrace = requires({ binaries: ['strace'] });
@@ -203,26 +196,4 @@ it("the reports of every peer show a peer's ranges and allocations, also in a /6
       err: expect.stringContaining(advice),
     });
   expect(await hedgerow('pool set pods static=10.244.200.0/24')).toMatchObject({ code: 0 });
-}, 120_000);
-
-it('a host and a peer in one cluster both warn of it', async () => {
-  const a = await found(pods);
-  const stateDir = dirOf('host');
-  must(await joinCluster({ stateDir, token: must(a.agent.createToken()) }));
-  const host = must(
-    await createAgent({ stateDir, runDir: dirOf('run'), name: 'h', listen, tuning: fastTuning }),
-  );
-  try {
-    for (const [agent, cause, other] of [
-      [a.agent, 'hosts', 'h'],
-      [host, 'peers', 'a'],
-    ] as const) {
-      const notice = () => agent.status().notices?.find(({ code }) => code === 'mixed-kinds');
-      await until(`the warning ${cause}`, () => notice() !== undefined);
-      expect(notice()).toMatchObject({ cause, args: { members: [other] } });
-    }
-    await until('the process warning', () => warned('HEDGEROW_MIXED').length === 1);
-  } finally {
-    await host.stop();
-  }
 }, 120_000);

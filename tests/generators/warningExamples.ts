@@ -43,7 +43,12 @@ export const warningExamples: Examples<WarningArguments> = {
     'large-blocks': [{ ...vms, bits: 32 }],
   },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
-  'mixed-kinds': { hosts: [{ members: ['birch'] }], peers: [{ members: ['birch'] }] },
+  'mixed-kinds': {
+    hosts: [{ members: ['birch'] }],
+    pool: [{ members: ['birch'], pool: 'default' }],
+    peers: [{ members: ['birch'], pool: 'default' }],
+  },
+  'unlisted-ranges': { limit: [{ members: ['birch'], limit: 63 }] },
   'forgotten-host': {
     containers: [
       {

@@ -72,7 +72,11 @@ export interface WarningArguments {
     'large-blocks': AffectedVms & { readonly bits: number };
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
-  'mixed-kinds': Record<'hosts' | 'peers', { readonly members: readonly string[] }>;
+  'mixed-kinds': { hosts: { readonly members: readonly string[] } } & Record<
+    'pool' | 'peers',
+    { readonly members: readonly string[]; readonly pool: string }
+  >;
+  'unlisted-ranges': { limit: { readonly members: readonly string[]; readonly limit: number } };
   'disk-full': { state: { readonly path: string } };
   slow: {
     disk: { readonly path: string; readonly longestMs: number };
@@ -323,7 +327,7 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     },
   },
   'mixed-kinds': {
-    title: 'Agents for containers share a cluster with openRanges',
+    title: 'The list of openRanges omits hosts',
     severity: 'warning',
     impact:
       'No address is duplicated, but the routes that programs derive from `list()` miss the containers of the hosts.',
@@ -331,12 +335,31 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     runbook: 'docs/reference/ranges.md#warnings',
     messages: {
       hosts: ({ members }) => ({
-        message: `list() and watch() omit the blocks of these agents for containers, so routes miss them: ${joinNames(members)}`,
-        remedy: 'Give those agents a cluster of their own, or route to their blocks yourself',
+        message: `list() and watch() omit these hosts, which announce no ranges, so routes miss them: ${joinNames(members)}`,
+        remedy:
+          'Upgrade Hedgerow there. A program that feeds the plugin must use createAgent, and not openIpam',
       }),
-      peers: ({ members }) => ({
-        message: `these hosts run openRanges, whose list() omits the blocks of this host, so their routes miss it: ${joinNames(members)}`,
+      pool: ({ members, pool }) => ({
+        message: `pool ${pool} gives hosts no ranges, so list() and watch() omit the blocks of these hosts in it, and routes miss them: ${joinNames(members)}`,
+        remedy: 'Give those hosts a cluster of their own, or route to their blocks yourself',
+      }),
+      peers: ({ members, pool }) => ({
+        message: `these hosts run openRanges, whose list() omits the blocks of this host in pool ${pool}, so their routes miss it: ${joinNames(members)}`,
         remedy: 'Give this host a cluster of its own, or add routes to its blocks on those hosts',
+      }),
+    },
+  },
+  'unlisted-ranges': {
+    title: 'A host has more ranges than it can announce',
+    severity: 'warning',
+    impact:
+      'Its containers and the routes that Hedgerow writes still work. The maps and the `list()` of `openRanges` may omit some of its ranges.',
+    steps: applyRemedySteps,
+    runbook: 'docs/reference/ranges.md#hosts-in-the-list',
+    messages: {
+      limit: ({ members, limit }) => ({
+        message: `these hosts have more than ${limit} ranges and addresses of their own in pools, so lists of ranges may be incomplete: ${joinNames(members)}`,
+        remedy: 'Move their containers to a pool with larger blocks',
       }),
     },
   },

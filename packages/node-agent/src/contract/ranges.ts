@@ -103,7 +103,7 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
    * `allocations` lists an address in it, and with `outside` if this peer does not have it.
    */
   returnRange(cidr: string): Promise<IpamResult<void>>;
-  /** Lists the ranges of all peers in address order, as far as gossip has reported them. No two overlap. */
+  /** Lists the ranges of all peers and hosts in address order, as far as gossip has reported them. No two overlap. */
   list(): IpamResult<readonly AddressRange<Value>[]>;
   /**
    * Reports each range of `list` as `added`, and then the changes of that list. A slow reader gets only the net changes.

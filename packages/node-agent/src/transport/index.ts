@@ -7,6 +7,7 @@ export type {
   GossipVerdict,
   JoinAnswer,
   JoinQuestion,
+  MemberKind,
   Transport,
   TransportOptions,
 } from './types.ts';

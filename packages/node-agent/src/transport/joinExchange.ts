@@ -2,7 +2,8 @@
 // proved its key when it connected, and the handler decides whether to admit it.
 //
 // Question: CBOR `[network, invitation or null, proof or null]`, followed in version 3 by the joining node's feature
-// level and, if it has one, its voucher. Answer: CBOR, see `JoinAnswer`.
+// level and, if it has one, its voucher. Version 4 has the level, the voucher or null, and the node's kind.
+// Answer: CBOR, see `JoinAnswer`.
 
 import { createHash } from 'node:crypto';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
@@ -12,7 +13,7 @@ import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
-import { maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
+import { joinProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
@@ -27,7 +28,8 @@ const requestSchema = z.tuple([
   bytes.nullable(),
   bytes.nullable(),
   z.int().min(0).optional(),
-  bytes.optional(),
+  bytes.nullable().optional(),
+  z.enum(['host', 'replica', 'peer']).optional(),
 ]);
 const answerSchema: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
   z.strictObject({
@@ -57,13 +59,14 @@ export async function answerJoin(
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
     const decoded = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof, level, voucher] = requestSchema.parse(decoded);
+    const [network, invitation, proof, level, voucher, kind] = requestSchema.parse(decoded);
     const question = {
       network,
       ...(invitation === null ? {} : { invitation }),
       ...(proof === null ? {} : { proof }),
       ...(level === undefined ? {} : { level }),
-      ...(voucher === undefined ? {} : { voucher }),
+      ...(voucher && { voucher }),
+      ...(kind && { kind }),
     };
     await frames.write(encode(answer(question)), { signal });
     await stream.close({ signal });
@@ -78,12 +81,15 @@ export async function answerJoin(
  */
 export async function sendJoinRequest(
   stream: Stream,
-  { network, invitation, proof, level, voucher }: JoinQuestion,
+  { network, invitation, proof, level, voucher, kind }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
-    const extraFields = [level, voucher].filter((field) => field !== undefined);
+    const extraFields =
+      kind && stream.protocol === joinProtocol
+        ? [level ?? 0, voucher ?? null, kind]
+        : [level, voucher].filter((field) => field !== undefined);
     await frames.write(encode([network, invitation ?? null, proof ?? null, ...extraFields]), {
       signal,
     });

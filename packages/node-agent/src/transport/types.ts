@@ -41,7 +41,12 @@ export interface JoinQuestion {
   readonly level?: number;
   /** The voucher with which the joining node requests the authority key. Only `Ipam.invite` creates vouchers. */
   readonly voucher?: Uint8Array;
+  /** The kind that the joining node will run as. Agents of release 0.7.0 do not state it. */
+  readonly kind?: MemberKind;
 }
+
+/** An agent for containers, a replica of `openIpam` or a peer of `openRanges`. */
+export type MemberKind = 'host' | 'replica' | 'peer';
 
 /** A member's answer to a join request. */
 export type JoinAnswer =

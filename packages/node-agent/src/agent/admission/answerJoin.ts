@@ -7,7 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Env, Input } from '@hedgerow/core/internal/cluster';
+import type { Input } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/internal/entries';
 import { isRetired } from '@hedgerow/core/internal/replica';
@@ -23,12 +23,12 @@ import {
 import { authorityKeyPath, type OpenedState } from '../../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
 import { checkJoinerLevel } from './levels.ts';
+import { checkJoinerKind, type KindSources } from './mixedKinds.ts';
 
 /** The parts of a running agent that answering a join needs. */
-export interface JoinContext {
+export interface JoinContext extends KindSources {
   readonly options: { readonly stateDir: string };
   readonly state: OpenedState;
-  readonly env: Env;
   readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
 }
@@ -72,6 +72,8 @@ export function answerJoin(
   const validated = validateInvitation(credentials, { network, nowMs, admissions, verify });
   if (!validated.ok) return refusalAnswer(validated.error);
   if (!levelCheck.ok) return refusalAnswer(levelCheck.error);
+  const kindCheck = checkJoinerKind(context, question.kind);
+  if (!kindCheck.ok) return refusalAnswer(kindCheck.error);
   const invitation = validated.value;
   const { counter = context.state.key.member } = invitation.uses ?? {};
   const mayAdmit = admissions.mayAdmit(context.state.key.member, invitation.role);

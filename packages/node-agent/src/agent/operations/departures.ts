@@ -495,7 +495,10 @@ async function orderLeave(
   }
   const name = env.replica.members.get(member)?.name ?? '';
   // A peer ignores the order while it has ranges, and pins each of them.
-  if (env.replica.pins.of(member)?.blocks.length && (await queryKind(parts, member)) === 'peer')
+  if (
+    env.replica.pins.of(member)?.blocks.length &&
+    (await queryKind(parts, member))?.kind === 'peer'
+  )
     return refuse(
       'ranges',
       `${name || member} is a peer of openRanges, and only its program knows whether its ranges are in use. Nothing was changed. That program must call leave().`,

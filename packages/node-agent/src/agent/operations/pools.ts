@@ -60,6 +60,7 @@ import { suggest } from '../../support/suggest.ts';
 import { addressCountText, escapeInvisible } from '../../support/text.ts';
 import { adviceTexts } from '../../wording/advice.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
+import { checkPoolFitsKinds } from '../admission/mixedKinds.ts';
 import { effectiveCooldownMs } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, checkRangeSettings } from '../runtime/poolKinds.ts';
@@ -392,6 +393,8 @@ function planPoolAddition(
       : '';
     return refuseUnchanged({ ...validated.error, message: validated.error.message + growAdvice });
   }
+  const kindsCheck = checkPoolFitsKinds(parts, pool);
+  if (!kindsCheck.ok) return refuseUnchanged(kindsCheck.error);
   const levelCheck = checkSettingsSupported(parts, pool);
   if (!levelCheck.ok) return levelCheck;
   const isRequested = pools.wanted.some(

@@ -100,6 +100,7 @@ export async function joinWithKeyRequest(
     question: {
       ...buildJoinQuestion(token.value, member),
       level: highestLevel,
+      kind: library ?? 'host',
       ...(request && { voucher: request.voucher }),
     },
     ...(signal === undefined ? {} : { signal }),

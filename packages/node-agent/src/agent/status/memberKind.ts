@@ -1,21 +1,25 @@
 /** Asks a member for its kind, which no announcement states. */
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
+import type { KnownKind } from '../runtime/taskReports.ts';
 import { decodeAnswer } from './nodeSummary.ts';
 import { queryNode } from './nodes.ts';
 
-const kindSchema = z.object({ isPeer: z.boolean().optional() });
+const kindSchema = z.object({
+  isPeer: z.boolean().optional(),
+  keepsRanges: z.boolean().default(false),
+});
 
 /** Undefined if the member does not answer. */
 export async function queryKind(
   parts: Parameters<typeof queryNode>[0],
   member: MemberId,
-): Promise<'host' | 'replica' | 'peer' | undefined> {
+): Promise<KnownKind | undefined> {
   const answer = await parts.transport.queryRoutes(member);
   const reply = answer && decodeAnswer(kindSchema, answer);
   if (reply === undefined) return undefined;
-  if (reply.isPeer) return 'peer';
+  if (reply.isPeer) return { kind: 'peer', keepsRanges: true };
   const summary = await queryNode(parts, member);
   if (summary === undefined) return undefined;
-  return summary.pools.length > 0 ? 'host' : 'replica';
+  return { kind: summary.pools.length > 0 ? 'host' : 'replica', keepsRanges: reply.keepsRanges };
 }

@@ -55,6 +55,7 @@ export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
     ...(port && { port }),
     canEncrypt: true,
     isPeer: parts.ranges !== undefined,
+    keepsRanges: parts.shell.state.namedRanges !== undefined,
     addresses,
   });
 }

@@ -6,6 +6,7 @@ import { isDiskFull } from '../../store/index.ts';
 import { kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { slowWarnings } from './slowness.ts';
+import { unlistedRangeWarnings } from './unlistedRanges.ts';
 import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { noPoolForZoneWarnings } from './zones.ts';
 
@@ -32,6 +33,7 @@ export function noticeFields(
     ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),
     ...(parts.reports.mixedKinds ? [parts.reports.mixedKinds] : []),
+    ...(isFullStatus ? unlistedRangeWarnings(parts) : []),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isFullStatus ? slowWarnings(parts.options.stateDir) : []),
     ...(isFullStatus
