@@ -9,7 +9,11 @@ import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
 import responses from '../../../packages/node-agent/src/api/responses.json' with { type: 'json' };
 import { createApi } from '../../../packages/node-agent/src/api/server.ts';
 import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';
-import { allOptions, envVariableName } from '../../../packages/node-agent/src/cli/config/index.ts';
+import {
+  allOptions,
+  envVariableName,
+  keysOf,
+} from '../../../packages/node-agent/src/cli/config/index.ts';
 import { fileSchema } from '../../../packages/node-agent/src/cli/config/schema.ts';
 import { exitCodeOf, exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
 import { fullCommandName } from '../../../packages/node-agent/src/cli/program.ts';
@@ -84,9 +88,17 @@ function exitCodeItems(): readonly NamedItem[] {
 
 function configItems(): readonly NamedItem[] {
   const schema = fileSchema.toJSONSchema({ io: 'input', unrepresentable: 'any' }) as JsonSchema;
+  // The loader renames a former key before it applies the schema.
+  const properties = Object.fromEntries(
+    allOptions.flatMap((option) =>
+      keysOf(option).map((key) => [key, schema.properties?.[option.key] ?? {}]),
+    ),
+  );
   return [
-    writtenItem('configuration file', shapeOfSchema(schema, 'write')),
-    ...allOptions.map(({ key }) => writtenItem(`environment variable ${envVariableName(key)}`)),
+    writtenItem('configuration file', shapeOfSchema({ ...schema, properties }, 'write')),
+    ...allOptions
+      .flatMap(keysOf)
+      .map((key) => writtenItem(`environment variable ${envVariableName(key)}`)),
   ];
 }
 
