@@ -25,7 +25,7 @@ import type { Pool, Properties } from './types.ts';
 
 /**
  * Parses `NAME=CIDR`, followed by comma-separated settings, as in `lan=192.0.2.0/24,gateway=192.0.2.254`. The settings
- * are `block=LEN`, `subnet=pool|block`, `durable=only` and the keys of `propertyKeys`; `hedgerow pool add --help` describes them.
+ * are `block=LEN`, `subnet=pool|block`, `durable=only` and the keys of `poolProperties`; `hedgerow pool add --help` describes them.
  * `lan=192.0.2.200-192.0.2.250/24` is short for the /24 with that `range`. `subnet` defaults to `pool`. `block`
  * defaults to a size that fits the usable addresses: from single addresses for up to 256 of them, to /26 or /122 for a
  * large pool.
