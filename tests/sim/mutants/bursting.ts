@@ -10,7 +10,7 @@ function burst(cluster: Cluster, node: SimNode, size: number): string | undefine
   for (let started = 0; started < size; started += 1) containers.add();
   const waiting = (): number => size - containers.running.length - containers.failures;
   while (waiting() > 0 && cluster.violation === undefined) {
-    node.look?.();
+    node.look();
     node.take({ type: 'wanted', pool: 'default', count: waiting() });
     wait(cluster, 100);
   }

@@ -32,8 +32,8 @@ function setUp(sim: Simulator): { cluster: Cluster; host: SimNode; other: SimNod
 function startsFixedAddress({ cluster, containers }: SimNode, block: string): boolean {
   const address = (cluster.space.range('default', block).from << 8) + 9;
   // Start two, because every second container simulates an old plugin that refuses static addresses.
-  containers.request?.(address);
-  containers.request?.(address);
+  containers.request(address);
+  containers.request(address);
   wait(cluster, 20_000);
   return containers.running.some(({ addresses }) => addresses.includes(address));
 }

@@ -115,15 +115,12 @@ export class Pools {
   /**
    * Returns the pool that a request to add or grow it would produce, or the reason why the request cannot take effect.
    */
-  static previewAddition(
-    pools: Pools,
-    request: Pick<AdditionBody, 'pool' | 'grows'>,
-  ): Result<Pool> {
-    pools.#refresh();
-    const next = applyPoolAddition([...pools.#initialPools.values()], request);
+  previewAddition(request: Pick<AdditionBody, 'pool' | 'grows'>): Result<Pool> {
+    this.#refresh();
+    const next = applyPoolAddition([...this.#initialPools.values()], request);
     if (!next.ok) return next;
     const pool = indexPoolsByName(next.value).get(request.pool.name) as Pool;
-    return ok(withFormerReservedAddresses(pools.#withChanges(pool)));
+    return ok(withFormerReservedAddresses(this.#withChanges(pool)));
   }
 
   /** Adds a property change or a pool request whose signature was verified. */

@@ -18,8 +18,6 @@ import { SuccessorContent } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogsPerMember, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import { logChecksumLength, withoutPartialProof } from './log.ts';
-import { Roster } from './roster.ts';
-import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
 
 /** Maximum number of this node's earlier log positions that are resent with an update. Anti-entropy fills larger gaps. */
@@ -33,13 +31,12 @@ export abstract class CoreReplica implements Replica {
     this.core = core;
   }
 
-  /** @internal */
   static coreOf(replica: Replica): ReplicaCore {
     if (replica instanceof CoreReplica) return replica.core;
     throw new Error('checkpoints need a plain or a Yjs replica');
   }
 
-  /** @internal Makes a replica continue from a checkpoint: see `adoptCheckpoint`. */
+  /** Makes a replica continue from a checkpoint: see `adoptCheckpoint`. */
   static adopt(
     replica: Replica,
     checkpoint: Checkpoint,
@@ -97,7 +94,7 @@ export abstract class CoreReplica implements Replica {
   }
 
   get memberChanges(): number {
-    return Roster.changeCountOf(this.core.set.roster);
+    return this.core.set.roster.changeCount();
   }
 
   get present(): ReadonlyMap<MemberId, MemberBody> {
@@ -121,7 +118,7 @@ export abstract class CoreReplica implements Replica {
   }
 
   recordsBy(writer: MemberId): readonly RecordId[] {
-    return EntrySet.recordsBy(this.core.set, writer);
+    return this.core.set.recordsBy(writer);
   }
 
   prepare(entries: readonly SignedEntry[]): Update | undefined {

@@ -59,7 +59,6 @@ export function createPlainReplica(options: PlainReplicaOptions): PlainReplica {
 /** A plain replica's entries and logs at one moment. */
 export interface PlainSnapshot {
   has(id: RecordId): boolean;
-  /** @internal */
   readonly stored: StoredContent;
 }
 
@@ -67,7 +66,6 @@ export interface PlainSnapshot {
 export class PlainReplica extends CoreReplica {
   readonly #check: EntryCheck;
 
-  /** @internal */
   constructor(core: ReplicaCore, check: EntryCheck) {
     super(core);
     this.#check = check;
@@ -146,7 +144,6 @@ function wrongEncodingRefusal(): Refusal<'invalid'> {
     .error;
 }
 
-/** @internal */
 export function plainPacker(client: number, publisher: MemberId, check: EntryCheck): UpdatePacker {
   return {
     client,

@@ -35,8 +35,8 @@ export class Roster {
   }
 
   /** A counter that rises whenever the list of members may have changed. */
-  static changeCountOf(roster: Roster): number {
-    return roster.#changeCount;
+  changeCount(): number {
+    return this.#changeCount;
   }
 
   /** Updates the lists for a new entry, which the ledger must already have. */

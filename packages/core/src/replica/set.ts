@@ -114,9 +114,9 @@ export class EntrySet {
   }
 
   /** The entry ids of the ownership records that a member signed, in order of arrival. */
-  static recordsBy(set: EntrySet, writer: MemberId): readonly RecordId[] {
+  recordsBy(writer: MemberId): readonly RecordId[] {
     const ids: RecordId[] = [];
-    for (let each = set.#recordsByWriter.get(writer); each !== undefined; each = each.previous)
+    for (let each = this.#recordsByWriter.get(writer); each !== undefined; each = each.previous)
       ids.push(each.id);
     return ids.reverse();
   }

@@ -128,7 +128,6 @@ export class YjsReplica extends CoreReplica {
   readonly #rules: ValidationRules;
   #proof: Update | undefined;
 
-  /** @internal */
   constructor(options: YjsReplicaOptions) {
     const { network, signer, storeId, verify, ledger } = options;
     const doc = options.doc ?? new Doc();

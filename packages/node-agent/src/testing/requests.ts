@@ -32,7 +32,7 @@ export const requestAddress: FaultEvent = {
     const address = addresses[offset % addresses.length];
     if (address === undefined) return undefined;
     const { containers, name } = nodeAt(cluster, nodePick);
-    containers.request?.(address);
+    containers.request(address);
     return `a container on ${name} requests ${space.textOf(address)}`;
   },
 };

@@ -45,16 +45,16 @@ export interface AttachContext
   readonly repeat?: 'refuse' | 'answer';
   /** The container's display name, such as `default/web-1`. */
   readonly pod?: string;
-  /** @internal These are the container's further names in DNS. */
+  /** These are the container's further names in DNS. */
   readonly aliases?: readonly string[];
   /**
    * The name, within its network, for which sticky pools keep the addresses. One attachment has it at a time, and its
    * successors get the same addresses.
    */
   readonly stickyName?: string;
-  /** @internal The name, within its network, by which the container gets its previous address on this node. */
+  /** The name, within its network, by which the container gets its previous address on this node. */
   readonly previousName?: string | undefined;
-  /** @internal Where the pod's VM runs. */
+  /** Where the pod's VM runs. */
   readonly guest?: VmLocation | undefined;
 }
 

@@ -48,9 +48,9 @@ export interface PoolClaimContext extends ClaimContext {
   readonly takesFollowed?: boolean;
   /** The hash of the container's sticky name: see `nameKey`. */
   readonly nameKey?: string;
-  /** @internal The hash of the name by which the container gets its previous address. */
+  /** The hash of the name by which the container gets its previous address. */
   readonly previousKey?: string | undefined;
-  /** @internal The only blocks from which the ADD may allocate. Default: all open blocks. */
+  /** The only blocks from which the ADD may allocate. Default: all open blocks. */
   readonly onlyBlocks?: readonly Prefix[] | undefined;
   /** True for the pod of a VM. A migrating VM keeps its address, so its second pod must not get a different one. */
   readonly isVm?: boolean;

@@ -25,7 +25,7 @@ export interface Shortage {
    */
   readonly isInUse?: boolean;
   /**
-   * @internal True if the ADD could go on now, and waits only to get its own previous address, or to spare that of
+   * True if the ADD could go on now, and waits only to get its own previous address, or to spare that of
    * another container.
    */
   readonly isPreference?: boolean;

@@ -172,7 +172,7 @@ export interface PoolRequest {
    */
   readonly isFreeOnly?: boolean;
   /**
-   * @internal True if `requested` is the container's sticky address, and is moving here from a reachable node without a
+   * True if `requested` is the container's sticky address, and is moving here from a reachable node without a
    * handover. The agent will wake the ADD.
    */
   readonly isMoving?: boolean;

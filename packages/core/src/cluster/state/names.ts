@@ -47,7 +47,7 @@ export interface NameState {
   /** The wall-clock time of the last reading of the run directory that `bindings` reflect. */
   seenAtMs: number;
   readonly awaited: Map<string, AwaitedAddress>;
-  /** @internal The lookups of VMs' running pods, by the id of their question. */
+  /** The lookups of VMs' running pods, by the id of their question. */
   lookups?: ReadonlyMap<string, VmLookup>;
   /** For each sticky address requested as a last resort: when its owner last refused it for a persistent reason. */
   readonly refusedAtMs?: Map<string, number>;

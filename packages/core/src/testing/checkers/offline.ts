@@ -158,7 +158,7 @@ function hasUsableOfflineBlocks(node: Machine, state: NodeState): boolean {
   if (!isUnexpired || start !== node.disk.register.estate.bootNonce) return false;
   const { atMs = 0, gainMs = 0 } = node.lastStart ?? {};
   const startMs = wallMs - (node.cluster.nowMs - atMs);
-  return !isMisledByFastClock(node, startMs, (node.clockGainMs?.() ?? 0) - gainMs);
+  return !isMisledByFastClock(node, startMs, node.clockGainMs() - gainMs);
 }
 
 /**

@@ -58,7 +58,7 @@ function checkRanges(node: Machine, address: number): string | undefined {
     );
   const messagePrefix = `${node.name} allocates ${text}, although it knows that`;
   if (pool.disabled === true) return `${messagePrefix} ${pool.name} is disabled`;
-  if (isInSpans(pool.static) && node.containers.isRequested?.(address)) return undefined;
+  if (isInSpans(pool.static) && node.containers.isRequested(address)) return undefined;
   if (isInSpans(pool.static)) return `${messagePrefix} it is in the static area of ${pool.name}`;
   if (pool.range === undefined || isInSpans(pool.range)) return undefined;
   return `${messagePrefix} ${pool.name} has only ${pool.range.join(', ')}`;

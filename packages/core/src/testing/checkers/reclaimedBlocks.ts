@@ -72,10 +72,7 @@ export class ReclaimedBlocks {
     // heirs, include all nodes, because any chain of guardians may have passed on the hold-down's remaining time.
     const heirClockGainMs = nodes
       .filter(({ member }) => heirs.size > 1 || heirs.has(member))
-      .reduce(
-        (sum, { index, clockGainMs }) => sum + (clockGainMs?.() ?? 0) - (clockGainsMs[index] ?? 0),
-        0,
-      );
+      .reduce((sum, { index, clockGainMs }) => sum + clockGainMs() - (clockGainsMs[index] ?? 0), 0);
     return heirClockGainMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
   }
 
@@ -187,7 +184,7 @@ export class ReclaimedBlocks {
     isWaived: boolean,
     seal?: ReclaimedBlock,
   ): void {
-    const clockGainsMs = seal?.clockGainsMs ?? nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
+    const clockGainsMs = seal?.clockGainsMs ?? nodes.map(({ clockGainMs }) => clockGainMs());
     const atMs = seal?.atMs ?? nowMs;
     const reclaimedBlock = {
       member,

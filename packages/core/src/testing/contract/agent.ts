@@ -78,9 +78,9 @@ export interface Containers {
    */
   add(name?: string): void;
   /** @internal ADD for a new container that requests this address. The built-in model of the run directory ignores the request. */
-  request?(address: number): void;
+  request(address: number): void;
   /** @internal For `Checker.claimed`: true if the container requested this address. */
-  isRequested?(address: number): boolean;
+  isRequested(address: number): boolean;
   /** Repeats the ADD of a running container. It is refused, and the container keeps its addresses. */
   addAgain(pick: number): void;
   /** DEL of a running container. Returns its id, or undefined if none is running. */

@@ -57,7 +57,7 @@ export interface Disk {
   /** @internal The blocks that a peer had given up, and that a rollback has put on this disk again. */
   revived?: readonly string[];
   /** @internal Durably replaces the record of the ranges. */
-  commitRanges?(record: RangeRecord): void;
+  commitRanges(record: RangeRecord): void;
   /** The latest checkpoint, encoded, if there is one. */
   readonly checkpoint?: Uint8Array | undefined;
   /** @internal False while updates from before the checkpoint are still stored. */
@@ -91,9 +91,9 @@ export interface Disk {
   /** One durable transaction. It also flushes all earlier writes. */
   commit(register: Versioned | undefined, update: Update | undefined): void;
   /** @internal Durably replaces the checkpoint. It also flushes all earlier writes. */
-  commitCheckpoint?(bytes: Uint8Array): void;
+  commitCheckpoint(bytes: Uint8Array): void;
   /** @internal Durably replaces all stored updates. Does nothing while the disk is full. */
-  compact?(updates: readonly Update[]): void;
+  compact(updates: readonly Update[]): void;
   /** Stores an update without waiting for the flush, which follows shortly. */
   storeLater(update: Update, nowMs: number): void;
   /** Simulates a power loss. Returns the updates from `storeLater` that were lost. */

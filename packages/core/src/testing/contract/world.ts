@@ -91,7 +91,7 @@ export interface Machine {
   /** How many offline blocks of each pool its agent keeps, from the next start. Default: none. */
   offlineBlocks?: number;
   /** @internal The milliseconds that jumps and fast rates have added to its monotonic clock. */
-  readonly clockGainMs?: () => number;
+  readonly clockGainMs: () => number;
   /** @internal The virtual time of its agent's latest start, and `clockGainMs` at that time. */
   readonly lastStart?: { readonly atMs: number; readonly gainMs: number };
   /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
@@ -114,7 +114,7 @@ export interface Machine {
   /** Makes the agent poll its run directory within this many milliseconds. */
   pollSoon(withinMs: number): void;
   /** @internal Makes the agent poll its run directory at once. */
-  look?: () => void;
+  look: () => void;
   /** @internal Builds the node's announcement. */
   announcement(): Extract<Input, { type: 'announce' }>['body'];
 }
@@ -223,7 +223,7 @@ export interface Links {
    */
   send(from: Machine, member: string, message: Message): void;
   /** @internal Like `send`, for a protocol beside the reducer's. Calls `arrive` for each delivery, and does not count in `sent`. */
-  sendFrame?(from: Machine, member: string, arrive: (to: Machine) => void): void;
+  sendFrame(from: Machine, member: string, arrive: (to: Machine) => void): void;
   /** Sends an update to all connected nodes. In a large cluster, they forward it to all others. */
   gossip(from: Machine, update: Update): void;
   /** Redelivers a recent message `copies` times. `pick`, any non-negative integer, selects it. Returns its type for the trace. */
@@ -261,7 +261,7 @@ export interface News<Node> {
   /** @internal A write became durable. */
   stored(node: Node): void;
   /** @internal A node switched to a checkpoint. */
-  tookCheckpoint?(node: Node, taken: TakenCheckpoint): void;
+  tookCheckpoint(node: Node, taken: TakenCheckpoint): void;
   /** @internal A node raised an alarm. */
   alarmed(node: Node, alarm: Alarm): void;
 }

@@ -125,7 +125,7 @@ export class SimContainers implements Containers {
     const addresses = mayAllocate ? node.run.add(id, pools, cluster.nowMs, addOptions) : undefined;
     this.waiting?.delete(id);
     if (addresses !== undefined) return this.onAllocated(id, addresses, name, requested);
-    node.look?.();
+    node.look();
     const waiterCountField = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
     const triedPools = pools.slice(0, pools.indexOf(addOptions.lacking) + 1 || undefined);
     const blockRequests =

@@ -158,7 +158,7 @@ export class SimNode implements Machine {
   }
 
   /** @internal */
-  readonly clockGainMs?: () => number = () => Clock.gainMs(this.clock, this.cluster.nowMs);
+  readonly clockGainMs: () => number = () => this.clock.gainMs(this.cluster.nowMs);
 
   /** @internal */
   lastStart?: { readonly atMs: number; readonly gainMs: number };
@@ -175,7 +175,7 @@ export class SimNode implements Machine {
     if (this.isUp || this.isGone) return;
     const { cluster, disk } = this;
     this.life += 1;
-    this.lastStart = { atMs: cluster.nowMs, gainMs: Clock.gainMs(this.clock, cluster.nowMs) };
+    this.lastStart = { atMs: cluster.nowMs, gainMs: this.clock.gainMs(cluster.nowMs) };
     const replica = this.memory.open(disk);
     const { genesis, verify } = cluster;
     const { register, storeId: store } = disk;
@@ -274,7 +274,7 @@ export class SimNode implements Machine {
     // Poll sooner in a small pool, where a container is waiting for the block. Other blocks open and close at the next
     // regular poll, which leaves time for crashes.
     if (this.isPolling && withinMs < 100 && this.state?.small?.size)
-      this.cluster.after(withinMs, () => this.look?.());
+      this.cluster.after(withinMs, () => this.look());
     if (this.isPolling || !this.isUp) return;
     this.isPolling = true;
     const { life } = this;
@@ -329,7 +329,7 @@ export class SimNode implements Machine {
   }
 
   /** @internal Polls the run directory at once, as the agent does before it handles a block request. */
-  look?: () => void = () => {
+  look: () => void = () => {
     if (this.isUp) for (const event of this.run.poll(this.cluster.nowMs)) this.take(event);
   };
 

@@ -129,7 +129,7 @@ const startCountWhenHandled = new WeakMap<MachineInternals, number>();
 function onCheckpointTaken(node: MachineInternals, taken: TakenCheckpoint): void {
   const { replica, disk, cluster } = node;
   if (replica !== undefined) compact(disk, replica);
-  cluster.tookCheckpoint?.(node, taken);
+  cluster.tookCheckpoint(node, taken);
 }
 
 /** True for an alarm whose runbook leads to `checkpoint take`. */

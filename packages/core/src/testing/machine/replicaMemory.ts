@@ -166,7 +166,7 @@ export function compact(disk: Disk, replica: Replica): void {
   const { log } = CoreReplica.coreOf(replica);
   if (replica instanceof YjsReplica) updates.push(...replica.snapshot());
   else if (log.size() > 0) updates.push({ places: [...log.missing(new Map())] });
-  disk.compact?.(updates);
+  disk.compact(updates);
 }
 
 /**

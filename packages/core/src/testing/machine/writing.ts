@@ -102,7 +102,7 @@ export function persistRanges(
   const { armed } = node;
   const isTarget = armed !== undefined && armed.aim === undefined && armed.point !== 'afterSend';
   const crashesNow = isTarget && armed.skip-- <= 0;
-  if (!crashesNow || armed.point === 'afterPersist') node.disk.commitRanges?.(record);
+  if (!crashesNow || armed.point === 'afterPersist') node.disk.commitRanges(record);
   if (crashesNow) crashAndRestart(node, armed);
   return !crashesNow;
 }
@@ -123,7 +123,7 @@ export function persistCheckpoint(
     if (crashesNow && armed.point === 'beforePersist') return crashAndRestart(node, armed);
     if (crashesNow && armed.point === 'tornWrite') return crashMidWrite(node, armed);
     disk.commit(undefined, update);
-    disk.commitCheckpoint?.(bytes);
+    disk.commitCheckpoint(bytes);
     cluster.stored(node);
     if (crashesNow) return crashAndRestart(node, armed);
     node.take({ type: 'checkpointStored' });

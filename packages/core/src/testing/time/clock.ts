@@ -8,8 +8,8 @@ export class Clock {
   private baseGainMs = 0;
 
   /** @internal The milliseconds that jumps and fast rates have added so far. Slow periods subtract nothing. */
-  static gainMs(clock: Clock, nowMs: number): number {
-    return clock.baseGainMs + (nowMs - clock.baseMs) * Math.max(0, clock.rate - 1);
+  gainMs(nowMs: number): number {
+    return this.baseGainMs + (nowMs - this.baseMs) * Math.max(0, this.rate - 1);
   }
 
   /** The clock's reading at a virtual time, in milliseconds. */
@@ -29,7 +29,7 @@ export class Clock {
    */
   change(nowMs: number, rate: number, aheadMs: number): void {
     this.baseLocalMs = this.localMs(nowMs) + aheadMs;
-    this.baseGainMs = Clock.gainMs(this, nowMs) + aheadMs;
+    this.baseGainMs = this.gainMs(nowMs) + aheadMs;
     this.baseMs = nowMs;
     this.rate = rate;
   }

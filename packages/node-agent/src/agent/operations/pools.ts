@@ -27,7 +27,7 @@ import { isQuotaWaived, watermarksOf } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { addedPrefixes } from '@hedgerow/core/internal/entries';
-import { keystoneOf, levelOfPool, Pools } from '@hedgerow/core/internal/membership';
+import { keystoneOf, levelOfPool } from '@hedgerow/core/internal/membership';
 import {
   autoBlockLength,
   checkPools,
@@ -471,7 +471,7 @@ function planPoolGrowth(
     return refuse('same', `Pool ${name} already has the prefix ${prefix}. Nothing was changed.`);
   const { blockLength, subnet } = pool;
   const request = { pool: { name, prefix, blockLength, subnet }, grows: pool.prefix };
-  const next = Pools.previewAddition(pools, request);
+  const next = pools.previewAddition(request);
   if (!next.ok) return refuseUnchanged(next.error);
   const grownPool = next.value;
   // Validate again, because the reserved addresses that the pool retains count against the limit on exclusions.

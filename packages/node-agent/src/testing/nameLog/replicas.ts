@@ -40,7 +40,7 @@ export class NameReplicas {
   /** A frame can be late or repeated, but it does not outlive its sender's process. */
   #send(sender: NameReplica, member: string, frame: Uint8Array): void {
     this.#safety.checkMaySend(sender);
-    this.#cluster.links.sendFrame?.(sender.node, member, (node) => {
+    this.#cluster.links.sendFrame(sender.node, member, (node) => {
       const recipient = sender.isRunning ? this.#getOrStart(node) : undefined;
       recipient?.run(() => recipient.names.receive(sender.node.member, frame));
     });
