@@ -3,7 +3,7 @@ import { mergePrefixes, prefixOf } from '../../packages/core/src/address/index.t
 import type { Prefix } from '../../packages/core/src/address/types.ts';
 import type { Tuning } from '../../packages/core/src/cluster/index.ts';
 import type { SignedEntry } from '../../packages/core/src/entries/types.ts';
-import { coalesceLevel, isLevelEntry } from '../../packages/core/src/membership/levels.ts';
+import { featureLevel, isLevelEntry } from '../../packages/core/src/membership/levels.ts';
 import type { Replica } from '../../packages/core/src/replica/types.ts';
 import {
   allFaultEvents,
@@ -43,7 +43,7 @@ export class Turnover {
   private readonly departed = new Map<SimNode, number>();
 
   constructor({ nodes, perDay, tuning, cluster }: TurnoverOptions) {
-    const options = { featureLevels: [coalesceLevel], ...cluster };
+    const options = { featureLevels: [featureLevel], ...cluster };
     this.crowd = new LargeCluster(nodes, 1, {
       isOneByOne: true,
       pace: { ...timers, ...tuning },

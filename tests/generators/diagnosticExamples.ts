@@ -87,9 +87,8 @@ export const alarmExamples: Examples<AlarmArguments> = {
   revoked: { revoked: [{}] },
   checkpoint: {
     overdue: [
-      { members: [member], voters: 5, quorum: 4, unreachable: [] },
-      { members: [], voters: 4, quorum: 3, unreachable: [member] },
-      { members: [], voters: 5, quorum: 4, unreachable: [] },
+      { voters: 4, quorum: 3, unreachable: [member] },
+      { voters: 5, quorum: 4, unreachable: [] },
     ],
     unconfirmed: [{ id: '5c1e'.repeat(16), generation: 12 }],
     conflict: [{ id: '5c1e'.repeat(16), generation: 12 }],
@@ -316,7 +315,6 @@ export const grantRefusalExamples: Examples<GrantRefusalArguments> = {
     unaccepted: [{}],
     'owner-reachable': [{}],
     'no-quorum': [{}],
-    outdated: [{}],
   },
   'unknown-pool': { name: [{ pool }] },
   'rolled-back': {

@@ -4,22 +4,16 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { echoCountCommand } from '../support/echoes.ts';
 import { patienceMs } from '../support/patience.ts';
+import { lastRelease } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { isSoak } from '../support/sample.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { builtPackage, releasePackage } from './builtPackage.ts';
 import { expectedReachability, startCniContainer } from './outsiders.ts';
-import {
-  createUsedHost,
-  expectedObservations,
-  nativeRule,
-  runtimeRules,
-  type UsedHost,
-} from './usedHost.ts';
+import { createUsedHost, expectedObservations, type UsedHost } from './usedHost.ts';
 
-const release = isSoak() ? '0e8b7175' : 'eb43d63f';
+const release = lastRelease;
 const binaries = ['ip', 'nft', 'ping', 'dpkg-deb', 'apt-get', 'gcc'];
 const needs = { root: true, netns: true, binaries, release };
 const timeout = 600_000;
@@ -182,11 +176,7 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
       ...host.enter(),
     ]);
     await host.sh('dpkg --install old.deb');
-    if (release === '0e8b7175') {
-      // That release fails beside the native rule, and reloads firewalld. Its user has repaired both.
-      await host.sh(`nft flush chain ip nat mesh; ${up} --skip containerd,docker
-        ${runtimeRules}; ${up}; ${startWeb}; ${nativeRule}`);
-    } else await host.sh(`${up}; ${startWeb}`);
+    await host.sh(`${up}; ${startWeb}`);
     const address = await host.sh('docker exec web hostname -i');
     await host.sh(`${install}; hedgerow status --wait ready`);
     await until('the agent has replaced its rules', () => host.sh('hedgerow doctor'));

@@ -77,14 +77,14 @@ export const expectedObservations: Record<string, string> = Object.fromEntries(
  * What fail2ban and wg-quick would tell firewalld. A reload loses all of it. firewalld flushes iptables before its first
  * direct rule, so Docker must then restart.
  */
-export const runtimeRules: string = `firewall-cmd --zone=trusted --change-interface=wg0
+const runtimeRules: string = `firewall-cmd --zone=trusted --change-interface=wg0
   firewall-cmd --add-port={8080,8083}/tcp
   firewall-cmd --add-rich-rule='rule family=ipv4 source address=${banned} port port=8083 protocol=tcp reject'
   firewall-cmd --direct --add-rule ipv4 filter INPUT 0 -s ${banned} -p tcp --dport 8080 -j REJECT
   systemctl reset-failed; systemctl restart docker`;
 
 /** As Tailscale writes in its nftables mode. iptables cannot list the rule. */
-export const nativeRule: string = `nft 'add chain ip nat mesh
+const nativeRule: string = `nft 'add chain ip nat mesh
   add rule ip nat mesh meta mark & 0xff0000 == 0x40000 masquerade'`;
 
 const dnsmasq = 'dnsmasq -C /dev/null -R -h -z -u root --pid-file= --local=/#/';

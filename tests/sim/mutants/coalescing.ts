@@ -44,26 +44,6 @@ export const coalescingMutants: readonly Mutant[] = [
       { file: coalesceFile, search: "({ use }) => use === 'resting'", replace: '() => false' },
     ],
   },
-  withSituation(
-    'oneGuardianIsOld',
-    mutant(
-      'coalesceWithOld',
-      'one upgraded guardian is enough to coalesce',
-      compactionFile,
-      'guardians.every(',
-      'guardians.some(',
-    ),
-  ),
-  withSituation(
-    'guardianBecomesOld',
-    mutant(
-      'coalesceAfterMove',
-      'a queued coalescing is proposed to whatever guardians the register has by then',
-      'cluster/commit/applyIntents.ts',
-      '|| mayCoalesce(turn)',
-      '|| true',
-    ),
-  ),
   {
     name: 'coalesceStale',
     says: 'a coalescing applies although the holdings have changed',
@@ -103,8 +83,8 @@ export const coalescingMutants: readonly Mutant[] = [
       'coalesceAlone',
       'a node without guardians coalesces',
       compactionFile,
-      '  if (storesRegisterAlone(state)) return false;\n',
-      '',
+      'return !storesRegisterAlone(state);',
+      'return true;',
     ),
   ),
 ];

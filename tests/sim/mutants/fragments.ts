@@ -1,5 +1,7 @@
 // Situations in which an owner has a fragmented prefix to coalesce. Each returns what is wrong, or nothing.
+
 import { signRecord } from '@hedgerow/core/internal/entries';
+import { featureLevel } from '@hedgerow/core/internal/membership';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import {
   cutLink,
@@ -51,10 +53,10 @@ function afterForget(sim: Simulator, now: boolean, seed = 1): { cluster: Cluster
   return { cluster, heir };
 }
 
-function upgrade(nodes: readonly SimNode[]): void {
+function allowCoalescing(nodes: readonly SimNode[]): void {
   for (const node of nodes) {
-    node.featureLevel = 1;
-    node.take({ type: 'announce', body: node.announcement(), level: 1 });
+    node.featureLevel = featureLevel;
+    node.take({ type: 'announce', body: node.announcement(), level: featureLevel });
   }
 }
 
@@ -81,7 +83,7 @@ function heirCoalesces(sim: Simulator): string | undefined {
     holdingsOf(heir).filter(({ use }) => use === 'resting');
   const before = JSON.stringify(heldDown());
   if (heldDown().length === 0) return `${setupFailed}: nothing is in hold-down`;
-  upgrade(cluster.nodes);
+  allowCoalescing(cluster.nodes);
   wait(cluster, minute);
   if (JSON.stringify(heldDown()) !== before) return 'a block in hold-down got another record';
   wait(cluster, tuning.forgetRestMs);
@@ -91,50 +93,15 @@ function heirCoalesces(sim: Simulator): string | undefined {
   );
 }
 
-/** The heir waits for its last guardian to be upgraded, but for no other member. */
-function oneGuardianIsOld(sim: Simulator): string | undefined {
-  const { cluster, heir } = afterForget(sim, true);
-  const [old, ...others] = guardiansOf(heir).filter((node) => node !== heir) as [SimNode];
-  upgrade([heir, ...others]);
-  wait(cluster, minute);
-  if (cluster.violation !== undefined) return cluster.violation.message;
-  upgrade([old]);
-  wait(cluster, minute);
-  return holdingsByKind(heir, 'coalesce').length > 0
-    ? firstProblem(cluster)
-    : 'nothing is coalesced';
-}
-
-/** Upgrades these nodes. As soon as the heir knows of it, `cut` is applied to its link to each other node. */
-function proposeCutOff(
-  heir: SimNode,
-  nodes: readonly SimNode[],
-  cut: (other: SimNode) => void,
-): void {
+/** Applies `cut` to the heir's link to each other node, and then lets the heir coalesce. */
+function proposeCutOff(heir: SimNode, cut: (other: SimNode) => void): void {
   const cluster = heir.cluster as Cluster;
-  const isKnown = (): boolean =>
-    nodes.every(({ member }) => heir.replica?.levels?.of(member) === 1);
-  upgrade(nodes);
-  for (let ms = 0; ms < minute && !isKnown(); ms += 1) wait(cluster, 1);
   cluster.tried.add('partition');
   for (const other of cluster.nodes) if (other !== heir) cut(other);
+  allowCoalescing(cluster.nodes.filter(({ isUp }) => isUp));
   wait(cluster, 2 * tuning.heartbeatMs);
   if (!heir.state?.register.writing?.some(({ change }) => change?.kind === 'coalesce'))
     throw new Error(`${setupFailed}: no write is under way`);
-}
-
-/** While the heir's write waits, one of its guardians is replaced by an old agent. */
-function guardianBecomesOld(sim: Simulator): string | undefined {
-  const { cluster, heir } = afterForget(sim, true);
-  const before = guardiansOf(heir).filter((node) => node !== heir);
-  proposeCutOff(heir, [heir, ...before], (other) => cutLink(cluster, heir, other));
-  kill(sim, before[0] as SimNode);
-  wait(cluster, 3 * minute);
-  if (guardiansOf(heir).every(({ featureLevel }) => featureLevel === 1))
-    return `${setupFailed}: no old agent became a guardian`;
-  cluster.links.mendAll();
-  wait(cluster, 2 * minute);
-  return cluster.violation?.message;
 }
 
 /** The heir has an open block amid its fragments. */
@@ -150,8 +117,7 @@ function withOpenBlock(sim: Simulator, seed = 1): { cluster: Cluster; heir: SimN
 /** While the heir's write waits, a guardian reclaims the reserve that it is about. */
 function reclaimedMeanwhile(sim: Simulator): string | undefined {
   const { cluster, heir } = withOpenBlock(sim);
-  const living = cluster.nodes.filter(({ isUp }) => isUp);
-  proposeCutOff(heir, living, (other) => cutLink(cluster, heir, other));
+  proposeCutOff(heir, (other) => cutLink(cluster, heir, other));
   wait(cluster, 2 * tuning.reclaimMs);
   if (holdingsOf(heir).some(({ use }) => use === 'reserve'))
     return `${setupFailed}: nothing is reclaimed`;
@@ -166,11 +132,7 @@ function decidedUnknown(sim: Simulator): string | undefined {
   heir.take = (input) => {
     if (input.type !== 'message' || input.message.type !== 'registerAnswer') deliver(input);
   };
-  proposeCutOff(
-    heir,
-    cluster.nodes.filter(({ isUp }) => isUp),
-    () => {},
-  );
+  proposeCutOff(heir, () => {});
   heir.crash('test', false);
   heir.take = deliver;
   wait(cluster, 2 * tuning.reclaimMs);
@@ -216,7 +178,7 @@ function fragmentIsDisputed(sim: Simulator): string | undefined {
   wait(cluster, 5_000);
   if (!heir.replica?.view.lookup(held.pool, held.prefix)?.disputed)
     return `${setupFailed}: no dispute`;
-  upgrade(cluster.nodes);
+  allowCoalescing(cluster.nodes);
   wait(cluster, minute);
   const isKept = holdingsOf(heir).some(({ record }) => record === held.record);
   return isKept ? undefined : 'disputed space shares a record with undisputed space';
@@ -245,7 +207,7 @@ function aloneAndRestored(sim: Simulator): string | undefined {
   if (holdingsByKind(owner, 'coalesce').length > 0)
     return `${setupFailed}: it has coalesced already`;
   const { length } = owner.disk.history;
-  upgrade(cluster.nodes);
+  allowCoalescing(cluster.nodes);
   wait(cluster, minute);
   for (const fault of ['restore', 'rollback']) cluster.tried.add(fault);
   owner.crash('test', false);
@@ -259,8 +221,6 @@ function aloneAndRestored(sim: Simulator): string | undefined {
 /** By name. */
 export const fragmentSituations = {
   heirCoalesces,
-  oneGuardianIsOld,
-  guardianBecomesOld,
   reclaimedMeanwhile,
   decidedUnknown,
   fragmentIsDisputed,

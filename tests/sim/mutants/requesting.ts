@@ -150,18 +150,6 @@ function requesterCutFromOwner(sim: Simulator): string | undefined {
   ]);
 }
 
-/** A guardian of release 43d9bbca could not read the write. */
-function guardianOutdated(sim: Simulator): string | undefined {
-  const cluster = setUp(sim, 3, withStatic, { featureLevels: [featureLevel, featureLevel, 2] });
-  nodeAt(cluster, 0).crash('test', false);
-  wait(cluster, 10_000);
-  return firstProblem(cluster, [
-    'outdated',
-    request(nodeAt(cluster, 1), statics[0] ?? ''),
-    /upgraded/,
-  ]);
-}
-
 /** By name. */
 export const requestSituations = {
   spareRequested,
@@ -171,5 +159,4 @@ export const requestSituations = {
   founderOff: founderOff(3),
   founderOffInLargeCluster: founderOff(16),
   requesterCutFromOwner,
-  guardianOutdated,
 } as const;

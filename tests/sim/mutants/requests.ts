@@ -82,18 +82,8 @@ export const requests: readonly Mutant[] = [
       'blockTakenFromReachable',
       'a guardian votes to reclaim a block from an owner that answers it',
       voterFile,
-      " && probeContact(turn, owner) === 'absent';",
-      ';',
-    ),
-  ),
-  withSituation(
-    'guardianOutdated',
-    mutant(
-      'partialReclaimUnread',
-      'a block is reclaimed although a guardian cannot read that write',
-      voterFile,
-      '>= partialReclaimLevel',
-      '>= 0',
+      "return probeContact(turn, owner) === 'absent';",
+      'return true;',
     ),
   ),
 ];

@@ -128,8 +128,8 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/vote.ts',
-        search: 'knowsCheckpointHistory(turn) && ',
-        replace: '',
+        search: 'return knowsCheckpointHistory(turn);',
+        replace: 'return true;',
       },
     ],
     test: ['cluster/checkpoints/vote.test.ts', 'only once it knows of a founder'],

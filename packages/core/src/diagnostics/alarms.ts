@@ -70,9 +70,7 @@ export interface AlarmArguments {
   revoked: { revoked: NoArguments };
   isolated: { 'no-quorum': { readonly afterMs: number } };
   checkpoint: {
-    /** A checkpoint is overdue. `members` lists those that must be upgraded before it can be made. */
     overdue: {
-      readonly members: readonly string[];
       readonly voters: number;
       readonly quorum: number;
       readonly unreachable: readonly string[];
@@ -395,16 +393,14 @@ export const alarmsIn = (say: Terms): Catalogue<AlarmArguments> => ({
       'Without checkpoints, the replicated set keeps growing. A host that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.',
     steps: [
       `${say.Run('status')} on this host and on two others, and compare their checkpoints.`,
-      'If checkpoints are overdue, upgrade, start or forget the hosts that are missing.',
+      'If checkpoints are overdue, start or forget the hosts that are missing.',
       `If the alarm names a checkpoint and the others have it, run ${say.cli('checkpoint take ID')} on this host.`,
     ],
     risk: `${risks.takeCheckpoint} ${risks.forget}`,
     runbook: 'docs/runbooks/checkpoint.md',
     messages: {
-      overdue: ({ members, voters, quorum, unreachable }) =>
-        members.length > 0
-          ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${joinNames(members)}: upgrade the agent there, or forget a host that is permanently off`
-          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} hosts, and no open dispute. ${unreachable.length > 0 ? `This host does not reach ${joinNames(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} ${say.cli('dispute ls')}`,
+      overdue: ({ voters, quorum, unreachable }) =>
+        `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} hosts, and no open dispute. ${unreachable.length > 0 ? `This host does not reach ${joinNames(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} ${say.cli('dispute ls')}`,
       unconfirmed: ({ id, generation }) =>
         `this host is behind the cluster, and too few hosts that it knows confirm checkpoint ${generation}. Check that ${say.name('status')} shows this id on two other hosts, then run ${say.cli(`checkpoint take ${id}`)}`,
       conflict: ({ id, generation }) =>

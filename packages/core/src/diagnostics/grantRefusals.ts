@@ -27,7 +27,6 @@ export interface GrantRefusalArguments {
     unaccepted: NoArguments;
     'owner-reachable': NoArguments;
     'no-quorum': NoArguments;
-    outdated: NoArguments;
   };
   'unknown-pool': { name: { readonly pool: string } };
   'rolled-back': {
@@ -105,7 +104,6 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
         'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',
       'owner-reachable': () => "the owner's guardians can reach it, so they do not take its block",
       'no-quorum': () => 'too few hosts are reachable to move the address without its owner',
-      outdated: () => 'some hosts must be upgraded before the address can move without its owner',
     },
   },
   'unknown-pool': {

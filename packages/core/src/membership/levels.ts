@@ -51,21 +51,6 @@ export const nameValueLevel = 5;
 /** The feature level that an agent needs to keep the pinned blocks of other members unused. */
 export const pinLevel = 5;
 
-/** The feature level that an agent needs to use checkpoints. */
-export const checkpointLevel = 2;
-
-/**
- * The feature level that a guardian needs to read a change that reclaims only part of a reserve. Agents of any level
- * can read the resulting records.
- */
-export const partialReclaimLevel = 3;
-
-/**
- * The feature level that a guardian needs to read the estate change `coalesce`. Agents of any level can read the
- * resulting record.
- */
-export const coalesceLevel = 1;
-
 /**
  * The feature level needed for each field that is fixed when a pool is added. The levels of the other fields are in the
  * table of pool properties.
@@ -140,10 +125,10 @@ export class FeatureLevels {
   readonly #verifiedLevels = new Map<MemberId, number>();
   #neededLevel: number;
 
-  /** `pools` are those of the genesis. `minLevel` is a lower bound for `needed`. */
-  constructor(pools: readonly Pool[], verify: Verify, minLevel = 0) {
+  /** `pools` are those of the genesis. */
+  constructor(pools: readonly Pool[], verify: Verify) {
     this.#verify = verify;
-    this.#neededLevel = Math.max(minLevel, ...pools.map(levelOfPool));
+    this.#neededLevel = Math.max(0, ...pools.map(levelOfPool));
   }
 
   /** The feature level that an agent needs to read the genesis and the whole replicated set. It never decreases. */

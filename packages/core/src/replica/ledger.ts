@@ -13,7 +13,7 @@ import type {
 } from '../entries/index.ts';
 import { Fences, isFenceStatementEntry } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
-import { checkpointLevel, FeatureLevels, isLevelEntry } from '../membership/levels.ts';
+import { FeatureLevels, isLevelEntry } from '../membership/levels.ts';
 import { isPinEntry, Pins } from '../membership/pins.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/resolutions.ts';
@@ -81,7 +81,7 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
-  const levels = new FeatureLevels(trust.pools, verify, base === undefined ? 0 : checkpointLevel);
+  const levels = new FeatureLevels(trust.pools, verify);
   const pins = new Pins({ admissions, registers, verify });
   const proposals = new Proposals((base?.generation ?? 0) + 1, verify);
   const ledgerFromCheckpoint = (next: Checkpoint | undefined): Ledger => ledgerFrom(options, next);

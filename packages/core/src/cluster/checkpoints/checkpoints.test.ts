@@ -11,7 +11,7 @@ import {
 import { fakeSigner } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
-import { type FeatureLevels, signLevel } from '../../membership/levels.ts';
+import { signLevel } from '../../membership/levels.ts';
 import { computeBaseAt, currentCut, entriesAfterCut } from '../../replica/checkpoints.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
@@ -122,22 +122,16 @@ describe('a checkpoint', () => {
     expect(cluster.node('b').replica.view.lookup('default', held?.prefix ?? '')?.owner).toBe('f');
   });
 
-  it('waits for a member of an earlier release, and names it', () => {
+  it('does not wait for a member that has announced no feature level', () => {
     const cluster = upgraded([...'abcd'], ['e']);
     age(cluster);
-    cluster.advance(700_000);
-    expect(statusOf(cluster, 'a')).toMatchObject({
-      generation: 0,
-      waitsFor: ['e'],
-      isOverdue: true,
-    });
-    announce(cluster, 'e');
     cluster.advance(130_000);
-    expect(statusOf(cluster, 'a')).toMatchObject({ generation: 1, waitsFor: [], isOverdue: false });
+    expect(statusOf(cluster, 'a')).toMatchObject({ generation: 1, isOverdue: false });
   });
 
   it('is not overdue on a node that was forgotten', () => {
-    const cluster = upgraded([...'abcd'], ['e']);
+    const cluster = upgraded(five);
+    cluster.down('a', 'e');
     age(cluster);
     cluster.advance(700_000);
     expect(statusOf(cluster, 'd').isOverdue).toBe(true);
@@ -239,8 +233,7 @@ describe('a checkpoint that takes many steps to compute', () => {
   /** Five members that handle two entries per step, at the moment when `member` begins to compute. */
   function computing(member: string) {
     const cluster = upgraded(five);
-    for (const each of five)
-      Object.assign(workOf(cluster, each), { itemsPerStep: 2, areLevelsVerified: true });
+    for (const each of five) Object.assign(workOf(cluster, each), { itemsPerStep: 2 });
     for (let count = 0; count < 100; count += 1) announce(cluster, 'a');
     for (let ms = 0; ms < 130_000 && workOf(cluster, member).jobs.length === 0; ms += 5)
       cluster.advance(5);
@@ -260,17 +253,6 @@ describe('a checkpoint that takes many steps to compute', () => {
     expect(replicas.map(({ checkpoint }) => checkpoint?.round)).toEqual([1, 1, 1, 1, 1]);
     expect(new Set(replicas.map((replica) => replica.mark())).size).toBe(1);
     for (const { members } of replicas) expect(members.get('c')?.name).toBe(`c${renames}`);
-  });
-
-  it("verifies only one slice of the members' feature levels per step", () => {
-    const cluster = upgraded(five);
-    const work = workOf(cluster, 'b');
-    Object.assign(work, { itemsPerStep: 8, notBeforeMs: 0, areLevelsVerified: false });
-    const lookUp = vi.spyOn(cluster.node('b').replica.levels as FeatureLevels, 'of');
-    for (let count = 0; count < 30; count += 1) announce(cluster, 'a');
-    expect(lookUp).toHaveBeenCalledTimes(2);
-    cluster.advance(130_000);
-    expect(statusOf(cluster, 'b').generation).toBe(1);
   });
 
   it('advances by one slice per tick, and not on gossip', () => {

@@ -5,7 +5,6 @@
 
 import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
-import { checkpointLevel } from '../../membership/levels.ts';
 import { closeContradictedBlocks } from '../blocks/index.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { currentMembers, seemsAlive } from '../members/index.ts';
@@ -13,6 +12,7 @@ import {
   clearAlarm,
   findAlarm,
   isSetOutdated,
+  mayCompact,
   type NodeState,
   raiseAlarm,
   type Turn,
@@ -22,21 +22,13 @@ import { advanceDownload } from './download.ts';
 import { advanceJob, isComputing } from './jobs.ts';
 import { announceCheckpoint } from './notices.ts';
 import { checkpointState } from './state.ts';
-import { checkpointStatus, isCheckpointDue } from './status.ts';
+import { isCheckpointDue } from './status.ts';
 import { adoptOfferIfTrusted } from './trust.ts';
 import { updateRefusedCheckpointAlarm } from './undone.ts';
 import { advanceVoting } from './vote.ts';
 
 /** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
 const overdueIntervals = 4;
-
-/**
- * True if this node's feature level includes checkpoints. A shell with a lower level may be unable to perform the
- * effects that checkpoints need.
- */
-function supportsCheckpoints({ level = 0 }: NodeState): boolean {
-  return level >= checkpointLevel;
-}
 
 /**
  * The least time between two checks that new entries cause, in milliseconds: none below 250 members, and a second at
@@ -49,7 +41,7 @@ function checkIntervalMs({ env }: Turn): number {
 /** Advances voting, downloading and taking of checkpoints. Called in every step. */
 export function advanceCheckpoints(turn: Turn, input: Input): void {
   const { state, env } = turn;
-  if (!supportsCheckpoints(state)) return;
+  if (!mayCompact(state)) return;
   const slice = checkpointState(turn);
   // Only a tick advances a job, because the shell may handle many other inputs in one turn of its event loop.
   if (input.type === 'tick' && isComputing(turn)) {
@@ -76,7 +68,7 @@ export function advanceCheckpoints(turn: Turn, input: Input): void {
 /** When `advanceCheckpoints` must run again. */
 export function checkpointsWakeMs(state: NodeState): number {
   const { checkpoints } = state;
-  if (!supportsCheckpoints(state) || checkpoints === undefined) return Number.POSITIVE_INFINITY;
+  if (!mayCompact(state) || checkpoints === undefined) return Number.POSITIVE_INFINITY;
   if (checkpoints.jobs.length > 0) return 0;
   return checkpoints.taking === undefined ? checkpoints.lookAtMs : Number.POSITIVE_INFINITY;
 }
@@ -86,7 +78,7 @@ export function checkpointsWakeMs(state: NodeState): number {
  * others, and updates the alarms about undone and overdue checkpoints.
  */
 export function checkpointsOnHeartbeat(turn: Turn): void {
-  if (!supportsCheckpoints(turn.state)) return;
+  if (!mayCompact(turn.state)) return;
   checkpointState(turn).lookAtMs = 0;
   announceCheckpoint(turn);
   closeContradictedBlocks(turn);
@@ -105,11 +97,10 @@ function updateOverdueAlarm(turn: Turn): void {
   const waitedMs = env.nowMs - (slice.dueSinceMs ?? env.nowMs);
   if (waitedMs < Math.max(limitMs, 10 * state.tuning.heartbeatMs))
     return clearAlarm(turn, 'checkpoint', 'overdue');
-  const { waitsFor: members } = checkpointStatus(state, env);
   const living = currentMembers(turn);
   const unreachable = living.filter((member) => !seemsAlive(turn, member)).sort();
   const counts = { voters: living.length, quorum: checkpointQuorum(living.length) };
-  const newAlarm = alarm('checkpoint', 'overdue', { members, ...counts, unreachable });
+  const newAlarm = alarm('checkpoint', 'overdue', { ...counts, unreachable });
   if (findAlarm(turn, 'checkpoint', 'overdue')?.message !== newAlarm.message)
     clearAlarm(turn, 'checkpoint', 'overdue');
   raiseAlarm(turn, 'overdue', newAlarm);

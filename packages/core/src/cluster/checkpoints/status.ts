@@ -2,7 +2,6 @@
 
 import { minVoters } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
-import { checkpointLevel } from '../../membership/levels.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Env } from '../contract/index.ts';
 import { currentMembers, type NodeContext } from '../members/index.ts';
@@ -19,8 +18,6 @@ export interface CheckpointStatus {
   readonly entries: number;
   readonly dueAt: number;
   readonly isOverdue: boolean;
-  /** The members whose agents do not support checkpoints. The first checkpoint waits until they are upgraded. */
-  readonly waitsFor: readonly MemberId[];
   /** A checkpoint that this node has downloaded and not taken, with the members that voted for it or report it. */
   readonly offered?: {
     readonly generation: number;
@@ -42,16 +39,6 @@ function checkpointDueEntryCount({ state, env }: NodeContext): number {
 export function isCheckpointDue(node: NodeContext): boolean {
   if (entriesAfterCut(node.env.replica) < checkpointDueEntryCount(node)) return false;
   return currentMembers(node).length >= minVoters;
-}
-
-/**
- * Lists the current members whose feature level is too low for checkpoints. The list is empty once a checkpoint exists,
- * because sponsors then admit no such member.
- */
-export function membersTooOldForCheckpoints(node: NodeContext): readonly MemberId[] {
-  const { checkpoint, levels } = node.env.replica;
-  if (checkpoint !== undefined) return [];
-  return currentMembers(node).filter((member) => levels.of(member) < checkpointLevel);
 }
 
 /** The members that voted for a checkpoint or report that they have it. */
@@ -84,7 +71,6 @@ export function checkpointStatus(state: NodeState, env: Pick<Env, 'replica'>): C
     entries: entriesAfterCut(env.replica),
     dueAt: checkpointDueEntryCount(node),
     isOverdue: [...state.alarms.values()].some(({ cause }) => cause === 'overdue'),
-    waitsFor: membersTooOldForCheckpoints(node).toSorted(),
     ...(offered && {
       offered: {
         generation: offered.checkpoint.generation,

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { type CheckpointBase, type Proposals, signSupport } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
-import { checkpointLevel, signLevel } from '../../membership/levels.ts';
+import { featureLevel, signLevel } from '../../membership/levels.ts';
 import { computeBaseAt, currentCut } from '../../replica/checkpoints.ts';
 import { announcements, founder, network, sealProof } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
@@ -26,9 +26,7 @@ it('a node still knows the voters of a proposed checkpoint after other proposals
 });
 
 it('a node votes on the first checkpoint only once it knows of a founder', () => {
-  const levels = ['b', founder].map((each) =>
-    signLevel(fakeSigner(each), network, checkpointLevel),
-  );
+  const levels = ['b', founder].map((each) => signLevel(fakeSigner(each), network, featureLevel));
   const votes = [[], announcements(founder), [sealProof(founder)]].map((entries) => {
     const node = bootedNode({ member: 'b' });
     node.preload(...levels, ...entries);
@@ -56,7 +54,7 @@ it('a node of a large cluster tallies a burst of checkpoint support in one pass'
   const members = Array.from({ length: 250 }, (_, at) => `m${at}`);
   node.preload(...announcements(...members));
   const body = { zone: '', store: 'sa', nodeAddresses: [], dial: [], name: 'a' };
-  node.apply({ type: 'announce', body, level: checkpointLevel });
+  node.apply({ type: 'announce', body, level: featureLevel });
   const counted = vi.spyOn(node.replica.proposals as Proposals, 'all');
   for (const member of members.slice(0, 30)) node.receiveGossip(supportOf(member));
   expect(counted).toHaveBeenCalledTimes(0);

@@ -36,7 +36,6 @@ import {
   publishersAt,
 } from '../../replica/checkpoints.ts';
 import { decodeVector, encodeVector } from '../../replica/wire.ts';
-import type { Work } from '../../work.ts';
 import { checkpointTuning } from '../contract/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import { currentMembers, seemsAlive } from '../members/index.ts';
@@ -46,7 +45,7 @@ import { queueIntent } from '../writes/index.ts';
 import { beginCheckpointAdoption } from './adopt.ts';
 import { isComputing, startJob } from './jobs.ts';
 import { checkpointState } from './state.ts';
-import { isCheckpointDue, membersTooOldForCheckpoints } from './status.ts';
+import { isCheckpointDue } from './status.ts';
 import { lacksWitnessedCheckpoint } from './trust.ts';
 
 /** The delay between two consecutive members' turns to propose a checkpoint, in milliseconds. */
@@ -58,8 +57,6 @@ const proposerDelayMs = 5_000;
  */
 const proposerDelaysPerRound = 6;
 
-/** Verifying a member's first signature takes about as long as this many items of a job. */
-const jobItemsPerSignature = 4;
 
 const noDeadline = Number.POSITIVE_INFINITY;
 
@@ -74,7 +71,6 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
   const slice = checkpointState(turn);
   if (all.length === 0 && !isCheckpointDue(turn)) return noDeadline;
   if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
-  verifyFeatureLevels(turn);
   if (isComputing(turn)) return noDeadline;
   if (!mayVote(turn)) return cancelProposalTurn(turn);
   const round = proposals.roundOf(state.member);
@@ -103,22 +99,6 @@ export function advanceVoting(turn: Turn, proposals: Proposals): number {
     Math.max(plausibleProposals[0]?.round ?? 0, round),
     lockedProposal,
   );
-}
-
-/** The first checkpoint needs every member's feature level, and the first lookup of each verifies a signature. */
-function verifyFeatureLevels(turn: Turn): void {
-  const { checkpoint, levels } = turn.env.replica;
-  const slice = checkpointState(turn);
-  if (checkpoint !== undefined || slice.areLevelsVerified) return;
-  function* lookUpLevels(members: readonly MemberId[]): Work<void> {
-    for (const member of members) {
-      levels.of(member);
-      yield jobItemsPerSignature;
-    }
-  }
-  startJob(turn, lookUpLevels(currentMembers(turn)), () => {
-    slice.areLevelsVerified = true;
-  });
 }
 
 function cancelProposalTurn(turn: Turn): number {
@@ -165,7 +145,7 @@ export function mayVote(turn: Turn): boolean {
   if (!state.booted || state.quarantined || isPublishingProof(state, voteEnvelopeOwner))
     return false;
   if (lacksWitnessedCheckpoint(turn) || env.replica.view.disputes().length > 0) return false;
-  return knowsCheckpointHistory(turn) && membersTooOldForCheckpoints(turn).length === 0;
+  return knowsCheckpointHistory(turn);
 }
 
 /**

@@ -3,11 +3,10 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { signRecord } from '../../entries/idsAndSignatures.ts';
 import { coalesceBodies, type Estate, type Holding, lastGeneration } from '../../estate/index.ts';
-import { coalesceLevel } from '../../membership/levels.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { hasUsedHalfOfLimit } from '../../replica/limits.ts';
 import { storesRegisterAlone } from '../register/index.ts';
-import { estateOf, type Turn } from '../state/index.ts';
+import { estateOf, mayCompact, type Turn } from '../state/index.ts';
 import { isChangePending, queueIntent } from '../writes/index.ts';
 
 // Once per heartbeat, an owner coalesces its fragmented prefixes. Otherwise every `forget` would split the space
@@ -47,13 +46,11 @@ export function coalesceHoldings(turn: Turn): void {
  * True if this node may write a `coalesce` now. Checked again when the write is proposed, because the guardians may
  * have changed in between.
  */
-export function mayCoalesce({ state, env }: Turn): boolean {
-  if (!state.booted || state.quarantined || state.isLeaving) return false;
+export function mayCoalesce({ state }: Turn): boolean {
+  if (!mayCompact(state) || !state.booted || state.quarantined || state.isLeaving) return false;
   // A node without guardians does not coalesce. After a rollback it would have lost the record, and its next grant
   // would contradict that record.
-  if (storesRegisterAlone(state)) return false;
-  const guardians = state.register.proposing?.proposer.set.members ?? [];
-  return guardians.every(({ member }) => env.replica.levels.of(member) >= coalesceLevel);
+  return !storesRegisterAlone(state);
 }
 
 /**

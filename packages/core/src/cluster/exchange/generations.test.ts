@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type Estate, stamp } from '../../estate/index.ts';
 import type { Message } from '../contract/index.ts';
 import { announcements, forceForgetProof, grantRecord } from '../reducer/testEntries.ts';
@@ -95,15 +95,6 @@ describe('a recipient', () => {
     moveToGeneration(node.replica, 1);
     node.receive('a', grant(9));
     expect(node.estate.generations).toEqual({ a: { floor: 0, last: 9 } });
-  });
-
-  it('defers a grant that carries a generation until all members have the feature level to read it', () => {
-    const node = bootedNode({ member: 'b' });
-    node.receiveGossip(...announcements('a'));
-    expect(node.receive('a', grant(1))).toEqual([]);
-    vi.spyOn(node.replica.levels as { of(member: string): number }, 'of').mockReturnValue(2);
-    node.receive('a', grant(1));
-    expect(node.estate.in).toEqual({ a: 1 });
   });
 
   it('neither accepts nor acknowledges a grant below its generation floor, and raises an alarm', () => {

@@ -11,9 +11,7 @@ import {
   type Stamped,
   stamp,
 } from '../../estate/index.ts';
-import { checkpointLevel } from '../../membership/levels.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { currentMembers } from '../members/index.ts';
 import { clearAlarm, estateOf, type NodeState, raiseAlarm, type Turn } from '../state/index.ts';
 
 /**
@@ -58,15 +56,4 @@ export function clearGrantTooOldAlarms(turn: Turn): void {
     if (replica.registers.isOverridden(donor) || isRetired(replica, donor))
       clearAlarm(turn, 'checkpoint', donor);
   }
-}
-
-/**
- * True if this node must defer a grant because it carries a checkpoint generation, which agents of release 0.1.1 could
- * not read in this node's register. Once no such agent remains, this node also accepts grants whose generation is ahead
- * of its own checkpoint, so that it still gets space while it catches up.
- */
-export function isGrantTooNewForOldAgents(turn: Turn, { generation }: Stamped): boolean {
-  const { checkpoint, levels } = turn.env.replica;
-  if (generation === undefined || checkpoint !== undefined) return false;
-  return currentMembers(turn).some((member) => levels.of(member) < checkpointLevel);
 }

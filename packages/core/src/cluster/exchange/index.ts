@@ -20,7 +20,6 @@ export { fitGrantToCapacity, hasCapacityFor, validBindings } from './durable.ts'
 export {
   clearGrantTooOldAlarms,
   generationStamp,
-  isGrantTooNewForOldAgents,
   refuseGrantIfTooOld,
 } from './generations.ts';
 export {

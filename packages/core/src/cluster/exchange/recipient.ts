@@ -43,7 +43,7 @@ import {
   storedAcceptCounter,
 } from '../writes/index.ts';
 import { hasCapacityFor, validBindings } from './durable.ts';
-import { isGrantTooNewForOldAgents, refuseGrantIfTooOld } from './generations.ts';
+import { refuseGrantIfTooOld } from './generations.ts';
 import { grantPartnerState } from './partners.ts';
 import { deferIfNotAcceptingGrants, isEstateFull } from './readiness.ts';
 
@@ -168,7 +168,6 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (isEstateFull(estateOf(state)) || !mayAcceptSpace(turn))
     return deferGrant(turn, from, message);
   if (!hasCapacityFor(estateOf(state), [message])) return deferGrant(turn, from, message);
-  if (isGrantTooNewForOldAgents(turn, message)) return deferGrant(turn, from, message);
   const partner = grantPartnerState(turn, from);
   if (refuseGrantIfTooOld(turn, from, message)) {
     partner.waitingGrants.delete(counter);

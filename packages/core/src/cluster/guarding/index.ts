@@ -31,7 +31,7 @@ export {
   onHoldDownReport,
   ownHoldDownReport,
 } from './holdDowns.ts';
-export { maxPartialReclaimBlocks, supportsPartialReclaims } from './justification.ts';
+export { maxPartialReclaimBlocks } from './justification.ts';
 export {
   isPublishingProof,
   publishOverdueSeedProofs,

@@ -11,7 +11,6 @@ import type { MemberId } from '../../crypto/types.ts';
 import { isOrdered } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
-import { partialReclaimLevel } from '../../membership/levels.ts';
 import { smallGuardianSetSize } from '../../register/guardians.ts';
 import {
   type AcceptorState,
@@ -73,26 +72,19 @@ function recordsOf(change: Change): readonly SignedRecord[] {
   return change.onward === undefined ? [change.record] : [change.record, change.onward.record];
 }
 
-/** True if the owner and all its guardians can read a partial reclaim. Any of them may have to complete that write. */
-export function supportsPartialReclaims({ env }: Turn, owner: MemberId, set: GuardianSet): boolean {
-  return [owner, ...set.members.map(({ member }) => member)].every(
-    (member) => env.replica.levels.of(member) >= partialReclaimLevel,
-  );
-}
-
 /**
  * True if this guardian may vote for these records, which reclaim single blocks before the reclaim delay has passed. It
  * does so only if it cannot reach the owner itself.
  */
 function mayReclaimBlocks(
   turn: Turn,
-  { owner, set }: GuardedRegister,
+  { owner }: GuardedRegister,
   records: readonly SignedRecord[],
 ): boolean {
   const isBlock = ({ body }: SignedRecord): boolean =>
     prefixOf(body.prefix).length === turn.state.pools.get(body.pool)?.blockLength;
   if (records.length > maxPartialReclaimBlocks || !records.every(isBlock)) return false;
-  return supportsPartialReclaims(turn, owner, set) && probeContact(turn, owner) === 'absent';
+  return probeContact(turn, owner) === 'absent';
 }
 
 type GuardedRegister = Pick<AcceptorState<Estate, Change>['record'], 'owner' | 'set' | 'accepted'>;

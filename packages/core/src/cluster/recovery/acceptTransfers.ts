@@ -12,7 +12,6 @@ import {
   ackReturnedGrants,
   hasCapacityFor,
   isAcceptableRecord,
-  isGrantTooNewForOldAgents,
   refuseGrantIfTooOld,
   validBindings,
 } from '../exchange/index.ts';
@@ -45,7 +44,6 @@ function whyNotAcceptable(turn: Turn, owner: MemberId, entry: OutboxEntry): stri
   if (!mayAcceptSpace(turn)) return "this host's register needs guardians first";
   if (!hasCapacityFor(estateOf(turn.state), [entry]))
     return "this host's register has no room for more durable addresses";
-  if (isGrantTooNewForOldAgents(turn, entry)) return 'this host needs the first checkpoint';
   if (!refuseGrantIfTooOld(turn, owner, entry)) return undefined;
   return `grant ${entry.counter} of ${owner} is older than the counters that this host keeps`;
 }

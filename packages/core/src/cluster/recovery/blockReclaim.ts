@@ -16,12 +16,7 @@ import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import type { Message, RefusalReason } from '../contract/index.ts';
 import { generationStamp, refuseRequest, whyNoBlockReclaim } from '../exchange/index.ts';
-import {
-  currentAcceptor,
-  isBarredByCensus,
-  maxPartialReclaimBlocks,
-  supportsPartialReclaims,
-} from '../guarding/index.ts';
+import { currentAcceptor, isBarredByCensus, maxPartialReclaimBlocks } from '../guarding/index.ts';
 import { isOwnRegisterSealed, probeContact, seemsAlive } from '../members/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
 import { blockKey, estateOf, type RecoveryCase, sliceOf, type Turn } from '../state/index.ts';
@@ -97,8 +92,6 @@ function mayInherit(turn: Turn): boolean {
 function whyNoReclaim(turn: Turn, estate: Estate, set: GuardianSet): GrantRefusal | undefined {
   if (votersOf(turn, estate.member, set).length < quorumOf(set))
     return grantRefusal('not-ready', 'no-quorum', {});
-  if (!supportsPartialReclaims(turn, estate.member, set))
-    return grantRefusal('not-ready', 'outdated', {});
   const isFragmented = isTooFragmented(estate) || isTooFragmented(estateOf(turn.state));
   return isFragmented ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
 }

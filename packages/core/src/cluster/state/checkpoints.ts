@@ -106,8 +106,6 @@ export interface CheckpointState {
   readonly jobs: CheckpointJob<never>[];
   /** How many entries a job handles in one step. More stall the agent for longer, and fewer cost more steps. */
   itemsPerStep: number;
-  /** True once this start has looked up the feature level of every member that it knew. */
-  areLevelsVerified?: boolean;
   /** The ids of the checkpoints that peers report, and that this node refuses because they would undo a census. */
   readonly refusedIds: Set<string>;
   /** New entries cause no check before this time. */

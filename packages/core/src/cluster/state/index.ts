@@ -60,6 +60,7 @@ export {
   isOfflineBlock,
   isOutsideZone,
   localPools,
+  mayCompact,
   mayOpenBlocks,
   type NodeState,
   newPoolDemand,

@@ -305,6 +305,14 @@ export function mayOpenBlocks({ booted, isInDoubt }: NodeState): boolean {
 }
 
 /**
+ * True if this node coalesces its space and makes checkpoints. Every agent does. A simulation leaves both out by
+ * announcing no feature level.
+ */
+export function mayCompact({ level = 0 }: NodeState): boolean {
+  return level > 0;
+}
+
+/**
  * True if the pool has zones, and this node is in none of them. A node is also outside a pool of which it can open no
  * block: one with `durable=only`, or one with large blocks if the node is neither a host nor a peer.
  */

@@ -5,7 +5,6 @@
 import { type CheckpointBase, checkpointQuorum, minVoters } from '../../checkpoint/index.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import { isFenceStatementEntry } from '../../fence/index.ts';
-import { checkpointLevel } from '../../membership/levels.ts';
 import { entriesAfterCut, isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
@@ -172,7 +171,7 @@ function canDecideCheckpoint(
     (missingVoters.length === 0 || 2 * missingVoters.length < previousVoters.length) &&
     living.length >= minVoters &&
     votingMachines.length >= checkpointQuorum(living.length) &&
-    machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&
+    machines.flat().every(({ featureLevel = 0 }) => featureLevel > 0) &&
     view.disputes().length === 0
   );
 }

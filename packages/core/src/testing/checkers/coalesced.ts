@@ -1,7 +1,7 @@
 /** L10: owners coalesce their space, and send that change to no agent that cannot read it. */
+
 import { mergePrefixes, prefixOf } from '../../address/index.ts';
-import type { Input } from '../../cluster/contract/index.ts';
-import { coalesceLevel } from '../../membership/levels.ts';
+import { mayCompact } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { excusesDoubleGrant, hasNoQuorum } from '../truth/index.ts';
 
@@ -21,10 +21,6 @@ export function spaceCoalesced(): Checker {
         changedAtMs.set(member, cluster.nowMs);
       return undefined;
     },
-    stepped(node, input) {
-      if (supportsCoalescing(node) || !isCoalesceRequest(input)) return undefined;
-      return `${node.name} is asked to vote for a change that its version cannot read`;
-    },
     settled({ nodes, nowMs }) {
       for (const node of nodes.filter(mustCoalesce)) {
         const graceMs = graceHeartbeats * (node.state?.tuning.heartbeatMs ?? 0);
@@ -37,22 +33,11 @@ export function spaceCoalesced(): Checker {
   };
 }
 
-function supportsCoalescing({ featureLevel = 0 }: Machine): boolean {
-  return featureLevel >= coalesceLevel;
-}
-
-function isCoalesceRequest(input: Input): boolean {
-  if (input.type !== 'message' || input.message.type !== 'register') return false;
-  const { ask } = input.message;
-  if (ask.type !== 'accept' || ask.body.kind === 'keep') return false;
-  return ask.body.step?.changes.some(({ kind }) => kind === 'coalesce') === true;
-}
-
 /**
  * True if this owner must coalesce its space: it is honest, in service and without a hold-down, and its guardians have
- * a quorum and the required feature level.
+ * a quorum.
  */
-function mustCoalesce({ state, replica, cluster, member }: Machine): boolean {
+function mustCoalesce({ state, cluster, member }: Machine): boolean {
   if (!state?.booted || state.quarantined || state.isLeaving || cluster.liars.has(member))
     return false;
   const { holdings, guardians } = state.register.value.estate;
@@ -64,9 +49,7 @@ function mustCoalesce({ state, replica, cluster, member }: Machine): boolean {
     )
   )
     return false;
-  return guardians.members.every(
-    (each) => (replica?.levels?.of(each.member) ?? 0) >= coalesceLevel,
-  );
+  return mayCompact(state);
 }
 
 function checkPieceCount({ replica, state, member, name }: Machine): string | undefined {

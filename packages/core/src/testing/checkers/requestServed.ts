@@ -7,7 +7,6 @@ import { blockOf, bookPool } from '../../book/index.ts';
 import { allowedEstate, isMovableOfflineBlock } from '../../cluster/blocks/index.ts';
 import { blockKey, estateOf, isOfflineBlock } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
-import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/quorum.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -98,15 +97,12 @@ function isBlockIdle({ run, state, cluster }: Machine, { name }: Pool, block: Ci
   return usage?.used === 0 && usage.cooldownMs === 0;
 }
 
-/** True if a quorum of the owner's guardians runs, and all of them can read a partial reclaim. */
+/** True if a quorum of the owner's guardians runs. */
 function hasGuardiansUp(owner: Machine): boolean {
   const { cluster, member } = owner;
   if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) return false;
   return cluster.registers.setsOf(member).every((set) => {
     const guardians = set.members.flatMap((each) => cluster.nodesOf(each.member));
-    const isUpgraded = [owner, ...guardians].every(
-      ({ featureLevel = 0 }) => featureLevel >= partialReclaimLevel,
-    );
-    return isUpgraded && guardians.filter(isHealthy).length >= quorumOf(set);
+    return guardians.filter(isHealthy).length >= quorumOf(set);
   });
 }

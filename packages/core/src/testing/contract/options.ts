@@ -83,8 +83,8 @@ export interface ClusterOptions {
    */
   readonly countsWaiters?: boolean;
   /**
-   * The feature levels that nodes announce, in turn: with `[1, 1, 0]` every third node stands for an agent of release
-   * 0.1.1. An owner coalesces its space only if all its guardians have level 1. Default: no node announces one.
+   * The feature levels that nodes announce, in turn. Default: none, and such a node neither coalesces its space nor makes
+   * checkpoints.
    */
   readonly featureLevels?: readonly number[];
   /** Heirs probe addresses before a hold-down ends, as agents do by default. Default: they do not. */

@@ -96,7 +96,7 @@ export interface Machine {
   readonly lastStart?: { readonly atMs: number; readonly gainMs: number };
   /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
   wallErrorMs?: number;
-  /** The feature level that the agent announces at its next start. Default: 0, as in release 0.1.1. */
+  /** The feature level that the agent announces at its next start. Default: 0, which stands for none. */
   featureLevel?: number;
   /** The last octet of the IPv4 address that the node announces for its host. */
   host: number;

@@ -3,7 +3,6 @@ import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { blockKey } from '../../cluster/state/index.ts';
-import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
 import { containerHoldings } from './containerSpace.ts';
 import { defineFault, eventDeclaration } from './define.ts';
@@ -114,23 +113,19 @@ export const requestAddressEvent: FaultEvent = defineFault(
   'seek',
   (cluster, [pick, other = 0, holdingPick = 0]) => {
     const node = nodeAt(cluster, pick);
-    const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
     // In half of the events, request an address of a disconnected node, if there is one, so that its guardians must
     // reclaim the block.
     const disconnected = cluster.nodes.filter(
       (each) => each !== node && !cluster.links.areLinked(node, each),
     );
     const disconnectedOwner =
-      isUpgraded && other % 2 === 0 ? disconnected[(other / 2) % disconnected.length] : undefined;
+      other % 2 === 0 ? disconnected[(other / 2) % disconnected.length] : undefined;
     const holdings = containerHoldings(disconnectedOwner ?? nodeAt(cluster, other));
     const holding = holdings[holdingPick % Math.max(1, holdings.length)];
     if (!node.isUp || holding === undefined) return undefined;
     const { family, value } = prefixOf(holding.prefix);
     const requested = formatPrefix({ family, value, length: bitsOf(family) });
-    // A node of an earlier release gets one request: its agent does not repeat it, and its plugin gives up after a
-    // second.
-    if (isUpgraded) waitForAddress(node, holding.pool, requested);
-    else node.take({ type: 'wanted', pool: holding.pool, requested });
+    waitForAddress(node, holding.pool, requested);
     return `${node.name} needs ${requested}`;
   },
 );

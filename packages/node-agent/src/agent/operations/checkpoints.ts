@@ -78,13 +78,13 @@ function refuseNotOffered({ offered }: CheckpointReport): Result<never> {
 
 /** Builds the checkpoint report. The agent does that only on request, because it takes a pass over all members. */
 export function checkpointReport({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {
-  const { id, waitsFor, offered, ...counts } = checkpointStatus(shell.state, env);
+  const { id, offered, ...counts } = checkpointStatus(shell.state, env);
   const withNames = (members: readonly MemberId[]): readonly NamedMember[] =>
     members.map((member) => namedMember(env, member));
   return {
     ...counts,
     ...(id === '' ? {} : { id }),
-    waitsFor: withNames(waitsFor),
+    waitsFor: [],
     ...(offered && { offered: { ...offered, members: withNames(offered.members) } }),
   };
 }

@@ -364,7 +364,6 @@ function offlineValidityText({ state, until }: OfflineStatus): string {
   }
 }
 
-const maxNamesShown = 20;
 
 /**
  * The paragraph on checkpoints in `hedgerow status`. There is none before the first checkpoint, unless that is offered,
@@ -372,16 +371,11 @@ const maxNamesShown = 20;
  */
 export function checkpointText(report: CheckpointReport | undefined): readonly string[] {
   if (report === undefined) return [];
-  const { generation, id, entries, dueAt, waitsFor, offered } = report;
+  const { generation, id, offered } = report;
   const currentText = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
   if (offered !== undefined)
     return [
       `checkpoint  ${currentText}\n  Other hosts offer generation ${offered.generation}. Until this host takes it, its list of hosts, guardians and address counts may be out of date.`,
     ];
-  if (id !== undefined) return [`checkpoint  ${currentText}`];
-  if (entries < dueAt || waitsFor.length === 0) return [];
-  const names = waitsFor.map(nameOrId).sort();
-  return [
-    `checkpoint  the first one waits for ${plural(names.length, 'host')} to be upgraded: ${formatList(names, maxNamesShown)}`,
-  ];
+  return id === undefined ? [] : [`checkpoint  ${currentText}`];
 }
