@@ -110,6 +110,14 @@ export function areasAt({ areas }: Scene, place: Prefix): readonly Area[] {
   return areas.filter(({ prefix }) => overlaps(prefix, place));
 }
 
+/** A block with more addresses is drawn only as a fill level, because a /64 cannot be listed. */
+const maxCells = 256;
+
+/** True if the map draws the block's addresses when it is zoomed in. Other members report only counts. */
+export function hasCells({ reportedBy, size }: Block): boolean {
+  return reportedBy === undefined && size <= maxCells;
+}
+
 const cellRectCache = new WeakMap<Block, readonly Rect[]>();
 
 /** Where each address of a block lies. */

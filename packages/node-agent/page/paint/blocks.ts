@@ -1,16 +1,13 @@
 /** Draws the usage of blocks and, when zoomed in, each address in the local node's blocks. */
 import { isVisible, mapToScreen } from '../map/camera.ts';
 import type { Rect } from '../map/hilbert.ts';
-import { type Block, cellRects } from '../map/scene.ts';
+import { type Block, cellRects, hasCells } from '../map/scene.ts';
 import { overlayColour } from './mapStyle.ts';
 import { belowLabel } from './names.ts';
 import type { Cell, Picture } from './picture.ts';
 
 /** The minimum side, in pixels, at which each detail is drawn. */
 const minDetailPx = { level: 9, address: 7, edge: 12, label: 30, holder: 76 } as const;
-
-/** A block with more addresses is always drawn as a fill level, because a /64 cannot be listed. */
-const maxDrawnAddresses = 256;
 
 const freeColour = 'oklch(1 0 0 / 0.35)';
 
@@ -29,7 +26,7 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
     }
     const side = Math.min(screenRect.width, screenRect.height);
     const showsAddresses =
-      block.size <= maxDrawnAddresses &&
+      hasCells(block) &&
       Math.sqrt((screenRect.width * screenRect.height) / block.size) >= minDetailPx.address;
     const cells = showsAddresses ? picture.cellsIn(block) : undefined;
     if (cells !== undefined) paintAddresses(context, picture, block, cells);

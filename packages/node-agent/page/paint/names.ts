@@ -3,7 +3,7 @@ import { formatPrefix } from '@hedgerow/core/address';
 import { mapToScreen, type Size, screenToMap, sideLength } from '../map/camera.ts';
 import { prefixAt, type Rect, rectOf } from '../map/hilbert.ts';
 import { placeLabel } from '../map/labels.ts';
-import { areasAt, type Block } from '../map/scene.ts';
+import { areasAt, type Block, hasCells } from '../map/scene.ts';
 import { usageText } from '../text/prefixText.ts';
 import { overlayColour } from './mapStyle.ts';
 import type { Picture, VisibleArea } from './picture.ts';
@@ -13,9 +13,9 @@ const [minNameWidth, minNameHeight, minLabelledSide] = [50, 20, 110];
 /** Pixels for the three lines of a block's label. */
 const labelHeight = 60;
 
-/** The part of a block that its own label leaves free. Only other members' blocks have one, and only when zoomed in. */
-export function belowLabel(screenRect: Rect, { reportedBy }: Block): Rect {
-  if (reportedBy === undefined || Math.min(screenRect.width, screenRect.height) < minLabelledSide)
+/** The part of a block that its own label leaves free. Only a block without cells has one, and only when zoomed in. */
+export function belowLabel(screenRect: Rect, block: Block): Rect {
+  if (hasCells(block) || Math.min(screenRect.width, screenRect.height) < minLabelledSide)
     return screenRect;
   return { ...screenRect, y: screenRect.y + labelHeight, height: screenRect.height - labelHeight };
 }
@@ -97,14 +97,12 @@ function truncateToFit(context: CanvasRenderingContext2D, text: string, width: n
   return `${text.slice(0, Math.max(charCount, 1))}…`;
 }
 
-/** Labels visible blocks with prefix, owner and usage. Skips this node's open blocks, which show their addresses. */
+/** Labels visible blocks with prefix, owner and usage. Skips the open blocks that show their addresses. */
 function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side: number): void {
   const { scene, frame, camera, size } = picture;
   const inUse = scene.blocks.filter(({ use }) => use === 'committed');
-  const reportedBlocks = new Map(
-    inUse.flatMap((block) => (block.reportedBy ? [[block.cidr, block]] : [])),
-  );
-  const labelled = new Set(inUse.flatMap(({ reportedBy, cidr }) => (reportedBy ? [] : [cidr])));
+  const blocksInUse = new Map(inUse.map((block) => [block.cidr, block]));
+  const labelled = new Set(inUse.filter(hasCells).map(({ cidr }) => cidr));
   for (let y = side / 2; y < size.height + side; y += side) {
     for (let x = side / 2; x < size.width + side; x += side) {
       const point = screenToMap(frame, camera, Math.min(x, size.width), Math.min(y, size.height));
@@ -114,7 +112,7 @@ function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side
       labelled.add(text);
       const at = mapToScreen(frame, camera, rectOf(scene.pool, block));
       const [area] = areasAt(scene, block);
-      const use = reportedBlocks.get(text);
+      const use = blocksInUse.get(text);
       const extraLines = [
         ...(area === undefined ? [] : [picture.nameOf(area.owner)]),
         ...(use === undefined ? [] : [usageText(use)]),

@@ -71,9 +71,8 @@ function buildContent(
     nameOf: (member) => nameOf(snapshot, member),
     isLocal: (member) => snapshot.members[member]?.health === 'here',
     isUnreachable: (member) => snapshot.members[member]?.health === 'silent',
-    // Single addresses are known only for the local node, and only for the present.
-    cellsIn: (block) =>
-      isPast || block.reportedBy !== undefined ? undefined : cells.forBlock(block),
+    // Single addresses are known only for the present.
+    cellsIn: (block) => (isPast ? undefined : cells.forBlock(block)),
     selectedMember: choice.member,
     highlights: buildHighlights(props, hovered),
   };

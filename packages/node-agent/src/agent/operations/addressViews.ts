@@ -43,6 +43,7 @@ import type {
   BlockReport,
 } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/nodeFiles.ts';
+import { validAddresses } from '../../support/addresses.ts';
 import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import { addressLocation, effectiveCooldownMs, runLocation } from '../runtime/locations.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
@@ -212,7 +213,7 @@ function addressesToShow(
 ): readonly Address[] {
   const length = Math.min(sizeNumber(block), lapSize);
   const first = Array.from({ length }, (_, at) => block.value + BigInt(at));
-  const allocated = [...holders.keys()].map(prefixOf);
+  const allocated = validAddresses([...holders.keys()]);
   const released = namesIn(nodeFiles, `${poolPath(place, pool.name)}/resting`).flatMap(
     (name) => parseAddressName(name) ?? [],
   );
