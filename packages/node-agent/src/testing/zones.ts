@@ -1,3 +1,4 @@
+/** Pools by zone in the main mix. They have their own random streams, so they change no other draw of a seed. */
 import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
 
 const nodeArg = { name: 'node', says: 'the node', least: 0, most: 1023 };

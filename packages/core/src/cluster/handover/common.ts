@@ -1,3 +1,4 @@
+/** Helpers for both sides of a handover: the holder, on which the VM runs, and the target, to which it migrates. */
 import type { MemberId } from '../../crypto/types.ts';
 import type { HandoverStep, Message, Piece } from '../contract/index.ts';
 import { mayBeReachable } from '../members/index.ts';

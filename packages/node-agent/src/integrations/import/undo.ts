@@ -32,14 +32,8 @@ import { withoutServerFields } from './serverFields.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
 import type { ForeignLease, ImportSite, PoolRange } from './types.ts';
 
-/**
- * The result of `import --undo`. The second member of the union is the shape that earlier releases print with `--json`,
- * which the API compatibility test looks for.
- */
-export type UndoResult = ReturnedAllocations | (ReturnedAllocations & { readonly folder: string });
-
 /** What `import --undo` returns to the old allocator. `folder` is always present for host-local. */
-interface ReturnedAllocations {
+export interface UndoResult {
   /** The allocations that belong to the old allocator again. */
   readonly held: readonly ForeignLease[];
   /** host-local's lease directory. */
