@@ -158,6 +158,18 @@ export const waitingExamples: Examples<WaitingArguments> = {
     storage: [{ pool, free: 0 }],
     pinned: [{ pool, free: 0, pinnedBy: 'cedar', blocks: 2 }],
     migration: [{ pool, free: 0 }],
+    'named-range': [
+      { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'in-use' },
+      { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'unreachable' },
+      { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'hold-down' },
+      { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'excluded' },
+      { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'pending' },
+    ],
+    'range-full': [
+      { pool, free: 0, prefix: '10.32.7.0/24', isNamed: false, bridge: 'cni0' },
+      { pool, free: 0, prefix: '10.32.7.0/24', isNamed: true },
+    ],
+    'no-range': [{ pool, free: 0, blocks: 4 }],
     full: [
       { pool, free: 0, isRestricted: false, hasRanges: false },
       { pool, free: 0, isRestricted: true, hasRanges: true },

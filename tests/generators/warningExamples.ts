@@ -42,6 +42,7 @@ export const warningExamples: Examples<WarningArguments> = {
     'not-sticky': [{ ...vms, others: 2 }],
     'large-blocks': [{ ...vms, bits: 32 }],
   },
+  'range-option': { ignored: [{ prefix: '10.9.7.0/24', detail: 'no pool contains it' }] },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
   'mixed-kinds': {
     hosts: [{ members: ['birch'] }],

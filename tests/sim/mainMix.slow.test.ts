@@ -45,7 +45,8 @@ it('the main mix draws every pair of features and faults that apply to each othe
   );
   const impossible = [...new Set(seeds.flatMap(featuresOf))]
     .filter((name) => !appliesToPeers(name))
-    .flatMap((name) => [`${name} ranges`, `ranges ${name}`]);
+    .flatMap((name) => [`${name} ranges`, `ranges ${name}`])
+    .concat('hostRanges singleAddresses', 'singleAddresses hostRanges');
   expect(missing.filter((pair) => !impossible.includes(pair))).toEqual([]);
 });
 

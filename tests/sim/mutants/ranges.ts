@@ -1,4 +1,4 @@
-// Mutants of the ranges of `openRanges`.
+// Mutants of the ranges of peers and hosts.
 import type { Situation } from './situations.ts';
 import { type Mutant, mutant, withSituation } from './types.ts';
 
@@ -13,7 +13,36 @@ const mainMixMutant = (fault: string, ...parts: Parameters<typeof mutant>): Muta
   mainMixWith: ['ranges', fault],
 });
 
+const hostMutant = (features: readonly string[], ...parts: Parameters<typeof mutant>): Mutant => ({
+  ...mutant(...parts),
+  mainMixWith: ['hostRanges', ...features],
+});
+
 export const ranges: readonly Mutant[] = [
+  hostMutant(
+    ['smallPool'],
+    'idleRangeCloses',
+    'a host closes its idle range like any other block',
+    'cluster/blocks/close.ts',
+    ' || isKeptRange(state, { pool, prefix })',
+    '',
+  ),
+  hostMutant(
+    ['drains'],
+    'cordonEndsRange',
+    'a cordoned host gives up its range',
+    'cluster/members/drained.ts',
+    'return isDraining(state) && !isCordoned(state);',
+    'return isDraining(state);',
+  ),
+  hostMutant(
+    ['smallPool'],
+    'spareRangeOpens',
+    'a host with few free addresses opens another range ahead of need',
+    'cluster/supply/plan.ts',
+    'mayOpenAhead && !keepsRanges(state, pool) ?',
+    'mayOpenAhead ?',
+  ),
   mainMixMutant(
     'restore',
     'restoreDropsRange',

@@ -10,6 +10,7 @@ export {
   holdDownLeftMs,
   isHoldDownExtended,
   isPinnedInHoldDown,
+  isRangeInUse,
   isServingAddresses,
   isStaticBlock,
   isWithdrawingForLeave,

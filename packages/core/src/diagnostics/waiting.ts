@@ -102,6 +102,20 @@ export interface WaitingArguments {
     'no-quorum': ShortageArgs;
     storage: ShortageArgs;
     migration: ShortageArgs;
+    /** This host lacks the range `prefix`, which its configuration names. `member` owns it. */
+    'named-range': ShortageArgs &
+      Peer & {
+        readonly prefix: string;
+        readonly obstacle: 'in-use' | 'unreachable' | 'hold-down' | 'excluded' | 'pending';
+      };
+    /** The range `prefix` is full. `bridge` has its gateway, and `isNamed` means that the host's configuration names it. */
+    'range-full': ShortageArgs & {
+      readonly prefix: string;
+      readonly isNamed: boolean;
+      readonly bridge?: string;
+    };
+    /** All `blocks` of the pool are ranges already. */
+    'no-range': ShortageArgs & { readonly blocks: number };
     full: SurveyedShortageArgs;
     stranded: SurveyedShortageArgs & Members & { readonly stranded: number; readonly held: number };
     /** `minutes`: until the first block on this node leaves its hold-down. `heldFor`: the forgotten member. */
@@ -253,6 +267,29 @@ function strandedAddressesText(say: Terms, args: WaitingArguments['space']['stra
   const { members, stranded, held } = args;
   const firstRemedy = stranded > 0 ? 'Start the container there' : 'Stop containers here';
   return `${freeAddressesText(stranded + held)} on ${joinNames(members)}, and cannot move to this host. ${firstRemedy}, or ${addAddresses(say, args)}`;
+}
+
+function namedRangeText(say: Terms, args: WaitingArguments['space']['named-range']): string {
+  const { prefix, member, obstacle } = args;
+  const reasons = {
+    'in-use': `which ${member} uses. Name another range on one of the two hosts`,
+    unreachable: `which belongs to ${member}, and this host cannot reach it. Start ${member}. ${forgetIfOffAdvice(say)}`,
+    'hold-down': `which came from a forgotten host, and stays unused until its hold-down on ${member} ends. Wait, or name another range`,
+    excluded: `in which the pool allocates no address. Name another range, or ${say.run('pool ls')} to see what excludes it`,
+    pending: `which ${member} has not made available yet. If this lasts, ${say.run('doctor')} on ${member}`,
+  };
+  return `the option "range" names ${prefix}, ${reasons[obstacle]}`;
+}
+
+function fullRangeText({
+  prefix,
+  isNamed,
+  bridge,
+}: WaitingArguments['space']['range-full']): string {
+  if (bridge !== undefined)
+    return `bridge ${bridge} has no free address left in ${prefix}, the range of this host. A bridge has only one range, so stop a container here, or start it on another host`;
+  const advice = isNamed ? 'add another to the option "range"' : 'start it on another host';
+  return `${prefix}, the range of this host, has no free address left. Stop a container here, or ${advice}`;
 }
 
 function unreachableOwnersText(
@@ -470,6 +507,10 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       full: (args) =>
         `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. ${say.either('Stop containers', 'Release addresses')}, or ${addAddresses(say, args)}`,
       stranded: (args) => strandedAddressesText(say, args),
+      'named-range': (args) => namedRangeText(say, args),
+      'range-full': fullRangeText,
+      'no-range': (args) =>
+        `the pool has too few ranges: ${args.blocks === 1 ? 'its only one is' : `all ${args.blocks} are`} taken, and a host keeps its range even without containers. Remove a host, or ${addAddresses(say, args)}`,
       pinned: (args) =>
         `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, ${say.either(`run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\``, runForget(say, args.pinnedBy))}; a later boot would duplicate addresses. Otherwise ${addAddresses(say, args)}`,
       'hold-down': (args) => holdDownText(say, args),

@@ -77,6 +77,7 @@ export interface WarningArguments {
     { readonly members: readonly string[]; readonly pool: string }
   >;
   'unlisted-ranges': { limit: { readonly members: readonly string[]; readonly limit: number } };
+  'range-option': { ignored: { readonly prefix: string; readonly detail: string } };
   'disk-full': { state: { readonly path: string } };
   slow: {
     disk: { readonly path: string; readonly longestMs: number };
@@ -360,6 +361,19 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
       limit: ({ members, limit }) => ({
         message: `these hosts have more than ${limit} ranges and addresses of their own in pools, so lists of ranges may be incomplete: ${joinNames(members)}`,
         remedy: 'Move their containers to a pool with larger blocks',
+      }),
+    },
+  },
+  'range-option': {
+    title: 'A named range is no block of any pool',
+    severity: 'warning',
+    impact: 'The host ignores it, and takes any free range of a pool for which it names none.',
+    steps: applyRemedySteps,
+    runbook: 'docs/reference/pools.md#a-range-for-each-host',
+    messages: {
+      ignored: ({ prefix, detail }) => ({
+        message: `the option "range" names ${prefix}, but ${detail}`,
+        remedy: 'Correct the option, and restart the agent',
       }),
     },
   },

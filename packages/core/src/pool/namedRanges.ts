@@ -6,8 +6,10 @@ import { formatSpan, parseSpan, spanOf, withoutSpans } from '../spans/spans.ts';
 import { hasHostRanges } from './pool.ts';
 import type { Pool } from './types.ts';
 
+type PoolLayout = Pick<Pool, 'prefix' | 'blockLength' | 'subnet' | 'range' | 'static'>;
+
 /** Those of `named` that are blocks of this pool. None if the pool gives hosts no ranges. */
-export function namedRangesIn(pool: Pool, named: readonly Cidr[] = []): readonly Cidr[] {
+export function namedRangesIn(pool: PoolLayout, named: readonly Cidr[] = []): readonly Cidr[] {
   if (named.length === 0 || !hasHostRanges(pool)) return [];
   return named.filter((each) => {
     const range = prefixOf(each);
@@ -19,7 +21,10 @@ export function namedRangesIn(pool: Pool, named: readonly Cidr[] = []): readonly
  * The pool as it applies on a host that names these ranges. A `static` area keeps whole blocks from other hosts, so the
  * host that names such a block allocates from it automatically. A static part of a block stays static.
  */
-export function withNamedRanges(pool: Pool, named: readonly Cidr[] | undefined): Pool {
+export function withNamedRanges<P extends PoolLayout>(
+  pool: P,
+  named: readonly Cidr[] | undefined,
+): P {
   if (pool.static === undefined) return pool;
   const statics = pool.static.map((item) => must(parseSpan(item)));
   const claimed = namedRangesIn(pool, named)
@@ -29,7 +34,7 @@ export function withNamedRanges(pool: Pool, named: readonly Cidr[] | undefined):
   const { static: _, ...rest } = pool;
   const remaining = withoutSpans(statics, claimed).map(formatSpan);
   return {
-    ...rest,
+    ...(rest as P),
     ...(remaining.length > 0 && { static: remaining }),
     ...(pool.range && { range: [...pool.range, ...claimed.map(formatSpan)] }),
   };

@@ -35,7 +35,7 @@ export function hasLargeBlocks({ prefix, blockLength }: Pool): boolean {
 }
 
 /** True if the pool gives each host a range: its blocks are subnets with a gateway of their own, and no single addresses. */
-export function hasHostRanges(pool: Pool): boolean {
+export function hasHostRanges(pool: Pick<Pool, 'prefix' | 'blockLength' | 'subnet'>): boolean {
   return pool.subnet === 'block' && pool.blockLength !== bitsOf(prefixOf(pool.prefix).family);
 }
 

@@ -21,6 +21,11 @@ export type MigrationStep = { readonly pool: string } & (
        * the import has finished.
        */
       readonly isImport?: boolean;
+      /**
+       * The subnets that this node's old allocator had for itself. Those that are blocks of a pool with `subnet=block`
+       * become this host's ranges, as with the option `ranges`, until the step `undo`.
+       */
+      readonly subnets?: readonly Cidr[];
       /** Set this to fence a pool before it is added to the cluster. It requires `range` and the operator role. */
       readonly isNewPool?: boolean;
     }

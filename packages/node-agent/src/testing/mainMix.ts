@@ -29,6 +29,7 @@ import {
 import { drainActions, drainEvents } from './drains/events.ts';
 import { durableActions, durableNamesWorkload, removeDurableHolder } from './durable.ts';
 import { forgetAfterEvent } from './forgetAfter.ts';
+import { drawsHostRanges, namedRangeActions, nameRange } from './hostRanges.ts';
 import { devicePool } from './nameLog/pool.ts';
 import { nameLogLivenessChecker, nameLogWorkload } from './nameLog/workload.ts';
 import { bootForgottenNode } from './pins.ts';
@@ -79,6 +80,7 @@ type Feature =
   | keyof typeof seedShareByFeature
   | keyof typeof seedShareByScriptedFeature
   | 'zonedPools'
+  | 'hostRanges'
   | 'ranges';
 
 /**
@@ -131,6 +133,7 @@ const faultEvents: readonly FaultEvent[] = [
   }),
   forgetAfterEvent,
   ...zoneEvents,
+  nameRange,
   durableNamesWorkload,
   requestAddress,
   forgetRunningNode,
@@ -165,7 +168,9 @@ export function featuresOf(seed: number): readonly string[] {
     ...draw(seedShareByScriptedFeature, new Random(seed, 61)),
   ];
   if (hasRanges(seed)) return [...features.filter(appliesToPeers), 'ranges'];
-  return hasZonedPools(seed) ? [...features, 'zonedPools'] : features;
+  if (hasZonedPools(seed)) features.push('zonedPools');
+  if (!drawsHostRanges(seed)) return features;
+  return [...features.filter((name) => name !== 'singleAddresses'), 'hostRanges'];
 }
 
 /**
@@ -250,6 +255,7 @@ function scriptedActions(
   return [
     ...(has('nameLog') ? [action(0, nameLogWorkload)] : []),
     ...(has('zonedPools') ? zoneActions(seed, lastsMs) : []),
+    ...(has('hostRanges') ? namedRangeActions(seed, lastsMs) : []),
     ...(has('forgottenWhileRunning')
       ? [action(10_000, forgetRunningNode, { node: new Random(seed, 63).below(1024) })]
       : []),
@@ -319,7 +325,10 @@ function drawPools(has: (feature: Feature) => boolean, random: Random): ClusterO
   const blockBits = has('singleAddresses') ? 0 : has('smallPool') ? 2 + random.below(2) : 6;
   const bits = has('smallPool') ? 5 + Math.sign(blockBits) : blockBits + 6;
   const offset = random.below(4) << bits;
-  const layout = { blockLength: 32 - blockBits, subnet: 'pool' } as const;
+  const layout = {
+    blockLength: 32 - blockBits,
+    subnet: has('hostRanges') ? 'block' : 'pool',
+  } as const;
   const sticky = has('sticky') && { stickyMs: random.chance(0.5) ? 120_000 : 86_400_000 };
   const prefix = `10.96.${offset >> 8}.${offset & 255}/${32 - bits}`;
   const ipv4Pool: Pool = { name: 'default', prefix, ...layout, ...sticky };

@@ -71,6 +71,7 @@ export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export {
   isKeptRange,
+  isRangeInUse,
   isUnnamedRange,
   keepsRanges,
   missingRanges,

@@ -49,7 +49,10 @@ export function isKeptRange(state: NodeState, block: Piece): boolean {
   if (pool === undefined || !keepsRanges(state, pool)) return false;
   if (isBeingRemoved(state) || isOutsideZone(state, pool.name)) return false;
   if (isUnnamedRange(state, block)) return false;
-  return (state.blocks.get(blockKey(pool.name, block.prefix))?.usable ?? 0) > 0;
+  if ((state.blocks.get(blockKey(pool.name, block.prefix))?.usable ?? 0) > 0) return true;
+  // A named range stays while it is fenced, or the host would request it again at once.
+  const isNamed = state.namedRanges?.includes(block.prefix) === true;
+  return isNamed && usableCount(bookPool(pool), prefixOf(block.prefix), []) > 0;
 }
 
 /** The ranges of the pool that containers can use now, or in a moment. */
@@ -75,9 +78,14 @@ export function ownRanges(state: NodeState): readonly Piece[] {
     );
 }
 
+/** True if a range has a live address, or a bridge of this host has its gateway. */
+export function isRangeInUse({ held, blocks }: NodeState, { pool, prefix }: Piece): boolean {
+  const key = blockKey(pool, prefix);
+  return held.has(key) || (blocks.get(key)?.used ?? 0) > 0;
+}
+
 function isListedRange(state: NodeState, pool: Pool, prefix: Cidr): boolean {
-  const key = blockKey(pool.name, prefix);
-  const isInUse = state.held.has(key) || (state.blocks.get(key)?.used ?? 0) > 0;
+  const isInUse = isRangeInUse(state, { pool: pool.name, prefix });
   const { exclude: _, disabled: __, ...unrestricted } = pool;
   const layout = bookPool(isInUse ? unrestricted : pool);
   return usableCount(layout, prefixOf(prefix), fencedPrefixes(state, pool.name)) > 0;

@@ -168,6 +168,8 @@ export type Input =
    * An operator removes the binding of this sticky address.
    */
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
+  /** Replaces the `namedRanges` of a host. */
+  | { readonly type: 'namedRanges'; readonly ranges: readonly Cidr[] }
   /** Replaces the `chosenBlocks` of the start. */
   | { readonly type: 'chosen'; readonly blocks: readonly Piece[] }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */

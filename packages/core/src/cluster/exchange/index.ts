@@ -56,5 +56,5 @@ export {
 } from './requester.ts';
 export { requestSpecificBlock } from './specificBlock.ts';
 export { hasStalledGrant } from './stalled.ts';
-export { emptyBlockGraceMs, isOutOfReserve } from './starvation.ts';
+export { emptyBlockGraceMs, foundNoReserve, isOutOfReserve } from './starvation.ts';
 export { buildSurveyAnswer, onSurvey, pickReserveBlocks, toSafeNumber } from './surveyAnswer.ts';

@@ -1,4 +1,5 @@
 /** Applies the pool changes that authorities publish in the replicated set. */
+import type { Cidr } from '../../address/types.ts';
 import { localPools, sliceOf, type Turn } from '../state/index.ts';
 
 /**
@@ -17,5 +18,13 @@ export function applyPools(turn: Turn): void {
   slice.pools = localPools(current, state.namedRanges);
   if (changed.length === 0) return;
   turn.effects.push({ type: 'event', event: { type: 'pools', pools: changed } });
+  turn.emit(turn, { type: 'pools' });
+}
+
+/** Replaces the ranges that this host wants, which changes how the pools apply to it. */
+export function nameRanges(turn: Turn, ranges: readonly Cidr[]): void {
+  const slice = sliceOf(turn.state, 'pools');
+  slice.namedRanges = ranges;
+  slice.pools = localPools(slice.publishedPools, ranges);
   turn.emit(turn, { type: 'pools' });
 }

@@ -4,4 +4,4 @@
  * Notifies: the agent with the event `pools`, and other modules with the internal event of that name.
  * Never: add a pool. The keystone's owner does that, in the module `exchange`.
  */
-export { applyPools } from './applyPools.ts';
+export { applyPools, nameRanges } from './applyPools.ts';

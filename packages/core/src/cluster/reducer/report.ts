@@ -16,6 +16,7 @@ import {
   holdDownLeftMs,
   isHoldDownExtended,
   isServingAddresses,
+  keepsRanges,
   overdueHoldDowns,
 } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
@@ -52,10 +53,20 @@ import {
   type ReadOnly,
   type RecoveryCase,
   type Shortage,
-  watermarksOf,
   withInUseAddressCount,
 } from '../state/index.ts';
-import { isOpeningBlock, isServingOffline, isTooFragmented } from '../supply/index.ts';
+import {
+  hasFewFreeAddresses,
+  isOpeningBlock,
+  isServingOffline,
+  isTooFragmented,
+} from '../supply/index.ts';
+import {
+  foundNoFreeRange,
+  waitingForFreeRange,
+  waitingForNamedRange,
+  waitingInFullRange,
+} from './rangeWaits.ts';
 import { isHelloOverdue, waitingForStart } from './starting.ts';
 
 /** The node's current phase, such as `joining` or `ready`. */
@@ -276,28 +287,45 @@ function waitingForSpace(
   // found at startup.
   if (pool === undefined || state.isLeaving || !state.booted) return [];
   if (isOutsideZone(state, name)) return [];
-  const { round } = demand;
   const free = countFreeAddresses(state, pool);
   const searches = [...state.searches.values()].filter((each) => each.pool === name);
   const latestSearch = searches.sort((a, b) => a.requestedAtMs - b.requestedAtMs).at(-1);
-  const isLowOnAddresses =
-    state.wanted.has(name) ||
-    latestSearch !== undefined ||
-    free < watermarksOf(state, pool).lowFree;
+  const isAddWaiting = state.wanted.has(name) || latestSearch !== undefined;
+  const view = env.replica.view;
+  const namedRangeWait = waitingForNamedRange(state, view, pool);
+  const fullRangeWait = isAddWaiting ? undefined : waitingInFullRange(state, pool);
+  if (fullRangeWait && !namedRangeWait) return [fullRangeWait];
+  const isLowOnAddresses = isAddWaiting || hasFewFreeAddresses(state, pool);
   const hasShortage =
     capacityOf(pool).blocks > 0 &&
     (isOnDemandPool(state, name) || isDraining(state)
       ? isContainerBlocked(state, latestSearch)
       : isLowOnAddresses);
   // Report nothing while enough addresses are free. An empty reserve alone is harmless, and normal in a small pool.
-  if (!hasShortage) return [];
+  if (!hasShortage && !namedRangeWait && !foundNoFreeRange(state, view, pool)) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
   if (!hasOwnQuorum(state)) return [waiting('space', 'no-quorum', { pool: name, free })];
+  if (namedRangeWait) return [namedRangeWait];
   if (state.fences.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
+  return explainMissingSpace(state, env, pool, demand, latestSearch);
+}
+
+/** Explains a shortage on a node that could open a block, if it had one. */
+function explainMissingSpace(
+  state: NodeState,
+  env: Pick<Env, 'replica' | 'nowMs'>,
+  pool: Pool,
+  demand: ReadOnly<PoolDemand>,
+  latestSearch: ReadOnly<AddressSearch> | undefined,
+): readonly Waiting[] {
+  const { name } = pool;
+  const { round } = demand;
+  const view = env.replica.view;
+  const free = countFreeAddresses(state, pool);
   const hasConnectedPeer = [...state.peers.values()].some((peer) => peer.connected);
-  const owners = env.replica.view.shares(name);
+  const owners = view.shares(name);
   const ownsAll = owners.size === 1 && owners.has(state.member);
   const hasNoDonor = latestSearch?.shortage?.kind === 'stranded' || (ownsAll && free === 0);
   const pinsWaitingCode = hasNoDonor && waitingForPins(state, env, pool);
@@ -313,6 +341,10 @@ function waitingForSpace(
   const holdDownWaitingCode =
     isUsedUp && waitingForHoldDown(state, pool, latestSearch?.excluded ?? [], env.nowMs, env);
   if (holdDownWaitingCode) return [holdDownWaitingCode];
+  if (foundNoFreeRange(state, view, pool))
+    return [
+      waitingForHoldDown(state, pool, [], env.nowMs, env) ?? waitingForFreeRange(state, pool),
+    ];
   const donorState = hasConnectedPeer ? 'reachable' : 'unreachable';
   return [
     waiting('space', 'requesting', {
@@ -423,7 +455,9 @@ function shortageWaitingCode(
     // Report this node's hold-down only if no other node has free addresses, since the container could start there.
     const ownHoldDownCode =
       stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs, env);
-    return ownHoldDownCode ?? waiting('space', 'stranded', { ...args, members, stranded, held });
+    if (ownHoldDownCode) return ownHoldDownCode;
+    if (keepsRanges(state, pool) && !args.isRestricted) return waitingForFreeRange(state, pool);
+    return waiting('space', 'stranded', { ...args, members, stranded, held });
   }
   const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));
   return waiting('space', 'cooldown', { ...args, members, cooling, seconds });

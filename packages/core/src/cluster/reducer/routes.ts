@@ -57,6 +57,7 @@ import {
 } from '../leaving/index.ts';
 import { onAnnounce, onMembership, recordContact } from '../members/index.ts';
 import { onFindVm, onNamesMessage, onStickyRefused, onVmFound } from '../names/index.ts';
+import { nameRanges } from '../pools/index.ts';
 import {
   onBlockReclaimRequest,
   onCollectNotice,
@@ -114,6 +115,8 @@ export function routeInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'start':
       return onStart(turn, input);
+    case 'namedRanges':
+      return nameRanges(turn, input.ranges);
     case 'chosen':
       return onOfflineBlocksChosen(turn, input.blocks);
     case 'offlineStored':

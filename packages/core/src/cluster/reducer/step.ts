@@ -252,8 +252,8 @@ function runUpkeep(turn: Turn): void {
   announce(turn, !turn.state.booted && !hasOwnQuorum(turn.state));
   if (turn.state.booted) ensureSupply(turn);
   else updateSmallPools(turn);
-  expireRequests(turn);
   ensureNamedRanges(turn);
+  expireRequests(turn);
   advanceLeave(turn);
   drainUnusedSpace(turn);
 }

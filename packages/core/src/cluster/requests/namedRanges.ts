@@ -1,8 +1,13 @@
 /** Gets the ranges that a host's configuration names, and then gives up its other ranges of those pools. */
+
 import { closeBlock, isUnnamedRange, missingRanges } from '../blocks/index.ts';
 import { isBeingRemoved } from '../members/index.ts';
-import { isOfflineBlock, isOutsideZone, type Turn } from '../state/index.ts';
+import { blockKey, isOfflineBlock, isOutsideZone, type Turn } from '../state/index.ts';
+import { hasUsableAddress } from '../supply/index.ts';
 import { onAddressRequested } from './requests.ts';
+
+/** The least time between two requests for one range. Milliseconds. */
+const repeatIntervalMs = 1_000;
 
 /**
  * Requests each missing range as if a container had asked for its first address. The expiry of that request wakes the
@@ -15,7 +20,11 @@ export function ensureNamedRanges(turn: Turn): void {
     const missing = missingRanges(state, pool);
     if (missing.length === 0) closeUnnamedRanges(turn, pool.name);
     if (isBeingRemoved(state) || isOutsideZone(state, pool.name)) continue;
-    for (const prefix of missing) onAddressRequested(turn, pool.name, prefix);
+    for (const prefix of missing.filter((each) => hasUsableAddress(pool, each, []))) {
+      const { atMs = Number.NEGATIVE_INFINITY } =
+        state.requests.get(blockKey(pool.name, prefix)) ?? {};
+      if (turn.env.nowMs - atMs >= repeatIntervalMs) onAddressRequested(turn, pool.name, prefix);
+    }
   }
 }
 

@@ -60,7 +60,7 @@ export function onAddressRequested(turn: Turn, name: string, address: Cidr): voi
   const isRepeat =
     existing !== undefined &&
     existing.owner === owner &&
-    env.nowMs - existing.atMs < requestLifetimeMs;
+    (env.nowMs - existing.atMs < requestLifetimeMs || state.namedRanges?.includes(block) === true);
   if (isRepeat && env.nowMs - existing.atMs < retryIntervalMs) return;
   const request: AddressRequest = isRepeat
     ? existing

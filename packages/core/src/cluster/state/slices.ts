@@ -83,6 +83,8 @@ export interface StateSlices {
     pools: PoolsByName;
     /** The pools of the replicated set, from which `pools` was derived. */
     publishedPools: PoolsByName;
+    /** The ranges that this host wants: see `NodeOptions`. Undefined unless this node is a host. */
+    namedRanges: readonly Cidr[] | undefined;
   };
   readonly fences: {
     /** The migration fences that this node currently applies. */

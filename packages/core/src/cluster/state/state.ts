@@ -34,8 +34,6 @@ interface FixedState {
   readonly store: string;
   /** The node's zone until its first `announce` input. */
   readonly startZone: string;
-  /** The `namedRanges` of `NodeOptions`. Undefined unless this node is a host. */
-  readonly namedRanges: readonly Cidr[] | undefined;
 }
 
 /** A node's state. Any code may read it; only the reducer's modules write it, each its own slice. */

@@ -7,7 +7,7 @@
  */
 
 export { usageEveryMs } from './allocationRate.ts';
-export { isOpeningBlock } from './blockRequests.ts';
+export { hasUsableAddress, isOpeningBlock } from './blockRequests.ts';
 export {
   findChoosableBlock,
   onOfflineBlocksChosen,
@@ -37,6 +37,7 @@ export {
   pinsWakeMs,
   pollPinsSoon,
 } from './pinning.ts';
+export { hasFewFreeAddresses } from './plan.ts';
 export { updateSmallPools } from './smallPools.ts';
 export { acquireBlock, isBarredByNamedRanges, isTooFragmented } from './specificBlocks.ts';
 export {

@@ -125,11 +125,7 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
   const free = countFreeAddresses(state, pool);
   const watermarks = watermarksOf(state, pool);
   const mayOpenAhead = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
-  // A host keeps every range that it opens, so it opens only the first ahead of need.
-  const isRangePool = keepsRanges(state, pool);
-  const hasFewFree = isRangePool
-    ? openRangesOf(state, pool).length === 0
-    : free < watermarks.lowFree;
+  const hasFewFree = hasFewFreeAddresses(state, pool);
   const needsBlockNow = state.wanted.has(pool.name) || !hasOpenOrOpeningBlock(state, pool);
   const isShortOfAddresses = needsBlockNow || (mayOpenAhead && hasFewFree);
   const threshold = lowWatermark(
@@ -137,7 +133,7 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
     watermarks,
     nowMs,
   );
-  const shortfall = mayOpenAhead && !isRangePool ? threshold - free : 0;
+  const shortfall = mayOpenAhead && !keepsRanges(state, pool) ? threshold - free : 0;
   const needsOfflineBlock = mayOpenAhead && lacksOfflineBlocks(state, pool);
   return {
     isShort: isShortOfAddresses,
@@ -146,6 +142,13 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
     hasFewFree,
     needsOffline: needsOfflineBlock,
   };
+}
+
+/** True below the low watermark. A host keeps every range that it opens, so it has enough with one, however full. */
+export function hasFewFreeAddresses(state: NodeState, pool: Pool): boolean {
+  return keepsRanges(state, pool)
+    ? openRangesOf(state, pool).length === 0
+    : countFreeAddresses(state, pool) < watermarksOf(state, pool).lowFree;
 }
 
 /** The block to open next, if any. */
@@ -209,7 +212,8 @@ function needsRefill(
  * that the node has reserve blocks, but none that the waiting ADD can use.
  */
 function reliesOnSurvey({ state, pool, excluded }: SupplyContext, hasReserve: boolean): boolean {
-  if (state.small.has(pool.name))
+  // A host requests its range even if no container waits, since no other host's container could use that block.
+  if (state.small.has(pool.name) && !keepsRanges(state, pool))
     return !state.wanted.has(pool.name) || isSearching(state, pool.name);
   return isSearching(state, pool.name) && (hasReserve || excludesMostBlocks(pool, excluded));
 }

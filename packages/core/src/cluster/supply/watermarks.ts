@@ -85,13 +85,12 @@ function ensurePoolSupply(turn: Turn, pool: Pool): void {
   // Skip a pool whose zones have just changed. `applyPools` applies them later in this step, and then plans again.
   if (env.replica.pools.current.get(pool.name)?.zone?.join() !== pool.zone?.join()) return;
   updateReadyWithoutBlock(turn, pool);
-  if (isOutsideZone(state, pool.name)) {
+  // `requests/namedRanges.ts` gets the ranges of a host that names them.
+  if (isOutsideZone(state, pool.name) || namedRangesIn(pool, state.namedRanges).length > 0) {
     sliceOf(state, 'supply').wanted.delete(pool.name);
     return clearDonorAnswers(turn, pool.name);
   }
   if (capacityOf(pool).blocks === 0) return clearDonorAnswers(turn, pool.name);
-  // `requests/namedRanges.ts` gets the ranges of a host that names them.
-  if (namedRangesIn(pool, state.namedRanges).length > 0) return;
   dropStaleRangeRequest(turn, pool);
   // A draining node gets a block only for a waiting container.
   if (isDraining(state) && !state.wanted.has(pool.name)) return clearDonorAnswers(turn, pool.name);

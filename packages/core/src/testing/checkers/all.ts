@@ -17,6 +17,7 @@ import { poolGrowthChecker } from './grownSafely.ts';
 import { deadGuardiansReplaced } from './guardiansReplaced.ts';
 import { vmKeepsAddress } from './guestAddress.ts';
 import { safeHandover } from './handedOver.ts';
+import { hostRangesKept, noNeedlessRange } from './hostRanges.ts';
 import { liveInOpenBlocks } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { stickyNameChecker } from './namesKnown.ts';
@@ -59,6 +60,8 @@ export function allCheckers(): readonly Checker[] {
     onlyPinsOpened(),
     rangesDisjoint(),
     rangesKept(),
+    hostRangesKept(),
+    noNeedlessRange(),
     allocationsSurvive(),
     unionLaws(),
     sameViews(),

@@ -1,4 +1,6 @@
 /** L8: a container gets an address if any node has a block to spare, and a pool is called full only if it is. */
+
+import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
@@ -39,7 +41,7 @@ interface SpareSpace {
 
 /**
  * Checks, once the faults have ended, that a waiting container gets an address if one is available. An address in
- * cooldown, in a partly used block or in an offline block is not available. Nor is one that is kept for a name, while
+ * cooldown, in a partly used block, in a range or in an offline block is not available. Nor is one that is kept for a name, while
  * an unused block is in cooldown.
  */
 export function noStarvedNode(): Checker {
@@ -96,6 +98,7 @@ function grantableBlocks(
   if (state === undefined || pool === undefined || !isHealthy(node)) return [];
   if (isOutsideZone(node, name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
     return [];
+  if (isOutsideNamedRanges(node, name)) return [];
   if (hasNoGuardians(cluster, member) || state.fences.get(name) !== undefined) return [];
   if (pool.quota !== undefined || state.explicitTuning.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];
@@ -145,15 +148,13 @@ function spareReserve(
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} in reserve` }));
 }
 
-function idleBlocks(
-  { name, state, cluster, run }: Machine,
-  pool: Pool,
-  excluded: readonly Cidr[],
-): readonly SpareSpace[] {
+function idleBlocks(node: Machine, pool: Pool, excluded: readonly Cidr[]): readonly SpareSpace[] {
+  const { name, state, cluster, run } = node;
   if (state === undefined) return [];
   return (run.stock?.(pool.name, excluded, cluster.nowMs) ?? [])
     .filter(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs === 0)
     .filter(({ prefix }) => !isOfflineBlock(state, pool.name, prefix))
+    .filter(({ prefix }) => !mustKeepRange(node, { pool: pool.name, prefix }))
     .filter(({ prefix }) => !excusesDoubleGrant(cluster, 'L8', { pool: pool.name, prefix }))
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} open and unused` }));
 }

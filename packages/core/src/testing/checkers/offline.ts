@@ -177,8 +177,9 @@ function checkOfflineBlocks(node: Machine): string | undefined {
     const count = blocks.filter(
       (block) => block.pool === pool && !isStaticBlock(state, block),
     ).length;
-    const configuredCount =
-      state.offline.isFitted || node.program ? wantedOfflineBlockCount(state, pool) : offlineBlocks;
+    const isDerived =
+      state.offline.isFitted || node.program || state.pools.get(pool)?.subnet === 'block';
+    const configuredCount = isDerived ? wantedOfflineBlockCount(state, pool) : offlineBlocks;
     const wantedCount =
       isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configuredCount;
     const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wantedCount}`;

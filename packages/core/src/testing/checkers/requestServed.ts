@@ -1,6 +1,8 @@
 /**
  * Checks that the block of a free, requested address reaches any node within the plugin's wait (part of invariant L8).
  */
+
+import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
@@ -57,6 +59,7 @@ function mayReceiveBlock(node: Machine, pool: Pool, block: Cidr): boolean {
   if (state === undefined || !isHealthy(node) || hasNoGuardians(cluster, member)) return false;
   if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
   if (pool.quota !== undefined || state.explicitTuning.quota !== undefined) return false;
+  if (isOutsideNamedRanges(node, pool.name, block)) return false;
   if (pool.disabled === true || state.fences.get(pool.name) !== undefined) return false;
   if (isOutsideZone(node, pool.name) && recordExcuse(cluster, 'a pool outside the zone', 'L8'))
     return false;
@@ -86,9 +89,10 @@ function locateFreeBlock(node: Machine, pool: Pool, block: Cidr): string | undef
   return undefined;
 }
 
-function isBlockIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
+function isBlockIdle(node: Machine, { name }: Pool, block: Cidr): boolean {
+  const { run, state, cluster } = node;
   const usage = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
-  if (state === undefined) return false;
+  if (state === undefined || mustKeepRange(node, { pool: name, prefix: block })) return false;
   if (
     isOfflineBlock(state, name, block) &&
     !isMovableOfflineBlock(state, { pool: name, prefix: block })

@@ -90,6 +90,8 @@ export interface Machine {
   writeErrors: number;
   /** How many offline blocks of each pool its agent keeps, from the next start. Default: none. */
   offlineBlocks?: number;
+  /** @internal The ranges that the host's configuration names, from its next start. */
+  namedRanges: readonly string[];
   /** @internal The milliseconds that jumps and fast rates have added to its monotonic clock. */
   readonly clockGainMs: () => number;
   /** @internal The virtual time of its agent's latest start, and `clockGainMs` at that time. */

@@ -112,6 +112,7 @@ export class SimNode implements Machine {
   fitsOfflineBlocks?: boolean;
   /** True if its agent pins its offline blocks, from the next start. */
   pinsBlocks?: boolean;
+  /** @internal */ namedRanges: readonly string[] = [];
   wallErrorMs?: number = 0;
   featureLevel?: number = 0;
   /** @internal */ probesHoldDowns?: boolean = false;
@@ -181,7 +182,18 @@ export class SimNode implements Machine {
     const { register, storeId: store } = disk;
     const { member, rules, tuning, zone } = this;
     const pools = replica.pools.current;
-    const state = createNode({ member, genesis, pools, register, store, tuning, rules, zone });
+    const namedRanges = this.rangeProgram ? undefined : this.namedRanges;
+    const state = createNode({
+      member,
+      genesis,
+      pools,
+      register,
+      store,
+      tuning,
+      rules,
+      zone,
+      namedRanges,
+    });
     const randomAndSigner = { random: () => this.random.next(), signer: this.signer };
     this.running = { state, env: { nowMs: 0, ...randomAndSigner, verify, replica } };
     this.rangeProgram?.started(this.peerAgent(this.running));

@@ -1,7 +1,7 @@
 /** Computes the pools that a simulated agent writes to `pool.json`. */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import { poolInZone } from '../../claims/layout/poolFile.ts';
-import type { NodeState } from '../../cluster/state/index.ts';
+import { localPools, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import { withFence } from '../../fence/index.ts';
 import type { Machine } from '../contract/index.ts';
@@ -10,7 +10,10 @@ import type { Machine } from '../contract/index.ts';
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const effectivePools = excludeWithheld(
-    poolsForZone(withoutDurablePools(replica.pools.current), state.startZone),
+    poolsForZone(
+      withoutDurablePools(localPools(replica.pools.current, state.namedRanges)),
+      state.startZone,
+    ),
     state.withheld,
   );
   const fences = replica.fences.of(member);

@@ -2,6 +2,7 @@
  * Takes one step of a migration: checks it, publishes a fence statement and, for `begin` and `undo`, waits for the
  * other members to confirm it.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import {
@@ -38,6 +39,7 @@ import { allPools } from '../runtime/poolKinds.ts';
 import { migrationReport, migrationReports } from '../status/migrations.ts';
 import { withMemberNames } from '../status/reports.ts';
 import { type ArgumentKinds, type MethodContext, refuseStopped } from './guard.ts';
+import { importedRangesAfter, storeImportedRanges } from './importedRanges.ts';
 import {
   checkMembersCanConfirm,
   checkMigrationEnd,
@@ -54,6 +56,7 @@ const stepFieldNames = [
   'isPartial',
   'isImport',
   'isNewPool',
+  'subnets',
   'own',
   'held',
   'force',
@@ -103,6 +106,8 @@ async function migrate(
     return !stopSignal.aborted && condition();
   };
   const { pool } = request;
+  const importedRanges = importedRangesAfter(parts, request);
+  if (!importedRanges.ok) return importedRanges;
   const checked = request.step === 'end' ? await checkMigrationEnd(parts, request) : ok(undefined);
   if (!checked.ok) return refuse(checked.error.code, withMemberNames(parts, checked.error.message));
   const result =
@@ -110,6 +115,8 @@ async function migrate(
       ? await raiseFence(parts, request, step.value, waitUntil)
       : await recordStep(parts, pool, step.value, waitUntil);
   if (!result.ok) return refuse(result.error.code, withMemberNames(parts, result.error.message));
+  const stored = storeImportedRanges(parts, importedRanges.value);
+  if (!stored.ok) return stored;
   if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitUntil);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
   if (request.step === 'imported') await parts.host?.tasks.kernel.check();
@@ -227,6 +234,7 @@ const fieldsByStep: Readonly<Record<MigrationStep['step'], ArgumentKinds>> = {
     isNewPool: 'true or false?',
     isPartial: 'true or false?',
     isImport: 'true or false?',
+    subnets: 'a list of texts?',
   },
   imported: { own: 'a list of texts?', held: 'a list of texts?' },
   hold: { held: 'a list of texts' },

@@ -21,7 +21,7 @@ import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { VerifiedVoteCache } from './checkedVotes.ts';
 import { runLocation } from './locations.ts';
-import { parseNamedRanges } from './namedRanges.ts';
+import { loadNamedRanges } from './namedRanges.ts';
 import { openTransport } from './network.ts';
 import type { MemberParts, Parts, PortSharing, StoredNode } from './parts.ts';
 import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
@@ -85,7 +85,7 @@ export function openNode(
   if (!confirmationNeeded.ok) return confirmationNeeded;
   const loadedState = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
-  const namedRanges = parseNamedRanges(options.ranges, pools);
+  const namedRanges = loadNamedRanges({ options, state }, [...pools.values()]);
   if (!namedRanges.ok) return namedRanges;
   const node = createNode({
     ...loadedState,

@@ -1,42 +1,83 @@
-/** Checks the ranges that a host's options name, so that a range which it could never get stops its start. */
+/**
+ * The ranges that a host wants: those that its options name, and those that an import has stored. In a pool with both,
+ * the options alone count.
+ */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Cidr,
   enclosingPrefix,
   formatPrefix,
   overlaps,
-  type Prefix,
   parsePrefix,
   prefixOf,
 } from '@hedgerow/core/address';
 import { hasHostRanges, namedRangesIn, type Pool } from '@hedgerow/core/internal/pool';
+import type { StoredNode } from './parts.ts';
+
+/** The note with the imported ranges, separated by spaces. */
+export const importedRangesNote = 'imported ranges';
+
+/** Loads the ranges that imports have stored. Codes: those of the store. */
+export function loadImportedRanges({ store }: StoredNode['state']): Result<readonly Cidr[]> {
+  const note = store.note(importedRangesNote);
+  return note.ok ? ok(note.value?.split(' ') ?? []) : note;
+}
+
+/** Returns the ranges that this host wants. Codes: `bad-option`, and those of the store. */
+export function loadNamedRanges(
+  { options, state }: Pick<StoredNode, 'options' | 'state'>,
+  pools: readonly Pool[],
+): Result<readonly Cidr[]> {
+  const configured = parseRangeOption(options.ranges, pools);
+  if (!configured.ok) return configured;
+  const imported = loadImportedRanges(state);
+  if (!imported.ok) return imported;
+  const otherPools = pools.filter((pool) => namedRangesIn(pool, configured.value).length === 0);
+  return ok([
+    ...configured.value,
+    ...otherPools.flatMap((pool) => namedRangesIn(pool, imported.value)),
+  ]);
+}
 
 /**
  * Returns the ranges in canonical notation. A range outside all `pools` passes, because the host may not have learned
  * of its pool yet. Code: `bad-option`.
  */
-export function parseNamedRanges(
+export function parseRangeOption(
   texts: readonly string[] = [],
-  pools: ReadonlyMap<string, Pool>,
+  pools: readonly Pool[] = [],
 ): Result<readonly Cidr[]> {
   const ranges = new Set<Cidr>();
   for (const text of texts) {
     const parsed = parsePrefix(text);
     if (!parsed.ok)
       return refuse('bad-option', `The option "range" is wrong: ${parsed.error.message}`);
-    const pool = [...pools.values()].find(({ prefix }) => overlaps(prefixOf(prefix), parsed.value));
-    const problem = pool && whyNotRange(pool, parsed.value);
-    if (problem) return refuse('bad-option', `The option "range" names ${text}, but ${problem}.`);
-    ranges.add(formatPrefix(parsed.value));
+    const range = formatPrefix(parsed.value);
+    const pool = poolAround(pools, range);
+    const problem = pool && whyNotRange(pool, range);
+    if (problem)
+      return refuse(
+        'bad-option',
+        `The option "range" names ${text}, but ${problem}. Correct the option.`,
+      );
+    ranges.add(range);
   }
   return ok([...ranges]);
 }
 
-function whyNotRange(pool: Pool, range: Prefix): string | undefined {
+/** The pool that shares addresses with a range. */
+export function poolAround(pools: readonly Pool[], range: Cidr): Pool | undefined {
+  return pools.find(({ prefix }) => overlaps(prefixOf(prefix), prefixOf(range)));
+}
+
+/** Why a prefix that overlaps the pool is none of its ranges, or undefined if it is one. */
+export function whyNotRange(pool: Pool, range: Cidr): string | undefined {
   if (!hasHostRanges(pool))
-    return `pool ${pool.name} gives hosts no ranges: only a pool with subnet=block does. Remove the option`;
-  if (namedRangesIn(pool, [formatPrefix(range)]).length > 0) return undefined;
-  const start = range.length < prefixOf(pool.prefix).length ? prefixOf(pool.prefix) : range;
-  const example = formatPrefix(enclosingPrefix(start, pool.blockLength));
-  return `the ranges of pool ${pool.name} are /${pool.blockLength}. Name one such as ${example}`;
+    return `pool ${pool.name} gives hosts no ranges, as only a pool with subnet=block does`;
+  if (namedRangesIn(pool, [range]).length > 0) return undefined;
+  const inner = prefixOf(
+    prefixOf(range).length < prefixOf(pool.prefix).length ? pool.prefix : range,
+  );
+  const example = formatPrefix(enclosingPrefix(inner, pool.blockLength));
+  return `each range of pool ${pool.name} is a /${pool.blockLength}, such as ${example}`;
 }

@@ -1,10 +1,12 @@
 /** Collects the warnings and the advice of the status. */
+
 import type { Waiting } from '@hedgerow/core/internal/cluster';
 import { type Condition, libraryWarning, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
 import { kindOfSteps } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { ignoredRangeWarnings } from './hostRanges.ts';
 import { slowWarnings } from './slowness.ts';
 import { unlistedRangeWarnings } from './unlistedRanges.ts';
 import { lostStateWarnings, membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
@@ -32,6 +34,7 @@ export function noticeFields(
     ...rewordRemedies(parts, parts.reports.copyWarnings ?? []),
     ...(parts.host?.findings.foreign.warnings ?? []),
     ...noPoolForZoneWarnings(parts),
+    ...ignoredRangeWarnings(parts),
     ...(parts.reports.mixedKinds ? [parts.reports.mixedKinds] : []),
     ...(isFullStatus ? unlistedRangeWarnings(parts) : []),
     ...(isFullStatus ? unconfirmedPeerWarnings(parts, waiting) : []),

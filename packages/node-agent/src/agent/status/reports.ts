@@ -39,6 +39,7 @@ import { blockPools, rangePools } from '../runtime/poolKinds.ts';
 import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { drainStatus } from './drains.ts';
 import { duplicateAlarms } from './duplicates.ts';
+import { withBridgeName } from './hostRanges.ts';
 import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
 import { isDepartedWithPins, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
@@ -120,7 +121,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     guardians: guardianStatus(parts),
     peers: peersOf(parts, onlyPeers),
     waiting: summarizeSimilar(emptyIfClone(node, waitingEntries)).map((each) =>
-      withAdvice(parts, 'waiting', withRemovalAdvice(parts, each)),
+      withAdvice(parts, 'waiting', withLocalFacts(parts, each)),
     ),
     alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, waitingEntries),
@@ -147,8 +148,8 @@ function withAllocationState({ pools, host }: StatusSources, entry: Waiting): Wa
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }
 
-/** Gives the entries that advise a removal the command of the plan. */
-function withRemovalAdvice(parts: StatusSources, entry: Waiting): Waiting {
+/** Adds what the reducer does not know to an entry: the command that removes a host, or the name of a bridge. */
+function withLocalFacts(parts: StatusSources, entry: Waiting): Waiting {
   const { code, cause } = entry;
   // A replica of the library is told about `alone` instead, and `remove` chooses its own order.
   if (parts.library || parts.pools.length === 0) return entry;
@@ -158,6 +159,7 @@ function withRemovalAdvice(parts: StatusSources, entry: Waiting): Waiting {
     return waiting(code, cause, { members, removal: removalAdvice(parts, members) });
   }
   if (code !== 'space') return entry;
+  if (cause === 'range-full') return withBridgeName(parts, entry);
   if (cause === 'hold-down' || cause === 'pinned') {
     if (parts.env.replica.admissions.mayOrder(parts.shell.state.member)) return entry;
     const args = entry.args as WaitingArguments['space'][typeof cause];

@@ -2,6 +2,7 @@
  * Builds the `ipam` section that replaces that of the old allocator. It keeps the network's addresses, prefix lengths,
  * gateways, routes and DNS settings.
  */
+
 import { must, ok, type Result } from '@hedgerow/core';
 import {
   type Address,
@@ -18,6 +19,7 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
+import { namedRangesIn, withNamedRanges } from '@hedgerow/core/internal/pool';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import type { ClusterState } from './fence.ts';
@@ -34,6 +36,8 @@ export interface NewNetwork {
   readonly text: string;
   /** The gateways that new containers get. */
   readonly gateways: readonly string[];
+  /** The old subnets that become this host's ranges. */
+  readonly hostRanges: readonly string[];
   /** Why the file must not be written. */
   readonly objections: readonly string[];
   /** Notes for the operator on how the new network differs from the old one. They include those of `OldNetwork`. */
@@ -103,12 +107,9 @@ export function buildNewNetwork(
     exclude: exclude.map(formatPrefix),
     runDir: allocator.runDir === defaultRunDir ? undefined : allocator.runDir,
   });
+  const hostRanges = hostRangesOf(old, cluster);
   const poolFitFindings = sets.flatMap((set) => checkPoolFits(old, set, cluster));
   const file = rewriteNetworkFile(old, ipam);
-  const gateways = [
-    ...exactRanges.map(({ gateway }) => gateway && formatAddress(gateway)),
-    ...widenedRanges.map(({ pool }) => pool.gateway),
-  ];
   const objections = [
     ...poolObjections(old, openPools.value, cluster),
     ...poolFitFindings.flatMap((fit) => fit.objections),
@@ -119,17 +120,36 @@ export function buildNewNetwork(
   const notes = [
     ...old.notes,
     ...file.notes,
-    ...widenedRanges.map(wholePoolNote),
-    ...exactRanges.flatMap((range) => lostAddressNotes(allocator, range)),
+    ...widenedRanges.flatMap((range) => wholePoolNotes(range, hostRanges)),
+    ...exactRanges.flatMap((range) => lostAddressNotes(allocator, range, hostRanges)),
     ...poolFitFindings.flatMap((fit) => fit.notes),
   ];
   return ok({
     ipam,
     text: file.text,
-    gateways: [...new Set(gateways.flatMap((each) => each ?? []))],
+    hostRanges,
+    gateways: newGateways(exactRanges, widenedRanges),
     objections: [...new Set(objections)],
     notes: [...new Set(notes)],
   });
+}
+
+/** The gateways that new containers get. */
+function newGateways(
+  exact: readonly PooledRange[],
+  widened: readonly PooledRange[],
+): readonly string[] {
+  const gateways = [
+    ...exact.map(({ gateway }) => gateway && formatAddress(gateway)),
+    ...widened.map(({ pool }) => pool.gateway),
+  ];
+  return [...new Set(gateways.flatMap((each) => each ?? []))];
+}
+
+/** The subnets that host-local had for this host alone, and that are blocks of a pool with `subnet=block`. */
+function hostRangesOf(old: OldNetwork, { pools }: Pick<ClusterState, 'pools'>): readonly string[] {
+  const subnets = old.source === 'host-local' ? [...new Set(old.subnets.map(formatPrefix))] : [];
+  return pools.flatMap((pool) => namedRangesIn(pool, subnets));
 }
 
 function staticAddressEntry({
@@ -161,7 +181,12 @@ function checkPoolFits(
       const space = widensToWholePool(old, set)
         ? [prefixOf(pool.prefix)]
         : own.flatMap(allocatablePrefixes);
-      const fit = checkPoolFit(pool, { space, mayRequest, hasFallback, nodes });
+      const fit = checkPoolFit(withNamedRanges(pool, hostRangesOf(old, { pools })), {
+        space,
+        mayRequest,
+        hasFallback,
+        nodes,
+      });
       return space.length === 0 ? [] : widensToWholePool(old, set) ? { ...fit, notes: [] } : fit;
     });
   return checkFits(checkFits(false).some(({ objections }) => objections.length === 0));
@@ -216,8 +241,14 @@ function widensToWholePool(
   );
 }
 
-function wholePoolNote({ subnet, pool }: PooledRange): string {
-  return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between hosts must follow Hedgerow's blocks`;
+function wholePoolNotes(
+  { subnet, pool }: PooledRange,
+  hostRanges: readonly string[],
+): readonly string[] {
+  if (hostRanges.includes(formatPrefix(subnet))) return [];
+  return [
+    `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between hosts must follow Hedgerow's blocks`,
+  ];
 }
 
 /**
@@ -283,7 +314,9 @@ function unallocatedParts(ranges: readonly SubnetRange[]): readonly Prefix[] {
 function lostAddressNotes(
   allocator: Pick<Allocator, 'probe'>,
   range: PooledRange,
+  hostRanges: readonly string[],
 ): readonly string[] {
+  const isHostRange = hostRanges.includes(formatPrefix(range.subnet));
   const space = allocatablePrefixes(range);
   const isInSpace = (address: Address): boolean => space.some((part) => contains(part, address));
   const own = reservedAddresses(range).filter(isInSpace).map(formatAddress);
@@ -307,12 +340,12 @@ function lostAddressNotes(
         ? []
         : [`${each} is no longer allocated: pool ${range.pool.name} reserves or excludes it`];
     }),
-    ...(range.pool.subnet === 'block'
+    ...(range.pool.subnet === 'block' && !isHostRange
       ? [
           `pool ${range.pool.name} has subnet=block and reserves up to three addresses of each block`,
         ]
       : []),
-    ...routerNote(range),
+    ...(isHostRange ? [] : routerNote(range)),
   ];
 }
 

@@ -235,6 +235,7 @@ export function planText(plan: ImportPlan): string {
       ? ['  no interface of this machine has an address of this network']
       : []),
     ...exclusions.map(({ pool, address }) => `  exclude ${address} from pool ${pool}`),
+    ...(plan.hostRanges ?? []).map((range) => `  keep    ${range} as a range of this host`),
     ...(file ? [`  write   ${file.path}: "ipam": ${JSON.stringify(file.ipam)}`] : []),
     ...notes.map((note) => `  note    ${note}`),
     ...[...duplicates, ...otherNetworks].map((each) => `  WARNING ${each}`),

@@ -73,11 +73,12 @@ async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Resul
     withCachedLeases(old, leases.value, context),
     context,
   );
-  const { ipam, text, objections, notes } = newNetwork.value;
+  const { ipam, text, objections, notes, hostRanges } = newNetwork.value;
   const isCopyOfKubernetesObject = old.file.isObject || options.name !== undefined;
   const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
   return ok({
     ...leasePlan,
+    ...(hostRanges.length > 0 && { hostRanges }),
     exclusions: [],
     notes: [...notes, ...leaseDataNotes(old, leases.value, machine.value)],
     isSwitched: old.isConverted,

@@ -100,7 +100,14 @@ function migrationBeginSteps(
       const stage = ownMigrationStage(cluster, pool);
       return !plan.isSwitched || (stage !== undefined && (stage !== 'imported' || hasOthers));
     })
-    .map(({ pool, range }) => ({ pool, step: 'begin', range, isPartial, isImport: true }));
+    .map(({ pool, range }) => ({
+      pool,
+      step: 'begin',
+      range,
+      isPartial,
+      isImport: true,
+      ...(plan.hostRanges && { subnets: plan.hostRanges }),
+    }));
 }
 
 /**

@@ -59,6 +59,8 @@ export interface ImportPlan {
   /** Notes for the operator on settings whose meaning the import changes, and on data that it did not find. */
   readonly notes: readonly string[];
   readonly ranges: readonly PoolRange[];
+  /** The subnets of the old allocator that become this host's ranges. */
+  readonly hostRanges?: readonly Cidr[];
   /** Addresses of routers and other devices that the pools must exclude permanently. */
   readonly exclusions: readonly { readonly pool: string; readonly address: string }[];
   /** True when this machine's configuration no longer uses the old allocator. */

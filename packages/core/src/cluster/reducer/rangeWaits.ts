@@ -1,0 +1,83 @@
+/** Explains why a host lacks a range, or addresses in its ranges. */
+import { prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { type WaitingArguments, waiting } from '../../diagnostics/index.ts';
+import { containing } from '../../estate/index.ts';
+import { namedRangesIn } from '../../pool/namedRanges.ts';
+import type { Pool } from '../../pool/types.ts';
+import {
+  capacityOf,
+  countFreeAddresses,
+  keepsRanges,
+  missingRanges,
+  openRangesOf,
+} from '../blocks/index.ts';
+import type { Env, Waiting } from '../contract/index.ts';
+import { foundNoReserve } from '../exchange/index.ts';
+import { isBeingRemoved, isDraining, isReachable } from '../members/index.ts';
+import { blockKey, estateOf, type NodeState } from '../state/index.ts';
+import { hasUsableAddress } from '../supply/index.ts';
+
+type View = Env['replica']['view'];
+type NamedRangeObstacle = WaitingArguments['space']['named-range']['obstacle'];
+
+/** The entry for the first named range that this host lacks, if any. */
+export function waitingForNamedRange(
+  state: NodeState,
+  view: View,
+  pool: Pool,
+): Waiting | undefined {
+  const [prefix] = missingRanges(state, pool);
+  if (prefix === undefined || isBeingRemoved(state) || pool.disabled) return undefined;
+  const member = view.lookup(pool.name, prefix)?.owner ?? state.member;
+  const obstacle = obstacleOf(state, pool, prefix, member);
+  const free = countFreeAddresses(state, pool);
+  return waiting('space', 'named-range', { pool: pool.name, free, prefix, member, obstacle });
+}
+
+function obstacleOf(state: NodeState, pool: Pool, prefix: Cidr, owner: string): NamedRangeObstacle {
+  if (!hasUsableAddress(pool, prefix, [])) return 'excluded';
+  if (owner === state.member) {
+    const holding = containing(estateOf(state).holdings, pool.name, prefixOf(prefix));
+    return holding?.use === 'resting' ? 'hold-down' : 'pending';
+  }
+  if (!isReachable(state, owner)) return 'unreachable';
+  const cause = state.requests.get(blockKey(pool.name, prefix))?.ofOwner?.cause;
+  if (cause === 'in-use' || cause === 'offline') return 'in-use';
+  return cause === 'hold-down' ? cause : 'pending';
+}
+
+/** The entry for a full range that no other can relieve: a bridge has its gateway, or the host names its ranges. */
+export function waitingInFullRange(state: NodeState, pool: Pool): Waiting | undefined {
+  const free = countFreeAddresses(state, pool);
+  const isNamed = namedRangesIn(pool, state.namedRanges).length > 0;
+  const prefix = openRangesOf(state, pool).find((each) => {
+    const key = blockKey(pool.name, each);
+    const { used = 0, usable = 0 } = state.blocks.get(key) ?? {};
+    return used > 0 && used >= usable && (state.held.has(key) || (isNamed && free === 0));
+  });
+  return prefix === undefined
+    ? undefined
+    : waiting('space', 'range-full', { pool: pool.name, free, prefix, isNamed });
+}
+
+/** True if this host has no range, reaches every owner of the pool, and found that none has a block in reserve. */
+export function foundNoFreeRange(state: NodeState, view: View, pool: Pool): boolean {
+  const demand = state.demands.get(pool.name);
+  if (demand === undefined || !foundNoReserve(demand)) return false;
+  if (!keepsRanges(state, pool) || isDraining(state) || openRangesOf(state, pool).length > 0)
+    return false;
+  return [...view.shares(pool.name).keys()].every(
+    (owner) => owner === state.member || isReachable(state, owner),
+  );
+}
+
+/** The entry for a pool whose blocks are all ranges already. */
+export function waitingForFreeRange(state: NodeState, pool: Pool): Waiting {
+  return waiting('space', 'no-range', {
+    pool: pool.name,
+    free: countFreeAddresses(state, pool),
+    ...(pool.range && { hasRanges: true }),
+    blocks: capacityOf(pool).blocks,
+  });
+}
