@@ -3,6 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
@@ -25,7 +26,11 @@ interface Machine {
 }
 
 describe.skipIf(
-  requires({ root: true, netns: true, binaries: [...commonBinaries, 'ptp', 'host-local'] }),
+  requires({
+    root: true,
+    netns: true,
+    binaries: [...commonBinaries, 'ptp', 'bridge', 'host-local'],
+  }),
 )('import from host-local on two machines', () => {
   const cleanup = createCleanup();
   const home = createHome(cleanup);
@@ -44,7 +49,7 @@ describe.skipIf(
     return addressOf(await (await network(host)).add({ id, netns: `/run/netns/${id}` }));
   }
 
-  async function machine(number: number): Promise<Machine> {
+  async function machine(number: number, type = 'ptp'): Promise<Machine> {
     const name = `m${number}`;
     const on = await lan.addHost(name, `192.0.2.${number}`);
     const runDir = join(home, name, 'run');
@@ -52,7 +57,7 @@ describe.skipIf(
     const host = await createPrivateHost(cleanup, runDir, { on });
     await installPlugins(host);
     const ipam = { type: 'host-local', subnet: `10.244.${number}.0/24` };
-    const list = { cniVersion: '1.0.0', name: 'pods', plugins: [{ type: 'ptp', ipam }] };
+    const list = { cniVersion: '1.0.0', name: 'pods', plugins: [{ type, isGateway: true, ipam }] };
     await host.write(conf, JSON.stringify(list));
     const addresses = [await add(host, 'one'), await add(host, 'two')];
     const reachedAt = `/ip4/${on.address}/tcp/4710`;
@@ -77,5 +82,26 @@ describe.skipIf(
     const all = [...first.addresses, ...second.addresses, ...later];
     expect(new Set(all).size).toBe(6);
     expect([await heldBy(first), await heldBy(second)].flat().sort()).toEqual(all.sort());
+  });
+
+  it("makes each machine's old subnet its only range, also after a restart", async () => {
+    const [first, second] = [await machine(3, 'bridge'), await machine(4)];
+    const pool = 'default=10.244.0.0/16,block=24,subnet=block,static=10.244.0.0/21';
+    const { started } = await formCluster([first, second], [pool], startReady);
+    for (const { host } of [second, first])
+      await host.must(hedgerow, typed, { timeoutMs: 120_000 });
+    await first.host.must(hedgerow, ['migration', 'end', 'default']);
+    await started[1].stop();
+    const agents = [started[0], await startReady(second)];
+    const rangesOf = async (agent: AgentProcess): Promise<string> =>
+      (await agent.status()).pools
+        .flatMap(({ holdings }) => holdings)
+        .flatMap(({ use, prefix }) => (use === 'committed' ? [prefix] : []))
+        .join();
+    await expect
+      .poll(() => Promise.all(agents.map(rangesOf)), { timeout: 60_000 })
+      .toEqual(['10.244.3.0/24', '10.244.4.0/24']);
+    expect(await add(first.host, 'three')).toMatch(/^10\.244\.3\./);
+    expect(await add(second.host, 'three')).toMatch(/^10\.244\.4\./);
   });
 });

@@ -94,4 +94,36 @@ describe.skipIf(requires({ release: lastRelease }))('a downgrade', { timeout: 1_
     expect(workload.faults).toEqual([]);
     expect((await statuses()).flatMap(({ alarms }) => alarms)).toEqual([]);
   });
+
+  it('keeps the range of each host, as does the upgrade before it', async () => {
+    const old = await releaseBuild(lastRelease);
+    const home = createHome(cleanup);
+    const nodes = [
+      await createNode(cleanup, home, 'a'),
+      await createNode(cleanup, home, 'b'),
+    ] as const;
+    nodes[0].install(old);
+    const token = await nodes[0].init('default=10.87.0.0/22,block=24,subnet=block');
+    const agents = new Map<TestNode, AgentProcess>();
+    async function rangesAfterStart(programs: typeof thisBuild): Promise<readonly string[]> {
+      const ranges: string[] = [];
+      for (const node of nodes) {
+        await agents.get(node)?.stop();
+        node.install(programs);
+        expect(await node.cli('join', '--if-needed', token)).toMatchObject({ code: 0 });
+        const agent = node.start('--heartbeat=1s', '--leak-collection=off');
+        agents.set(node, agent);
+        await agent.untilReady();
+        const holdings = (await agent.status()).pools.flatMap((pool) => pool.holdings);
+        ranges.push(
+          holdings.flatMap(({ use, prefix }) => (use === 'committed' ? [prefix] : [])).join(),
+        );
+      }
+      return ranges;
+    }
+    const ranges = await rangesAfterStart(old);
+    expect(ranges).toEqual([expect.stringMatching(/^[^,]+$/), expect.stringMatching(/^[^,]+$/)]);
+    expect(await rangesAfterStart(thisBuild)).toEqual(ranges);
+    expect(await rangesAfterStart(old)).toEqual(ranges);
+  });
 });

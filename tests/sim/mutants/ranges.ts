@@ -40,8 +40,8 @@ export const ranges: readonly Mutant[] = [
     'spareRangeOpens',
     'a host with few free addresses opens another range ahead of need',
     'cluster/supply/plan.ts',
-    'mayOpenAhead && !keepsRanges(state, pool) ?',
-    'mayOpenAhead ?',
+    'mayOpenAhead && !keepsRanges(state, pool);',
+    'mayOpenAhead;',
   ),
   mainMixMutant(
     'restore',

@@ -1,18 +1,17 @@
 /** Gets the ranges that a host's configuration names, and then gives up its other ranges of those pools. */
 
+import type { Cidr } from '../../address/types.ts';
 import { closeBlock, isUnnamedRange, missingRanges } from '../blocks/index.ts';
 import { isBeingRemoved } from '../members/index.ts';
-import { blockKey, isOfflineBlock, isOutsideZone, type Turn } from '../state/index.ts';
+import { blockKey, isOfflineBlock, isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 import { hasUsableAddress } from '../supply/index.ts';
 import { onAddressRequested } from './requests.ts';
 
-/** The least time between two requests for one range. Milliseconds. */
-const repeatIntervalMs = 1_000;
+/** The bounds of the pause between two requests for one range, which grows while it is refused. Milliseconds. */
+const minPauseMs = 1_000;
+const maxPauseMs = 30_000;
 
-/**
- * Requests each missing range as if a container had asked for its first address. The expiry of that request wakes the
- * node, which then repeats it.
- */
+/** Requests each missing range as if a container had asked for its first address. */
 export function ensureNamedRanges(turn: Turn): void {
   const { state } = turn;
   if (!state.namedRanges?.length || !state.booted || state.isLeaving) return;
@@ -20,12 +19,22 @@ export function ensureNamedRanges(turn: Turn): void {
     const missing = missingRanges(state, pool);
     if (missing.length === 0) closeUnnamedRanges(turn, pool.name);
     if (isBeingRemoved(state) || isOutsideZone(state, pool.name)) continue;
-    for (const prefix of missing.filter((each) => hasUsableAddress(pool, each, []))) {
-      const { atMs = Number.NEGATIVE_INFINITY } =
-        state.requests.get(blockKey(pool.name, prefix)) ?? {};
-      if (turn.env.nowMs - atMs >= repeatIntervalMs) onAddressRequested(turn, pool.name, prefix);
-    }
+    for (const prefix of missing)
+      if (hasUsableAddress(pool, prefix, [])) requestIfDue(turn, pool.name, prefix);
   }
+}
+
+function requestIfDue(turn: Turn, pool: string, prefix: Cidr): void {
+  const { state, env } = turn;
+  const { requests } = sliceOf(state, 'requests');
+  const key = blockKey(pool, prefix);
+  const { repeatAtMs = 0, owner } = requests.get(key) ?? {};
+  if (env.nowMs < repeatAtMs && owner === env.replica.view.lookup(pool, prefix)?.owner) return;
+  onAddressRequested(turn, pool, prefix);
+  const request = requests.get(key);
+  if (request === undefined) return;
+  const pauseMs = Math.min(maxPauseMs, minPauseMs + (env.nowMs - request.sinceMs) / 4);
+  request.repeatAtMs = env.nowMs + pauseMs;
 }
 
 function closeUnnamedRanges(turn: Turn, name: string): void {

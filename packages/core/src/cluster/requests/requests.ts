@@ -60,7 +60,7 @@ export function onAddressRequested(turn: Turn, name: string, address: Cidr): voi
   const isRepeat =
     existing !== undefined &&
     existing.owner === owner &&
-    (env.nowMs - existing.atMs < requestLifetimeMs || state.namedRanges?.includes(block) === true);
+    (env.nowMs - existing.atMs < requestLifetimeMs || existing.repeatAtMs !== undefined);
   if (isRepeat && env.nowMs - existing.atMs < retryIntervalMs) return;
   const request: AddressRequest = isRepeat
     ? existing
@@ -124,19 +124,26 @@ export function onRequestRefused(
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
+function expiryMs({
+  atMs,
+  repeatAtMs,
+}: Readonly<Pick<AddressRequest, 'atMs' | 'repeatAtMs'>>): number {
+  return repeatAtMs ?? atMs + requestLifetimeMs;
+}
+
 /** Drops the requests that are served or were not repeated. */
 export function expireRequests({ state, env }: Turn): void {
   const { requests } = sliceOf(state, 'requests');
-  for (const [key, { atMs }] of requests) {
+  for (const [key, request] of requests) {
     const isServed = state.blocks.get(key)?.phase === 'open';
-    if (isServed || env.nowMs - atMs >= requestLifetimeMs) requests.delete(key);
+    if (isServed || env.nowMs >= expiryMs(request)) requests.delete(key);
   }
 }
 
 /** Returns the earliest time at which a container's request for a specific address expires. */
 export function requestsWakeMs({ requests }: NodeState): number {
   let wakeMs = Number.POSITIVE_INFINITY;
-  for (const { atMs } of requests.values()) wakeMs = Math.min(wakeMs, atMs + requestLifetimeMs);
+  for (const request of requests.values()) wakeMs = Math.min(wakeMs, expiryMs(request));
   return wakeMs;
 }
 

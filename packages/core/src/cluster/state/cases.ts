@@ -168,6 +168,8 @@ interface BlockRefusal {
 
 /** Containers on this node wait for addresses of this block. */
 export interface AddressRequest {
+  /** For a named range: when this node repeats the request, which does not expire before then. */
+  repeatAtMs?: number;
   readonly pool: string;
   readonly block: Cidr;
   /** The block's owner in the view at `sinceMs`. A new owner begins a new request. */

@@ -133,8 +133,9 @@ function assessBlockNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
     watermarks,
     nowMs,
   );
-  const shortfall = mayOpenAhead && !keepsRanges(state, pool) ? threshold - free : 0;
-  const needsOfflineBlock = mayOpenAhead && lacksOfflineBlocks(state, pool);
+  const opensSpares = mayOpenAhead && !keepsRanges(state, pool);
+  const shortfall = opensSpares ? threshold - free : 0;
+  const needsOfflineBlock = opensSpares && lacksOfflineBlocks(state, pool);
   return {
     isShort: isShortOfAddresses,
     shouldOpen: isShortOfAddresses || shortfall > 0 || needsOfflineBlock,

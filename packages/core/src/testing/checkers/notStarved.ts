@@ -1,6 +1,5 @@
 /** L8: a container gets an address if any node has a block to spare, and a pool is called full only if it is. */
 
-import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
@@ -17,6 +16,7 @@ import {
   hasNoQuorum,
   recordExcuse,
 } from '../truth/index.ts';
+import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */

@@ -2,7 +2,6 @@
  * Checks that the block of a free, requested address reaches any node within the plugin's wait (part of invariant L8).
  */
 
-import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
@@ -18,6 +17,7 @@ import {
   hasNoGuardians,
   recordExcuse,
 } from '../truth/index.ts';
+import { isOutsideNamedRanges, mustKeepRange } from './hostRanges.ts';
 import { blockTimeoutMs, isHealthy, maxRequestGapMs, recoveryGraceMs } from './notStarved.ts';
 import { isOutsideZone } from './outsideZone.ts';
 
