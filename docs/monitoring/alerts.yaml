@@ -213,7 +213,7 @@ groups:
           description: |-
             Without checkpoints, the replicated set keeps growing. A host that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down. `hedgerow status` on that host shows the alarm.
             1. Run `hedgerow status` on this host and on two others, and compare their checkpoints.
-            2. If checkpoints are overdue, upgrade, start or forget the hosts that are missing.
+            2. If checkpoints are overdue, start or forget the hosts that are missing.
             3. If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this host.
             Risk: Taking a checkpoint replaces this host's ownership view. A wrong one can duplicate addresses. If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/checkpoint.md
