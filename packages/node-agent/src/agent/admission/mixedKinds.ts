@@ -27,8 +27,9 @@ export function findPoolWithoutRanges(pools: readonly Pool[]): Pool | undefined 
 
 /** Refuses a host if the cluster has such a pool and peers, and a peer if it has such a pool and hosts. Code: `bad-pool`. */
 export function checkJoinerKind(sources: KindSources, kind: MemberKind | undefined): Result<void> {
+  if (kind === undefined || kind === 'replica') return ok(undefined);
   const pool = findPoolWithoutRanges([...sources.env.replica.pools.current.values()]);
-  if (pool === undefined || kind === undefined || kind === 'replica') return ok(undefined);
+  if (pool === undefined) return ok(undefined);
   if (!hasKind(sources, kind === 'host' ? 'peer' : 'host')) return ok(undefined);
   const others = kind === 'host' ? 'peers of openRanges' : 'agents for containers';
   return refuse(

@@ -64,16 +64,16 @@ describe('the map', () => {
     const rows = [
       `  ${a}  alder              59.4 %  152    ma`,
       `  ${b}  birch (this host)  34.4 %  88     mb`,
-      '',
-      '  HOST   OWNS',
-      '  alder  10.0.0.0/25, 10.0.0.216/29, 10.0.0.224/28',
-      '  birch  10.0.0.128/26, 10.0.0.192/28, 10.0.0.208/29',
     ];
     expect(mapText(half, { colour: false }).split('\n')).toEqual([
       'default  10.0.0.0/24  6 prefixes, one cell is a /28',
       `  10.0.0.0  ${a?.repeat(8)}${b?.repeat(6)}!.`,
       '  !  disputed: granted to two hosts',
       ...rows.sort(),
+      '',
+      '  HOST   OWNS',
+      '  alder  10.0.0.0/25, 10.0.0.216/29, 10.0.0.224/28',
+      '  birch  10.0.0.128/26, 10.0.0.192/28, 10.0.0.208/29',
     ]);
   });
 
