@@ -160,11 +160,11 @@ export const waitingExamples: Examples<WaitingArguments> = {
     migration: [{ pool, free: 0 }],
     'named-range': [
       { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'in-use' },
-      { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'unreachable' },
       { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'hold-down' },
       { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'excluded' },
       { pool, free: 0, prefix: '10.32.7.0/24', member, obstacle: 'pending' },
     ],
+    'range-unreachable': [{ pool, free: 0, prefix: '10.32.7.0/24', member }],
     'range-full': [
       { pool, free: 0, prefix: '10.32.7.0/24', isNamed: false, bridge: 'cni0' },
       { pool, free: 0, prefix: '10.32.7.0/24', isNamed: true },

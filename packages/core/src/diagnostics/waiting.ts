@@ -106,8 +106,9 @@ export interface WaitingArguments {
     'named-range': ShortageArgs &
       Peer & {
         readonly prefix: string;
-        readonly obstacle: 'in-use' | 'unreachable' | 'hold-down' | 'excluded' | 'pending';
+        readonly obstacle: 'in-use' | 'hold-down' | 'excluded' | 'pending';
       };
+    'range-unreachable': ShortageArgs & Peer & { readonly prefix: string };
     /** The range `prefix` is full. `bridge` has its gateway, and `isNamed` means that the host's configuration names it. */
     'range-full': ShortageArgs & {
       readonly prefix: string;
@@ -273,7 +274,6 @@ function namedRangeText(say: Terms, args: WaitingArguments['space']['named-range
   const { prefix, member, obstacle } = args;
   const reasons = {
     'in-use': `which ${member} uses. Name another range on one of the two hosts`,
-    unreachable: `which belongs to ${member}, and this host cannot reach it. Start ${member}. ${forgetIfOffAdvice(say)}`,
     'hold-down': `which came from a forgotten host, and stays unused until its hold-down on ${member} ends. Wait, or name another range`,
     excluded: `in which the pool allocates no address. Name another range, or ${say.run('pool ls')} to see what excludes it`,
     pending: `which ${member} has not made available yet. If this lasts, ${say.run('doctor')} on ${member}`,
@@ -500,7 +500,7 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       ),
     ],
     risk: risks.forget,
-    riskyCauses: ['pinned', 'hold-down', 'owners-unreachable'],
+    riskyCauses: ['pinned', 'hold-down', 'owners-unreachable', 'range-unreachable'],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: (args) => spaceRequestText(say, args),
@@ -508,6 +508,8 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
         `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. ${say.either('Stop containers', 'Release addresses')}, or ${addAddresses(say, args)}`,
       stranded: (args) => strandedAddressesText(say, args),
       'named-range': (args) => namedRangeText(say, args),
+      'range-unreachable': ({ prefix, member }) =>
+        `the option "range" names ${prefix}, which belongs to ${member}, and this host cannot reach it. Start ${member}. ${forgetIfOffAdvice(say)}`,
       'range-full': fullRangeText,
       'no-range': (args) =>
         `the pool has too few ranges: ${args.blocks === 1 ? 'its only one is' : `all ${args.blocks} are`} taken, and a host keeps its range even without containers. Remove a host, or ${addAddresses(say, args)}`,

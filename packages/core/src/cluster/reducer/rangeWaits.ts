@@ -31,8 +31,10 @@ export function waitingForNamedRange(
   if (prefix === undefined || isBeingRemoved(state) || pool.disabled) return undefined;
   const member = view.lookup(pool.name, prefix)?.owner ?? state.member;
   const obstacle = obstacleOf(state, pool, prefix, member);
-  const free = countFreeAddresses(state, pool);
-  return waiting('space', 'named-range', { pool: pool.name, free, prefix, member, obstacle });
+  const args = { pool: pool.name, free: countFreeAddresses(state, pool), prefix, member };
+  return obstacle === 'excluded' || member === state.member || isReachable(state, member)
+    ? waiting('space', 'named-range', { ...args, obstacle })
+    : waiting('space', 'range-unreachable', args);
 }
 
 function obstacleOf(state: NodeState, pool: Pool, prefix: Cidr, owner: string): NamedRangeObstacle {
@@ -41,7 +43,6 @@ function obstacleOf(state: NodeState, pool: Pool, prefix: Cidr, owner: string): 
     const holding = containing(estateOf(state).holdings, pool.name, prefixOf(prefix));
     return holding?.use === 'resting' ? 'hold-down' : 'pending';
   }
-  if (!isReachable(state, owner)) return 'unreachable';
   const cause = state.requests.get(blockKey(pool.name, prefix))?.ofOwner?.cause;
   if (cause === 'in-use' || cause === 'offline') return 'in-use';
   return cause === 'hold-down' ? cause : 'pending';
