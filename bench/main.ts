@@ -18,6 +18,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     what: '50 ADDs at once in a small pool of 12 nodes: three minutes',
   },
   account: { file: 'account.ts', what: 'the calls and CPU of one write and one grant: a minute' },
+  sizes: { file: 'rangeSizes.ts', what: 'an ADD in a /24, a /22 and a /64: half a minute' },
   singles: { file: 'singleBlocks.ts', what: '100 and 1,000 single-address blocks: four minutes' },
   held: {
     file: 'held.ts',

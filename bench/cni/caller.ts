@@ -21,8 +21,8 @@ export interface Caller {
   directory(): string;
   /** Copies a plugin, so that all of them are loaded from the same file system. */
   install(plugin: string): string;
-  /** The plugin with a network named `pods` that has this `ipam` section. */
-  program(path: string, ipam: object): Program;
+  /** The plugin with a network that has this `ipam` section. Its default name is `pods`. */
+  program(path: string, ipam: object, name?: string): Program;
   run(job: Job): Promise<readonly Call[]>;
 }
 
@@ -43,9 +43,9 @@ export async function createCaller(cleanup: Cleanup, base: string): Promise<Call
       copyFileSync(plugin, copy);
       return copy;
     },
-    program(path, ipam) {
+    program(path, ipam, name = 'pods') {
       const input = join(directory(), 'network.json');
-      writeFileSync(input, JSON.stringify({ cniVersion: '1.0.0', name: 'pods', ipam }));
+      writeFileSync(input, JSON.stringify({ cniVersion: '1.0.0', name, ipam }));
       return { path, input };
     },
     async run(job) {

@@ -1,14 +1,11 @@
 // Two builds in one cluster: that of today, and one as a later version would be, which also speaks a newer protocol and
 // writes more into the files of the run directory than this version knows.
 
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { writeLauncher } from '../../scripts/build/launcher.mjs';
 import { type AgentProcess, startAgent } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
+import { writePatchedBuild } from '../support/patchedBuild.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -24,26 +21,9 @@ const changes: readonly (readonly [RegExp, string])[] = [
   [/\{\s*(layout:\s*layoutVersion,\s*\.\.\.file)/, '{later:[1],$1'],
 ];
 
-/** Writes the later build below `home`, and returns the path of its program. */
-function buildLater(home: string): string {
-  const lib = fileURLToPath(new URL('../../dist/lib', import.meta.url));
-  let text = readFileSync(join(lib, 'hedgerow.bundle.js'), 'utf8');
-  for (const [today, later] of changes) {
-    const changed = text.replace(today, later);
-    if (changed === text) throw new Error(`the bundle has nothing like ${today} any more`);
-    text = changed;
-  }
-  mkdirSync(join(home, 'lib'));
-  writeFileSync(join(home, 'lib', 'hedgerow.bundle.js'), text);
-  copyFileSync(join(lib, 'hedgerow.mjs'), join(home, 'lib', 'hedgerow.mjs'));
-  const program = join(home, 'bin', 'hedgerow');
-  writeLauncher(program, process.execPath);
-  return program;
-}
-
 it('an older and a newer agent share a cluster, and nodes can be upgraded and downgraded', async () => {
   const home = createHome(cleanup);
-  const later = buildLater(home);
+  const later = writePatchedBuild(home, changes);
   expect((await mustRun(later, ['--version'])).stdout).toBe('1000.0.0\n');
   const [a, b] = [await createNode(cleanup, home, 'a'), await createNode(cleanup, home, 'b')];
   const startLater = ({ place, address }: TestNode): AgentProcess => {

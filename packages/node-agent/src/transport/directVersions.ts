@@ -21,8 +21,11 @@ const version16: DirectProtocolVersion = {
   decode: decodeMessage,
 };
 
+/** Has the messages of version 16. It shows that the agent can announce feature level 8, before any member does. */
+const version17: DirectProtocolVersion = { ...version16, version: 17 };
+
 /** At least one version, the newest first. */
 export type DirectProtocolVersions = readonly [DirectProtocolVersion, ...DirectProtocolVersion[]];
 
 /** The versions that this program speaks. */
-export const directProtocolVersions: DirectProtocolVersions = [version16];
+export const directProtocolVersions: DirectProtocolVersions = [version17, version16];

@@ -10,6 +10,7 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Input } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/internal/entries';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { isRetired } from '@hedgerow/core/internal/replica';
 import type { Log } from '../../contract/log.ts';
 import { withMemberId } from '../../host/machine/announcement.ts';
@@ -31,6 +32,7 @@ export interface JoinContext extends KindSources {
   readonly state: OpenedState;
   readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
+  readonly pools?: readonly Pool[];
 }
 
 /**
@@ -58,7 +60,7 @@ export function answerJoin(
   if (question.network !== network) return { kind: 'other-network', network };
   const existingProof = admissions.proofOf(peer);
   const { invitation: signed, proof, level = 0, voucher } = question;
-  const levelCheck = checkJoinerLevel(context.env, level);
+  const levelCheck = checkJoinerLevel(context.env, level, context.pools);
   // A known member needs no token, unless it asks for the authority key with a voucher.
   if (existingProof !== undefined && voucher === undefined) {
     return levelCheck.ok || signed === undefined

@@ -5,7 +5,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import { rangesLevel } from '@hedgerow/core/internal/membership';
+import { largeHostRangesLevel, rangesLevel } from '@hedgerow/core/internal/membership';
+import { hasLargeBlocks, type Pool } from '@hedgerow/core/internal/pool';
 import { formatList, shortId } from '../../support/text.ts';
 import { adviceTexts, type Reader } from '../../wording/advice.ts';
 
@@ -61,11 +62,23 @@ export function checkFeatureLevel(
   level: number,
   change: string,
 ): Result<void> {
-  const { members, levels } = context.env.replica;
   // Skip the check if the replicated set already needs this level. Every member that can read the set then has the
   // level, whether or not it has announced that.
-  if (level <= levels.needed) return ok(undefined);
-  const { old, unknown } = outdatedMembers(context, level);
+  if (level <= context.env.replica.levels.needed) return ok(undefined);
+  return checkLevelRequest(context, level, change, () => false);
+}
+
+/** Like `checkFeatureLevel`, but accepts the members of which `willFollow` expects that they announce the level on request. */
+export function checkLevelRequest(
+  context: LevelContext,
+  level: number,
+  change: string,
+  willFollow: (member: MemberId) => boolean,
+): Result<void> {
+  const { members } = context.env.replica;
+  const outdated = outdatedMembers(context, level);
+  const old = outdated.old.filter((each) => !willFollow(each));
+  const unknown = outdated.unknown.filter((each) => !willFollow(each));
   if (old.length + unknown.length === 0) return ok(undefined);
   const formatNames = (list: readonly MemberId[]): string => {
     const names = list.map((member) => members.get(member)?.name || shortId(member)).sort();
@@ -86,11 +99,19 @@ export function checkFeatureLevel(
 }
 
 /**
- * Refuses a joining agent that could not read the replicated set, or is older than 0.7.0 and so could never connect.
- * `level` is the highest that it reads. Code: `too-old`.
+ * Refuses a joining agent that could not read the replicated set or serve large ranges, or is older than 0.7.0 and so
+ * could never connect. `level` is the highest that it reads. `pools` are those of this host. Code: `too-old`.
  */
-export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: number): Result<void> {
-  if (level >= Math.max(rangesLevel, replica.levels.needed)) return ok(undefined);
+export function checkJoinerLevel(
+  { replica: { levels, members } }: Pick<Env, 'replica'>,
+  level: number,
+  pools: readonly Pool[] = [],
+): Result<void> {
+  const hostsHaveLargeRanges =
+    pools.some(hasLargeBlocks) ||
+    [...members.keys()].some((member) => levels.of(member) >= largeHostRangesLevel);
+  const lowestLevel = hostsHaveLargeRanges ? largeHostRangesLevel : rangesLevel;
+  if (level >= Math.max(lowestLevel, levels.needed)) return ok(undefined);
   return refuse(
     'too-old',
     'This version of Hedgerow is too old for the cluster. Upgrade Hedgerow on this machine, then join again with the same token, which was not used.',

@@ -26,6 +26,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
 import { type MethodContext, parseFlags } from './guard.ts';
+import { needsLargeRangesLevel, publishAfterLevel } from './largeRangesLevel.ts';
 
 /** Creates the agent's methods for members, authorities and the pre-shared key. */
 export function memberMethods({ parts, guard }: MethodContext): MemberMethods {
@@ -149,10 +150,15 @@ function publishEntries(parts: Parts, encoded: readonly Uint8Array[]): Result<vo
     }
     const authorityCheck = checkAuthority(parts.env, entry.writer);
     if (!authorityCheck.ok) return authorityCheck;
-    const levelCheck = checkFeatureLevel(parts, levelOfEntry(entry), 'This change');
-    if (!levelCheck.ok) return levelCheck;
     entries.push(entry);
   }
+  const largePool = entries
+    .flatMap((entry) => (entry.type === 'addition' && !entry.body.grows ? entry.body.pool : []))
+    .find((pool) => needsLargeRangesLevel(parts, pool));
+  if (largePool !== undefined) return publishAfterLevel(parts, largePool, entries);
+  const level = Math.max(0, ...entries.map(levelOfEntry));
+  const levelCheck = checkFeatureLevel(parts, level, 'This change');
+  if (!levelCheck.ok) return levelCheck;
   parts.shell.dispatch({ type: 'membership', entries });
   return ok(undefined);
 }

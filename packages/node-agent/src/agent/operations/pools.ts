@@ -66,11 +66,16 @@ import type { Parts } from '../runtime/parts.ts';
 import { allPools, checkRangeSettings } from '../runtime/poolKinds.ts';
 import { emptyZonesField, outsideZoneField, zoneChangeWarnings } from '../status/zones.ts';
 import type { MethodContext } from './guard.ts';
+import {
+  checkLargeRangesSupport,
+  describeLevelWait,
+  needsLargeRangesLevel,
+} from './largeRangesLevel.ts';
 import { checkAuthority } from './members.ts';
 
 type Dependencies = Pick<
   Parts,
-  'env' | 'genesis' | 'options' | 'ranges' | 'host' | 'library' | 'shell' | 'state'
+  'env' | 'genesis' | 'options' | 'ranges' | 'host' | 'library' | 'shell' | 'state' | 'transport'
 >;
 
 /** Creates the agent's methods for pools. */
@@ -395,17 +400,21 @@ function planPoolAddition(
   }
   const kindsCheck = checkPoolFitsKinds(parts, pool);
   if (!kindsCheck.ok) return refuseUnchanged(kindsCheck.error);
-  const levelCheck = checkSettingsSupported(parts, pool);
+  const needsLevel = needsLargeRangesLevel(parts, pool);
+  const levelCheck = needsLevel
+    ? checkLargeRangesSupport(parts, pool)
+    : checkSettingsSupported(parts, pool);
   if (!levelCheck.ok) return levelCheck;
   const isRequested = pools.wanted.some(
     ({ body }) => !body.grows && isSamePool(body.pool, pool, hasBlockSize),
   );
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };
-  return ok({ addition, isAsked: isRequested, waits: describeKeystoneWait(parts) });
+  const waits = (needsLevel && describeLevelWait(parts)) || describeKeystoneWait(parts);
+  return ok({ addition, isAsked: isRequested, waits });
 }
 
-/** A peer adds pools for ranges, which may be large. */
+/** A peer's pools have `subnet=block` by default. */
 function parseAddedPool(parts: Dependencies, text: string): Result<Pool> {
   if (parts.ranges !== undefined) return parseRangePool(text);
   const parsed = parseNewPools([text], allPools(parts));

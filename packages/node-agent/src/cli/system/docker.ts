@@ -188,6 +188,12 @@ async function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Re
       'A Docker bridge needs an IPv4 pool. Add one with "hedgerow pool add", or pass --skip docker.',
     );
   }
+  if (pool.subnet === 'block') {
+    return refuse(
+      'install',
+      `Pool ${pool.name} gives each host a subnet, but a Docker network needs one for all hosts. Repeat "hedgerow up" with --skip docker.`,
+    );
+  }
   const cluster = await host.node.clusterId();
   if (!cluster.ok) return cluster;
   const options = [

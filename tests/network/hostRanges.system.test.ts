@@ -1,0 +1,190 @@
+// Hosts with plain bridge networks, in pools that give each host a range: a /24 on one bridge, and a /22 and a /64 on another.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MapReport } from '@hedgerow/node-agent';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { createLan, type Lan } from '../support/namespaces.ts';
+import { writePatchedBuild } from '../support/patchedBuild.ts';
+import { requires } from '../support/requires.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
+
+const needs = { root: true, netns: true, binaries: ['ping', 'bridge', 'iptables', 'nft'] };
+/** The settings that `up` writes, and watermarks at which a host would withdraw any empty block that is no range. */
+const config =
+  'routes: vxlan\nforwarding: "on"\noffline-blocks: auto\npin-blocks: "on"\nlow-free: 0\nhigh-free: 0\nheartbeat: 1s\n';
+/** Replaces the ten minutes after which an empty block is withdrawn. Six of these stand for an hour. */
+const withdrawAfterMs = 500;
+
+const subnetsByBridge = { cni0: ['10.24.0.0/16'], cni1: ['10.22.0.0/16', 'fd00:22::/48'] };
+type Bridge = keyof typeof subnetsByBridge;
+const bridges = ['cni0', 'cni1'] as const;
+
+const cleanup = createCleanup();
+let lan: Lan;
+let home: string;
+let program: string;
+let token: string;
+const hosts: ShellHost[] = [];
+/** The addresses of each host's containers, with their prefix lengths. */
+const addresses = new Map<ShellHost, readonly string[]>();
+/** The lines of `rangesInMap` once each host has its ranges. */
+let ranges: readonly string[];
+
+async function addHost(name: string): Promise<ShellHost> {
+  const lanHost = await lan.addHost(name, `192.0.2.${hosts.length + 1}`);
+  const host = await createShellHost(cleanup, home, lanHost, { name, config });
+  for (const bridge of bridges) {
+    const subnets = subnetsByBridge[bridge];
+    const ipam = {
+      type: 'hedgerow-ipam',
+      ranges: subnets.map((subnet) => [{ subnet }]),
+      routes: subnets.map((dst) => ({ dst })),
+    };
+    const network = {
+      cniVersion: '1.0.0',
+      name: bridge,
+      type: 'bridge',
+      bridge,
+      isGateway: true,
+      ipam,
+    };
+    await host.host.write(`/etc/${bridge}.conf`, JSON.stringify(network));
+  }
+  if (hosts.length > 0) await host.type(`hedgerow join ${token} --wait 50s`);
+  else
+    token = lastLine(
+      (await host.type('hedgerow init --pool small=10.24.0.0/16,block=24,subnet=block')).stdout,
+    );
+  hosts.push(host);
+  await startAgent(host);
+  return host;
+}
+
+async function startAgent({ start, type }: ShellHost): Promise<void> {
+  start(`${program} agent`);
+  await type('hedgerow status --wait ready');
+}
+
+/** The command that calls a plugin for a container whose namespace has the name of its bridge. */
+function call(verb: string, plugin: string, bridge: Bridge, container: string = bridge): string {
+  const variables = `CNI_COMMAND=${verb} CNI_CONTAINERID=${container} CNI_IFNAME=eth0 CNI_NETNS=/run/netns/${bridge}`;
+  return `${variables} CNI_PATH=$PWD/dist/bin:/usr/lib/cni ${plugin} </etc/${bridge}.conf`;
+}
+
+/** Starts one container on each bridge. */
+async function startContainers(host: ShellHost): Promise<void> {
+  await until('the host knows all pools', () => host.type('ls /run/hedgerow/*/pools/wide6'));
+  const found: string[] = [];
+  for (const bridge of bridges) {
+    const { stdout } = await host.type(
+      `ip netns add ${bridge} && ${call('ADD', '/usr/lib/cni/bridge', bridge)}`,
+    );
+    found.push(...JSON.parse(stdout).ips.map(({ address }: { address: string }) => address));
+  }
+  addresses.set(host, found);
+}
+
+async function stopContainers(host: ShellHost): Promise<void> {
+  for (const bridge of bridges)
+    await host.type(`${call('DEL', '/usr/lib/cni/bridge', bridge)} && ip netns del ${bridge}`);
+}
+
+async function rangesInMap({ type }: ShellHost): Promise<readonly string[]> {
+  const { pools }: MapReport = JSON.parse((await type('hedgerow map --json')).stdout);
+  return pools
+    .flatMap((pool) => pool.hosts ?? [])
+    .flatMap(({ name, ranges }) => ranges.map((range) => `${name} ${range}`))
+    .sort();
+}
+
+/** Checks that this host's containers reach all others, and that its map has the ranges that it had. */
+async function expectUnchanged(from: ShellHost): Promise<void> {
+  for (const [at, address] of hosts.flatMap((host) => [...(addresses.get(host) ?? []).entries()])) {
+    const ping = `ip netns exec cni${Math.min(at, 1)} ping -c 1 -W 1 ${address.split('/')[0]}`;
+    await until(`${from.name} reaches ${address}`, () => from.type(ping));
+  }
+  expect(await rangesInMap(from)).toEqual(ranges);
+}
+
+async function untilRangesListed(on: ShellHost): Promise<readonly string[]> {
+  return until('the map lists three ranges of each host', async () => {
+    const listed = await rangesInMap(on);
+    return listed.length === 3 * hosts.length && listed;
+  });
+}
+
+describe.skipIf(requires(needs))('hosts with a range each', () => {
+  let [alder, birch, cedar] = [] as unknown as [ShellHost, ShellHost, ShellHost];
+
+  beforeAll(async () => {
+    lan = await createLan(cleanup);
+    home = createHome(cleanup);
+    program = writePatchedBuild(home, [
+      [/withdrawAfterMs:\s*6e5/, `withdrawAfterMs:${withdrawAfterMs}`],
+    ]);
+    [alder, birch, cedar] = [
+      await addHost('alder'),
+      await addHost('birch'),
+      await addHost('cedar'),
+    ];
+    await until('alder reaches both hosts', () => alder.type('hedgerow map | grep cedar'));
+    await alder.type('hedgerow pool add wide=10.22.0.0/16,block=22,subnet=block');
+    await alder.type('hedgerow pool add wide6=fd00:22::/48,block=64,subnet=block');
+    await Promise.all(hosts.map(startContainers));
+    ranges = await untilRangesListed(alder);
+  }, 300_000);
+  afterAll(() => cleanup.run());
+
+  it('connect their containers', async () => {
+    expect(addresses.get(birch)?.map((each) => each.split('/')[1])).toEqual(['24', '22', '64']);
+    await expectUnchanged(alder);
+  });
+
+  it('keep their ranges while idle, and while cordoned', async () => {
+    await Promise.all([birch, cedar].map(stopContainers));
+    await cedar.type('hedgerow drain --cordon');
+    await sleep(6 * withdrawAfterMs);
+    expect(await rangesInMap(alder)).toEqual(ranges);
+    await cedar.type('hedgerow drain --cancel');
+    await Promise.all([birch, cedar].map(startContainers));
+    await expectUnchanged(cedar);
+  });
+
+  it('keep their ranges through a reboot, and are listed while off', async () => {
+    await birch.kill();
+    await birch.host.reboot();
+    expect(await rangesInMap(alder)).toEqual(ranges);
+    await startAgent(birch);
+    await startContainers(birch);
+    await expectUnchanged(birch);
+  });
+
+  it.each([
+    { bridge: 'cni0', length: 24, atLeast: 250 },
+    { bridge: 'cni1', length: 22, atLeast: 1_000 },
+  ] as const)('fill a /$length, name the full bridge, and open no second range', async (each) => {
+    const add = call('ADD', 'hedgerow-ipam', each.bridge, 'c$n');
+    const { stdout } = await cedar.type(
+      `n=0; while [ $n -lt 1100 ] && ${add} >/run/answer; do n=$((n + 1)); done; echo $n; cat /run/answer`,
+    );
+    const range = ranges.find(
+      (line) => line.startsWith('cedar') && line.endsWith(`/${each.length}`),
+    );
+    expect(Number.parseInt(stdout, 10)).toBeGreaterThanOrEqual(each.atLeast);
+    expect(stdout).toContain(`bridge ${each.bridge} is full`);
+    expect(stdout).toContain(range?.split(' ')[1]);
+    await expectUnchanged(cedar);
+  });
+
+  it('keep their ranges when a fourth host joins', async () => {
+    const dogwood = await addHost('dogwood');
+    await startContainers(dogwood);
+    const all = await untilRangesListed(dogwood);
+    expect(all.filter((line) => !line.startsWith('dogwood'))).toEqual(ranges);
+    ranges = all;
+    await expectUnchanged(dogwood);
+  });
+});
