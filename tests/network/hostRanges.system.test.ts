@@ -1,7 +1,8 @@
 // Hosts with plain bridge networks, in pools that give each host a range: a /24 on one bridge, and a /22 and a /64 on another.
 
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MapReport } from '@hedgerow/node-agent';
+import { callAgent, type MapReport, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
@@ -92,6 +93,12 @@ async function stopContainers(host: ShellHost): Promise<void> {
     await host.type(`${call('DEL', '/usr/lib/cni/bridge', bridge)} && ip netns del ${bridge}`);
 }
 
+/** Tells the first host which members are cordoned, as the manager on Kubernetes does. */
+async function cordon(members: readonly string[]): Promise<void> {
+  const body = { draining: members, cordoned: members, deleted: [] };
+  must(await callAgent(join(home, 'alder'), 'POST /v1/drains', body));
+}
+
 async function rangesInMap({ type }: ShellHost): Promise<readonly string[]> {
   const { pools }: MapReport = JSON.parse((await type('hedgerow map --json')).stdout);
   return pools
@@ -145,10 +152,14 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
 
   it('keep their ranges while idle, and while cordoned', async () => {
     await Promise.all([birch, cedar].map(stopContainers));
-    await cedar.type('hedgerow drain --cordon');
+    const { member } = JSON.parse((await cedar.type('hedgerow status --json')).stdout);
+    await cordon([member]);
+    await until('cedar is cordoned', () =>
+      cedar.type('hedgerow status 2>&1 | grep -iE "cordon|drain"'),
+    );
     await sleep(6 * withdrawAfterMs);
     expect(await rangesInMap(alder)).toEqual(ranges);
-    await cedar.type('hedgerow drain --cancel');
+    await cordon([]);
     await Promise.all([birch, cedar].map(startContainers));
     await expectUnchanged(cedar);
   });

@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
-import type { ClusterEntry } from '@hedgerow/core/entries';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
+import type { ClusterEntry } from '@hedgerow/core/internal/entries';
 import { largeHostRangesLevel } from '@hedgerow/core/internal/membership';
 import { hasLargeBlocks, type Pool } from '@hedgerow/core/internal/pool';
 import { detach } from '../../support/bugs.ts';
