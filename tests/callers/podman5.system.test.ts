@@ -100,6 +100,23 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
     expect(await first.held()).toMatchObject([{ address: '10.244.0.25' }, { pool: 'default6' }]);
     await remove(first, 'systemd-mail');
   });
+
+  it('connects bridges on two hosts that have a /22 and a /64 each', async () => {
+    for (const pool of ['wide=10.22.0.0/16,block=22', 'wide6=fd00:22::/48,block=64'])
+      await first.node.json('pool', 'add', `${pool},subnet=block`, '--yes');
+    const create = 'podman network create -d hedgerow -o type=bridge -o pools=wide+wide6 ranged';
+    for (const host of [first, second]) {
+      await until('the host knows the pools', () => host.type(create));
+      await start(host, 'ranged', '--network', 'ranged');
+    }
+    const addresses = await addressesOf(second, ['ranged']);
+    expect(addresses).toEqual([
+      expect.stringMatching(/^10\.22\.\d+\.2$/),
+      expect.stringMatching(/^fd00:22:.*:2$/),
+    ]);
+    for (const address of addresses) await untilReached(first, 'ranged', address);
+    await Promise.all([first, second].map((host) => remove(host, 'ranged')));
+  });
 });
 
 async function start(host: PodmanHost, name: string, ...how: readonly string[]): Promise<void> {

@@ -2,15 +2,15 @@
 // killed. The commands run with the mounts and rights of the manager's pod.
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import type { MemberReport } from '../../packages/node-agent/src/contract/members.ts';
 import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { callCni, debianPluginDir } from '../support/cni.ts';
-import { createLan, type Lan } from '../support/namespaces.ts';
+import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
+import { canPing, createLan, type Lan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, type RunResult, run } from '../support/run.ts';
 import { createHome, hedgerow, hedgerowIpam } from '../support/testNode.ts';
@@ -186,6 +186,43 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     });
     const pool = await Promise.race([applied, ended]).finally(() => child.kill('SIGKILL'));
     expect(pool).toMatchObject({ prefix: '10.244.0.0/15', gateway: '10.244.0.1' });
+    await ended;
+  });
+
+  it('adds a declared pool with a /22 for each node, whose pods reach each other', {
+    timeout: patienceMs,
+  }, async () => {
+    const [alder, birch] = nodes;
+    const pod = podFor('Deployment', 'hedgerow-manager');
+    const args = ['kubernetes', 'manage', '--pool', 'wide=10.22.0.0/16,block=22,subnet=block'];
+    const { child, ended } = birch.start(pod, { ...(pod.containers[0] as Container), args });
+    cleanup.add('the manager', () => child.kill('SIGKILL'));
+    const connect = async (node: Kubelet) => {
+      const namespace = await lan.addContainer(`on-${node.name}`);
+      const runDir = node.path('run/hedgerow');
+      const ipam = {
+        type: 'hedgerow-ipam',
+        runDir,
+        pools: ['wide'],
+        routes: [{ dst: '0.0.0.0/0' }],
+      };
+      const call = {
+        plugin: `${debianPluginDir}/ptp`,
+        config: { cniVersion: '1.0.0', name: 'wide', type: 'ptp', ipam },
+        containerId: 'web',
+        netns: namespace.path,
+        path: dirname(hedgerow),
+        prefix: node.host.enter,
+      };
+      const address = await until(`a pod starts on ${node.name}`, async () =>
+        addressOf(await callCni({ ...call, verb: 'ADD' })),
+      );
+      return { namespace, address, remove: () => callCni({ ...call, verb: 'DEL' }) };
+    };
+    const [one, other] = [await connect(alder), await connect(birch)];
+    await until('the pods reach each other', () => canPing(one.namespace, other.address));
+    await Promise.all([one.remove(), other.remove()]);
+    child.kill('SIGKILL');
     await ended;
   });
 

@@ -2,8 +2,9 @@
 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { callAgent, type MapReport, must } from '@hedgerow/node-agent';
+import { type MapReport, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { writePatchedBuild } from '../support/patchedBuild.ts';
@@ -13,9 +14,9 @@ import { until } from '../support/until.ts';
 import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
 
 const needs = { root: true, netns: true, binaries: ['ping', 'bridge', 'iptables', 'nft'] };
-/** The settings that `up` writes, and watermarks at which a host would withdraw any empty block that is no range. */
+/** The settings that `up` writes, and a short heartbeat. */
 const config =
-  'routes: vxlan\nforwarding: "on"\noffline-blocks: auto\npin-blocks: "on"\nlow-free: 0\nhigh-free: 0\nheartbeat: 1s\n';
+  'routes: vxlan\nforwarding: "on"\noffline-blocks: auto\npin-blocks: "on"\nheartbeat: 1s\n';
 /** Replaces the ten minutes after which an empty block is withdrawn. Six of these stand for an hour. */
 const withdrawAfterMs = 500;
 
@@ -57,7 +58,8 @@ async function addHost(name: string): Promise<ShellHost> {
   if (hosts.length > 0) await host.type(`hedgerow join ${token} --wait 50s`);
   else
     token = lastLine(
-      (await host.type('hedgerow init --pool small=10.24.0.0/16,block=24,subnet=block')).stdout,
+      (await host.type('hedgerow init --pool small=10.24.0.0/16,block=24,subnet=block,cooldown=0s'))
+        .stdout,
     );
   hosts.push(host);
   await startAgent(host);
@@ -77,7 +79,7 @@ function call(verb: string, plugin: string, bridge: Bridge, container: string = 
 
 /** Starts one container on each bridge. */
 async function startContainers(host: ShellHost): Promise<void> {
-  await until('the host knows all pools', () => host.type('ls /run/hedgerow/*/pools/wide6'));
+  await until('the host knows all pools', () => host.type('hedgerow pool ls | grep wide6'));
   const found: string[] = [];
   for (const bridge of bridges) {
     const { stdout } = await host.type(
@@ -86,6 +88,18 @@ async function startContainers(host: ShellHost): Promise<void> {
     found.push(...JSON.parse(stdout).ips.map(({ address }: { address: string }) => address));
   }
   addresses.set(host, found);
+}
+
+/** Lets the host open a second /24, so that the first would count as spare if it were no range. */
+async function openSecondRange(host: ShellHost): Promise<void> {
+  const own = addresses.get(host)?.[0]?.replace(/\d+\/24/, '0/24');
+  const ipam = { type: 'hedgerow-ipam', pools: ['small'], exclude: [own] };
+  await host.host.write(
+    '/etc/other.conf',
+    JSON.stringify({ cniVersion: '1.0.0', name: 'other', ipam }),
+  );
+  for (const verb of ['ADD', 'DEL'])
+    await host.type(call(verb, 'hedgerow-ipam', 'cni0').replace('cni0.conf', 'other.conf'));
 }
 
 async function stopContainers(host: ShellHost): Promise<void> {
@@ -117,9 +131,9 @@ async function expectUnchanged(from: ShellHost): Promise<void> {
 }
 
 async function untilRangesListed(on: ShellHost): Promise<readonly string[]> {
-  return until('the map lists three ranges of each host', async () => {
+  return until('the map lists three ranges of each host, and one more of birch', async () => {
     const listed = await rangesInMap(on);
-    return listed.length === 3 * hosts.length && listed;
+    return listed.length === 3 * hosts.length + 1 && listed;
   });
 }
 
@@ -141,6 +155,7 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
     await alder.type('hedgerow pool add wide=10.22.0.0/16,block=22,subnet=block');
     await alder.type('hedgerow pool add wide6=fd00:22::/48,block=64,subnet=block');
     await Promise.all(hosts.map(startContainers));
+    await openSecondRange(birch);
     ranges = await untilRangesListed(alder);
   }, 300_000);
   afterAll(() => cleanup.run());
