@@ -83,7 +83,7 @@ async function startContainers(host: ShellHost): Promise<void> {
   const found: string[] = [];
   for (const bridge of bridges) {
     const { stdout } = await host.type(
-      `ip netns add ${bridge} && ${call('ADD', '/usr/lib/cni/bridge', bridge)}`,
+      `ip netns add ${bridge} && ip -n ${bridge} link set lo up && ${call('ADD', '/usr/lib/cni/bridge', bridge)}`,
     );
     found.push(...JSON.parse(stdout).ips.map(({ address }: { address: string }) => address));
   }
