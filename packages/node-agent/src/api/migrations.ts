@@ -15,6 +15,7 @@ const stepSchema: z.ZodType<MigrationStep> = z.discriminatedUnion('step', [
     range: prefixListSchema.exactOptional(),
     isPartial: flagSchema,
     isImport: flagSchema,
+    subnets: prefixListSchema.exactOptional(),
     isNewPool: flagSchema,
   }),
   z.strictObject({
