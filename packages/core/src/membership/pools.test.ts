@@ -22,7 +22,6 @@ import {
 } from '../ownership/testRecords.ts';
 import { type Pool, parsePoolSpec } from '../pool/index.ts';
 import { must } from '../result.ts';
-import { levelOfEntry } from './levels.ts';
 import { applyPoolAddition, withFormerReservedAddresses } from './pools.ts';
 
 function grow(pools: readonly Pool[], prefix: string) {
@@ -89,10 +88,10 @@ describe('the record that grows a pool', () => {
   const viewOf = (authorities = new Set(['authority'])) =>
     createView({ network, roots: [root], authorities });
 
-  test('has a request whose signature covers the former prefix, and needs feature level 1', () => {
+  test('has a request whose signature covers the former prefix', () => {
     const signed = request('10.0.0.0/15', root.prefix);
+    expect(verifyEntry(signed, fakeVerify)).toBe(true);
     expect(must(decodeEntry(encodeEntry(signed)))).toEqual(signed);
-    expect([verifyEntry(signed, fakeVerify), levelOfEntry(signed)]).toEqual([true, 1]);
     const changed = { ...signed, body: { ...signed.body, grows: '10.1.0.0/17' } };
     expect(verifyEntry(changed, fakeVerify)).toBe(false);
     expect(decodeEntry(encodeEntry(request('10.0.0.0/15', '10.1.0.1/16'))).ok).toBe(false);

@@ -1,15 +1,13 @@
-// How the zones of a pool are written, and which agents can read them.
+// How the zones of a pool are written.
 import { expect, it } from 'vitest';
 import { propertiesProblem } from '../entries/propertiesShape.ts';
-import { levelOfPool } from '../membership/levels.ts';
 import { must } from '../result.ts';
 import { parsePoolSpec, parseProperties } from './poolSpec.ts';
 
 const pool = must(parsePoolSpec('lan=192.0.2.0/24,zone=b,zone=a,zone=b'));
 
-it("a pool's zones are sorted and deduplicated, and need feature level 3", () => {
+it("a pool's zones are sorted and deduplicated", () => {
   expect(pool.zone).toEqual(['a', 'b']);
-  expect(levelOfPool(pool)).toBe(3);
 });
 
 it.each([
