@@ -125,8 +125,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'one dispute': ['clusterShape.ts maxUpheldRecords', 'clusterShape.ts maxYieldingMembers'],
     'probe before': [
       'tasks/probeTargets.ts batchSize',
-      'tasks/probeTargets.ts maxFullProbeSize',
-      'tasks/probeTargets.ts sampleSize',
+      'book/candidates.ts maxFullyProbedSize',
+      'book/candidates.ts lapSize',
     ],
     'logs per host': ['replica/limits.ts maxLogsPerMember'],
     'logs in the cluster': ['replica/limits.ts maxVectorClients'],
