@@ -195,4 +195,10 @@ it('a host in a cluster of peers allocates in a pool of large ranges that is add
     must(await host.allocate({ attachment: 'web', pool: 'pods6' })),
   );
   expect(JSON.stringify(address)).toMatch(/fd00:244:[\da-f:]*:2\b/);
+  const range = host
+    .status()
+    .pools.find(({ name }) => name === 'pods6')
+    ?.holdings.find(({ use }) => use === 'committed');
+  const states = must(host.showBlock(range?.prefix ?? '')).addresses.map(({ state }) => state);
+  expect(states).toEqual(['reserved', 'reserved', 'used', 'reserved']);
 });

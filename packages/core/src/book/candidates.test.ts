@@ -258,7 +258,7 @@ test('a /64 is searched in laps of 1,024 addresses, and an exclusion of 2^63 add
       pool,
       block,
       excluded.map(prefixOf),
-      cursor ? prefixOf(cursor) : undefined,
+      cursor ? prefixOf(`${cursor}/128`) : undefined,
     );
     return Array.from({ length: count }, () => formatAddress(found.next().value));
   };
