@@ -72,8 +72,8 @@ export const ranges: readonly Mutant[] = [
     'listSkipsPeer',
     'a list leaves out the ranges of one peer',
     'ranges/list.ts',
-    'for (const { member, blocks } of env.replica.pins.inForce()) {',
-    'for (const { member, blocks } of env.replica.pins.inForce().slice(1)) {',
+    '    .inForce()\n    .flatMap(',
+    '    .inForce()\n    .slice(1)\n    .flatMap(',
   ),
   situationMutant(
     'chosenWhileCutOff',
