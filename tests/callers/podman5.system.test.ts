@@ -104,7 +104,8 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
   it('connects bridges on two hosts that have a /22 and a /64 each', async () => {
     for (const pool of ['wide=10.22.0.0/16,block=22', 'wide6=fd00:22::/48,block=64'])
       await first.node.json('pool', 'add', `${pool},subnet=block`, '--yes');
-    const create = 'podman network create -d hedgerow -o type=bridge -o pools=wide+wide6 ranged';
+    const create =
+      'podman network create -d hedgerow -o type=bridge -o pools=wide+wide6 --interface-name ranged0 ranged';
     for (const host of [first, second]) {
       await until('the host knows the pools', () => host.type(create));
       await start(host, 'ranged', '--network', 'ranged');
