@@ -58,7 +58,6 @@ it('`status --json` and `map --json` have the fields that programs rely on', asy
       entries: count,
       dueAt: count,
       isOverdue: false,
-      waitsFor: expect.any(Array),
     },
     notices: ['one-operator', 'few-keys'].map((code) => ({
       code,

@@ -14,9 +14,7 @@ export function answerOrRecordWitness(replica: Replica, from: MemberId, message:
   if (message.type === 'probe' && message.isUnconfirmed)
     sendWhenStored(replica, from, { type: 'witness', accepted: replica.storage.head.accepted });
   if (!isStoreUnconfirmed(replica) || replica.witnesses.has(from)) return;
-  // Release 0.3.0 sends neither marks nor `witness`, so any of its messages counts.
-  if (message.type === 'witness' || message.marks === undefined)
-    replica.witnesses.set(from, { ...message, type: 'witness' });
+  if (message.type === 'witness') replica.witnesses.set(from, message);
 }
 
 /** Once enough members have answered, stores what this replica may have forgotten, and then confirms the store. */

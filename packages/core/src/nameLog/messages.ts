@@ -26,7 +26,7 @@ export interface MessageHeader {
   readonly isLeaving: boolean;
   /** True if the sender leads, or is in contact with a leader. */
   readonly hasLeader: boolean;
-  /** One mark for each voter of the sender's table. Release 0.3.0 sends none. */
+  /** One mark for each voter of the sender's table. */
   readonly marks?: readonly VoterProgress[] | undefined;
   /** True while the sender's store may be an outdated copy. */
   readonly isUnconfirmed?: boolean | undefined;

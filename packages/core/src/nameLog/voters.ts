@@ -72,7 +72,7 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   candidateVoterLists.push(...leavingVoters.map(votersWithout));
   // With one of three or two of five voters absent, a leave would end the majority, so the absent ones go first.
   if (leavingVoters.length > 0) candidateVoterLists.push(...absentVoters.map(votersWithout));
-  // A leader of release 0.3.0 replaces a voter by first adding a sixth.
+  // A table that release 0.3.0 stored can have a sixth voter.
   if (voters.length > maxVoters)
     candidateVoterLists.push(...voters.toReversed().map(votersWithout));
   return candidateVoterLists.find((option) =>

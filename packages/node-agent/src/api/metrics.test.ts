@@ -64,7 +64,7 @@ test('each metrics scrape has the current values, and counts no ADD twice', asyn
 });
 
 test("the metrics show the checkpoint's generation, its entries and whether it is overdue", async () => {
-  const checkpoint = { generation: 7, entries: 5000, dueAt: 1027, isOverdue: true, waitsFor: [] };
+  const checkpoint = { generation: 7, entries: 5000, dueAt: 1027, isOverdue: true };
   const status = (): Status => ({ ...testAgent.status(), checkpoint });
   const metrics = createMetrics({ ...agent, status }, '1.2.3');
   const lines = (await metrics.text()).split('\n');

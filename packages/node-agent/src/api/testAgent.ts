@@ -154,7 +154,7 @@ export const testAgent: AgentHandle = {
   showBlock: (block) =>
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),
   takeCheckpoint: async (id) =>
-    ok({ generation: 3, id, entries: 0, dueAt: 1027, isOverdue: false, waitsFor: [] }),
+    ok({ generation: 3, id, entries: 0, dueAt: 1027, isOverdue: false }),
   allocateDurable: async () => ok([]),
   releaseDurable: async () => ok([]),
   listDurable: async () => ok([]),

@@ -15,8 +15,6 @@ export interface CheckpointReport {
   readonly dueAt: number;
   /** True while the alarm `checkpoint` has the cause `overdue`. */
   readonly isOverdue: boolean;
-  /** Always empty: a checkpoint waits for no member's upgrade. */
-  readonly waitsFor: readonly NamedMember[];
   /** A checkpoint that other members offer and this node has not taken. */
   readonly offered?: {
     readonly generation: number;

@@ -72,7 +72,7 @@ function grantReserve(turn: Turn, pool: Pool): void {
   if (candidates.some((member) => probeContact(turn, member) === 'probing'))
     retryAt(turn, env.nowMs + probeWaitMs);
   if (responsive.length === 0) return;
-  // An agent of release 0.4.0 or earlier gets a block only after its cooldown.
+  // A member that has not confirmed the drain order gets a block only after its cooldown.
   const cooldownAware = responsive.filter((member) => state.drains?.cooldownAwarePeers.has(member));
   const estate = usableEstate(turn, cooldownAware.length > 0 ? 'transfer' : 'transferCooled');
   for (const prefix of wholeReserve(estate, pool.name)) {

@@ -14,7 +14,7 @@ import {
 import type { MemberId } from '../../crypto/types.ts';
 import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Message } from '../contract/index.ts';
-import { currentMembers, isReachable, probeContact, seemsAlive } from '../members/index.ts';
+import { currentMembers, isReachable, seemsAlive } from '../members/index.ts';
 import {
   type NameState,
   type NodeState,
@@ -23,7 +23,7 @@ import {
   type Turn,
   type VmLookup,
 } from '../state/index.ts';
-import { compareNameTables, onNamesMessage } from './replicate.ts';
+import { onNamesMessage } from './replicate.ts';
 
 /**
  * How many times the search for a VM's pods asks a silent peer. It counts rounds instead of time, because a time limit
@@ -114,14 +114,8 @@ export function advanceVmLookups(turn: Turn, names: NameState): void {
 function queryMembers(turn: Turn, lookup: VmLookup, members: readonly MemberId[]): void {
   lookup.askAtMs = turn.env.nowMs + retryIntervalMs;
   lookup.rounds += 1;
-  for (const member of members.filter((each) => seemsAlive(turn, each))) {
+  for (const member of members.filter((each) => seemsAlive(turn, each)))
     send(turn, member, { type: 'findVm', ...lookup.question });
-    if (lookup.rounds === 1) continue;
-    // An agent of 0.2.0 does not support `findVm`. Compare name tables with the silent member and send it a test
-    // message, since that release answers both.
-    compareNameTables(turn, member);
-    probeContact(turn, member);
-  }
 }
 
 /** The other members. In a large cluster, those that this node stays connected to. */

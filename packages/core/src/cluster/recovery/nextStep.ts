@@ -227,7 +227,7 @@ function publishPendingRecords(turn: Turn, estate: Estate): RecoveryCaseStep | u
 
 /**
  * Returns the step that replaces unreachable guardians before the reclaim delay has passed. A `forget` skips this step,
- * because guardians of release 0.1.1 vote for a replacement only after that delay.
+ * because it needs only a quorum of the current guardians.
  */
 function substituteGuardians(
   turn: Turn,

@@ -159,7 +159,7 @@ export function initialCensusState(): CensusState {
 
 // The state of requested addresses, on the requester and on a guardian of the owner. Times are monotonic milliseconds.
 
-/** The last refusal of a block. Agents of release 0.1.2 and earlier send no cause. */
+/** The last refusal of a block. */
 interface BlockRefusal {
   readonly cause: string | undefined;
   readonly message: string;

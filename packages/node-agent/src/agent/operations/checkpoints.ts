@@ -84,7 +84,6 @@ export function checkpointReport({ shell, env }: Pick<Parts, 'shell' | 'env'>): 
   return {
     ...counts,
     ...(id === '' ? {} : { id }),
-    waitsFor: [],
     ...(offered && { offered: { ...offered, members: withNames(offered.members) } }),
   };
 }

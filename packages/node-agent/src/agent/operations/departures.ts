@@ -81,7 +81,6 @@ export function departureMethods(
       const parsedFlags = parseFlags<ForgetOptions>(flags, forgetOptionKinds);
       if (!parsedFlags.ok) return parsedFlags;
       const { now = false, unsafe, order, releaseDurable, isRetry } = parsedFlags.value;
-      // Callers written for 0.1.0 pass `unsafe.others`. Tell them that signed orders are required now.
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
         return refuse('input', missingOrdersMessage);
       return guardedForget(member, now, unsafe, order, releaseDurable, isRetry);

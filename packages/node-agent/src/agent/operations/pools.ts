@@ -107,9 +107,7 @@ function refuseSameProperties(pool: Pool, isEnabled: boolean): Result<PoolPlan> 
       ? ''
       : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
   const zones =
-    pool.zone !== undefined && isEnabled
-      ? ` It serves only zone ${pool.zone.join(' and ')}. On other hosts, an older plugin calls it disabled: upgrade that plugin.`
-      : '';
+    pool.zone !== undefined && isEnabled ? ` It serves only zone ${pool.zone.join(' and ')}.` : '';
   return refuseNoChange(
     'same',
     `Pool ${pool.name} already has these properties.${growthHint}${zones}`,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { checkpointTakeText } from '../commands/checkpoints.ts';
 import { checkpointText } from './statusText.ts';
 
-const first = { generation: 0, entries: 1026, dueAt: 1027, isOverdue: false, waitsFor: [] };
+const first = { generation: 0, entries: 1026, dueAt: 1027, isOverdue: false };
 
 it('status says nothing about checkpoints before the first one', () => {
   for (const report of [undefined, first]) expect(checkpointText(report)).toEqual([]);

@@ -123,7 +123,7 @@ function servedMembersByName(
   return members;
 }
 
-/** True if a service runs on several members without state. One stateful copy suffices, because 0.4.0 reports no volumes. */
+/** True if a service runs on several members without state. */
 function areStatelessReplicas(holders: readonly Holder[], { isReachable }: MemberFacts): boolean {
   const reachable = holders.map(({ member }) => member).filter((member) => isReachable(member));
   const isStateless = holders.every((each) => each.project !== undefined && !each.isStateful);
