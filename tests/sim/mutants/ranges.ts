@@ -31,9 +31,9 @@ export const ranges: readonly Mutant[] = [
     ['drains'],
     'cordonEndsRange',
     'a cordoned host gives up its range',
-    'cluster/members/drained.ts',
-    'return isDraining(state) && !isCordoned(state);',
-    'return isDraining(state);',
+    'cluster/state/state.ts',
+    ' && !drains.cordoned.has(member);',
+    ';',
   ),
   hostMutant(
     ['smallPool'],

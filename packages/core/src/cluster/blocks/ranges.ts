@@ -12,11 +12,11 @@ import { namedRangesIn } from '../../pool/namedRanges.ts';
 import { hasHostRanges } from '../../pool/pool.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
-import { isBeingRemoved } from '../members/index.ts';
 import {
   blockKey,
   estateOf,
   fencedPrefixes,
+  isBeingRemoved,
   isOutsideZone,
   type NodeState,
 } from '../state/index.ts';

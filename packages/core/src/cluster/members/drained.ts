@@ -27,11 +27,6 @@ export function isCordoned(state: NodeState, member: MemberId = state.member): b
   return isDraining(state, member) && state.drains?.cordoned.has(member) === true;
 }
 
-/** True if this node drains because it is about to be removed. */
-export function isBeingRemoved(state: NodeState): boolean {
-  return isDraining(state) && !isCordoned(state);
-}
-
 /** True if this node is cordoned, or is connected to a cordoned member. */
 export function reachesCordonedMember(state: NodeState): boolean {
   return [...(state.drains?.cordoned ?? [])].some((each) => isReachable(state, each));

@@ -8,7 +8,6 @@ export {
   activeMembers,
   hasActiveDrainOrder,
   isAbsentDuringDrain,
-  isBeingRemoved,
   isCordoned,
   isDraining,
   isDrainingOrDeleted,

@@ -14,8 +14,8 @@ import {
 } from '../blocks/index.ts';
 import type { Env, Waiting } from '../contract/index.ts';
 import { foundNoReserve } from '../exchange/index.ts';
-import { isBeingRemoved, isDraining, isReachable } from '../members/index.ts';
-import { blockKey, estateOf, type NodeState } from '../state/index.ts';
+import { isDraining, isReachable } from '../members/index.ts';
+import { blockKey, estateOf, isBeingRemoved, type NodeState } from '../state/index.ts';
 import { hasUsableAddress } from '../supply/index.ts';
 
 type View = Env['replica']['view'];

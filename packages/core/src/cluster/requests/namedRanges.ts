@@ -2,8 +2,14 @@
 
 import type { Cidr } from '../../address/types.ts';
 import { closeBlock, isUnnamedRange, missingRanges } from '../blocks/index.ts';
-import { isBeingRemoved } from '../members/index.ts';
-import { blockKey, isOfflineBlock, isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
+import {
+  blockKey,
+  isBeingRemoved,
+  isOfflineBlock,
+  isOutsideZone,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { hasUsableAddress } from '../supply/index.ts';
 import { onAddressRequested } from './requests.ts';
 

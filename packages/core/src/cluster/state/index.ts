@@ -55,6 +55,7 @@ export {
   createNode,
   estateOf,
   fencedPrefixes,
+  isBeingRemoved,
   isClone,
   isLargeCluster,
   isOfflineBlock,

@@ -322,6 +322,12 @@ export function isOutsideZone(state: NodeState, name: string): boolean {
   return !servesZone(pool, state.announcement?.zone ?? state.startZone);
 }
 
+/** True if this node drains because it is about to be removed, and is not merely cordoned. */
+export function isBeingRemoved({ drains, member }: NodeState): boolean {
+  if (drains === undefined || drains.staying === 0) return false;
+  return drains.listed.has(member) && !drains.cordoned.has(member);
+}
+
 /** True if this state directory knows that it is a clone. */
 export function isClone(state: NodeState): boolean {
   return state.clones.record.isClone === true;
