@@ -70,7 +70,6 @@ export { applyHoldDownWaivers, departedPins, pinsOfOthers } from './pinned.ts';
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export {
-  isKeptRange,
   isRangeInUse,
   isUnnamedRange,
   keepsRanges,
