@@ -3,8 +3,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
-import { initCluster, joinCluster } from '@hedgerow/node-agent';
-import { afterEach, expect, it, vi } from 'vitest';
+import { createAgent, initCluster, joinCluster } from '@hedgerow/node-agent';
+import { openAllocator } from '@hedgerow/node-agent/allocator';
+import { afterEach, expect, it } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { foundAndStart, quickOptions, start } from '../support/embedded.ts';
@@ -54,30 +55,30 @@ it('an embedded agent serves the local API and metrics until it stops, and clean
   await start(cleanup, second);
 });
 
-it('the library warns once of each unknown option that a call ignores', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  cleanup.add('spy', () => warn.mockRestore());
+it('every call of the library refuses an unknown option', async () => {
   const typo: object = { typo: 1 };
-  const home = createHome(cleanup);
-  const options = { ...quickOptions(home, 'a'), tuning: typo, ...typo };
-  const { stateDir } = options;
-  must(initCluster({ stateDir, cluster: 'test', pools: ['default=10.83.0.0/24'], ...typo }));
+  const options = quickOptions(createHome(cleanup), 'a');
+  const { stateDir, runDir = '' } = options;
+  const init = { stateDir, cluster: 'test', pools: ['default=10.83.0.0/24'] };
+  const results: unknown[] = [initCluster({ ...init, ...typo })];
+  must(initCluster(init));
+  results.push(await createAgent({ ...options, ...typo }));
+  results.push(await createAgent({ ...options, tuning: typo }));
   const agent = await start(cleanup, options);
-  must(await agent.untilReady(typo));
-  must(await agent.untilReady(typo));
-  must(await agent.allocate({ pool: 'default', attachment: 'pod', ...typo }));
-  must(agent.release({ attachment: 'pod', ...typo }));
-  must(
-    await joinCluster({ stateDir: join(home, 'b'), token: must(agent.createToken(typo)), ...typo }),
+  const allocator = must(openAllocator({ network: 'net', runDir }));
+  results.push(
+    await agent.untilReady(typo),
+    await agent.allocate({ pool: 'default', attachment: 'pod', ...typo }),
+    agent.release({ attachment: 'pod', ...typo }),
+    agent.createToken(typo),
+    agent.orderDrains({ draining: [], deleted: [], ...typo }),
+    agent.forget('b', { unsafe: { orders: [], ...typo } }),
+    await agent.migrate({ pool: 'default', step: 'begin', ...typo }),
+    await joinCluster({ stateDir: `${stateDir}-b`, token: must(agent.createToken()), ...typo }),
+    openAllocator({ network: 'net', ...typo }),
+    await allocator.allocate({ pools: ['default'], attachment: 'pod', ...typo }),
+    allocator.release({ attachment: 'pod', ...typo }),
   );
-  expect(warn.mock.calls.map(([text]) => String(text).split(' has no option "typo"')[0])).toEqual([
-    'initCluster',
-    'createAgent',
-    '`tuning`',
-    'untilReady',
-    'allocate',
-    'release',
-    'createToken',
-    'joinCluster',
-  ]);
+  const error = { code: 'bad-option', message: expect.stringContaining('no option "typo"') };
+  expect(results).toMatchObject(results.map(() => ({ error })));
 });

@@ -99,12 +99,25 @@ it("allocate() skips disabled pools by default, but still returns a name's addre
   must(await a.setPool('new=10.219.0.0/24'));
   must(await a.setPool('spare=10.220.0.0/24,disabled=true'));
   expect(await poolsOf(a, 'late')).toEqual(['new']);
-  expect(await poolsOf(a, 'early')).toEqual(['old', 'new']);
+  expect(await poolsOf(a, 'early')).toEqual(['old']);
   for (const options of [{ pools: ['old', 'new'] }, { requested: ['10.218.0.9'] }])
     expect(await a.allocate('other', options)).toMatchObject(refused('no-space'));
-  expect(must(await a.release('early'))).toHaveLength(2);
+  expect(must(await a.release('early'))).toHaveLength(1);
   must(await a.setPool('old=10.218.0.0/24,disabled=false'));
-  expect(await poolsOf(a, 'late')).toEqual(['old', 'new']);
+  expect(await poolsOf(a, 'late')).toEqual(['new']);
+});
+
+it('allocate() uses an added pool only as a fallback for its family, and returns every address of a name', async () => {
+  const a = await found('vpn=10.218.0.0/30', 'admin=10.217.0.0/24');
+  must(await a.setPool('more=10.219.0.0/24'));
+  for (const _ of ['first', 'repeated']) {
+    expect(await poolsOf(a, 'laptop')).toEqual(['vpn', 'admin']);
+    expect(await poolsOf(a, 'phone')).toEqual(['more', 'admin']);
+  }
+  must(await a.allocate('laptop', { pools: ['more'] }));
+  expect(await poolsOf(a, 'laptop')).toEqual(['vpn', 'admin', 'more']);
+  const requested = must(await a.release('laptop')).map(({ address }) => address);
+  expect(must(await a.allocate('laptop', { requested, adopt: true }))).toHaveLength(3);
 });
 
 it("the totals and metrics report a huge pool's capacity as 65,536, the maximum number of names", async () => {

@@ -189,6 +189,26 @@ it('a request gives both families or neither, skips a full pool only beside anot
   expect(await a.requestRange({ pools: ['more'] })).toMatchObject(refused('no-space'));
 });
 
+it('an added pool gives ranges and addresses only once the first of its family is full', async () => {
+  const a = await found('pods=10.244.0.0/29,block=30');
+  const poolsOf = async (name: string) => must(await a.allocate(name)).map(({ pool }) => pool);
+  must(await a.setPool('more=10.246.0.0/24,block=28'));
+  for (const [name, pool] of [
+    ['first', 'pods'],
+    ['second', 'pods'],
+    ['third', 'more'],
+  ] as const) {
+    if (!(await a.allocate(name)).ok)
+      expect(must(await a.requestRange(patiently))).toMatchObject([{ pool }]);
+    expect(await poolsOf(name)).toEqual([pool]);
+  }
+  expect(await poolsOf('first')).toEqual(['pods']);
+  must(await a.allocate('first', { pools: ['more'] }));
+  expect(await poolsOf('first')).toEqual(['pods', 'more']);
+  must(await a.release('second'));
+  expect(await poolsOf('third')).toEqual(['more']);
+});
+
 it('requests that run at once get different ranges, up to the limit of 128', async () => {
   const cidrs = Array.from({ length: 126 }, (_, at) => `10.244.${at}.0/24`);
   const a = await open('a', { create: true, pools: [pods], ranges: cidrs });

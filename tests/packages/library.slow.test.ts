@@ -177,7 +177,7 @@ it('the library turns an exception in its background work into a warning, and ke
     const [[warning]] = await Promise.all([once(process, 'warning'), ipam.setPool('more=10.9.0.0/24')]);
     console.log(warning.code, must(await ipam.allocate('laptop')).length);
     await ipam.close();`;
-  expect((await node('--input-type=module', '-e', program)).stdout).toBe('HEDGEROW_INTERNAL 2\n');
+  expect((await node('--input-type=module', '-e', program)).stdout).toBe('HEDGEROW_INTERNAL 1\n');
 });
 
 it('the library package has no install script, and has the licences of what it bundles', () => {

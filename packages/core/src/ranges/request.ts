@@ -16,9 +16,9 @@ import { describeHoldDown } from './holdDown.ts';
 import type { RangeKeeper } from './keeper.ts';
 import { announcesRanges, findRangeHolder } from './list.ts';
 
-/** What a request is for: any range in each of `pools`, or exactly `blocks`. */
+/** What a request is for: any range in each of `chains`, or exactly `blocks`. A chain is a pool followed by its fallbacks. */
 export type RangeWant =
-  | { readonly pools: readonly Pool[]; readonly skipsFull: boolean }
+  | { readonly chains: readonly (readonly Pool[])[]; readonly skipsFull: boolean }
   | { readonly blocks: readonly Piece[] };
 
 /** The blocks of a request, a refusal, or undefined while it waits. */
@@ -33,6 +33,8 @@ export class RangeAttempt {
   readonly #want: RangeWant;
   readonly #startedAtMs: number;
   #askedAtMs = Number.NEGATIVE_INFINITY;
+  /** The names of the full pools whose fallbacks this request has turned to. */
+  readonly #passedPools = new Set<string>();
   /** The result, once all its blocks are open. */
   #found: readonly Piece[] | undefined;
   /** Those of them that wait for their pins. */
@@ -80,12 +82,15 @@ export class RangeAttempt {
     const count =
       'blocks' in want
         ? want.blocks.filter((block) => !listsBlock(chosen, block)).length
-        : want.pools.length;
+        : want.chains.length;
     if (chosen.length + count > maxPins)
       return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
     return 'blocks' in want
       ? this.#findExactly(want.blocks)
-      : this.#findInPools(want.pools, want.skipsFull);
+      : this.#findInPools(
+          want.chains.flatMap((chain) => this.#nextPool(chain) ?? []),
+          want.skipsFull,
+        );
   }
 
   #findExactly(blocks: readonly Piece[]): Outcome {
@@ -114,6 +119,18 @@ export class RangeAttempt {
     }
     if (this.#isAskDue()) for (const block of missing) keeper.requestBlock(block);
     return undefined;
+  }
+
+  /** The first pool of the chain that this request has not found full, or else the last. */
+  #nextPool(chain: readonly Pool[]): Pool | undefined {
+    const { state } = this.#keeper.ports;
+    for (const each of chain.slice(0, -1)) {
+      if (this.#passedPools.has(each.name)) continue;
+      const pool = state.pools.get(each.name) ?? each;
+      if (findChoosableBlock(state, pool) !== undefined || !this.#isFull(pool)) return pool;
+      this.#passedPools.add(pool.name);
+    }
+    return chain.at(-1);
   }
 
   #findInPools(wanted: readonly Pool[], skipsFull: boolean): Outcome {

@@ -2,6 +2,7 @@
 import { covers, formatPrefix, overlaps, parsePrefix, prefixOf } from '../address/index.ts';
 import { bookPool } from '../book/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
+import { chainPools } from '../pool/fallbacks.ts';
 import type { Pool } from '../pool/types.ts';
 import { servesZone } from '../pool/zones.ts';
 import { ok, type Result, refuse } from '../result.ts';
@@ -10,18 +11,23 @@ import type { RangeWant } from './request.ts';
 
 /**
  * One range in each pool. With `areNamed`, each pool must give one. Otherwise the request skips those that do not serve
- * this peer, and those that are full while another of their family has room. Codes: `no-space`, `outside`.
+ * this peer, and those that are full while another of their family has room. It then uses a pool that is not among
+ * `foundingPools` only as a fallback. Codes: `no-space`, `outside`.
  */
 export function wantOfPools(
   pools: readonly Pool[],
   zone: string,
   areNamed: boolean,
+  foundingPools: readonly Pool[] = pools,
 ): Result<RangeWant> {
   const served = pools.filter((pool) => checkServed(pool, zone).ok);
   const skipped = pools.find((pool) => !served.includes(pool));
   const skippedCheck = skipped === undefined ? ok(undefined) : checkServed(skipped, zone);
   if (!skippedCheck.ok && (areNamed || served.length === 0)) return skippedCheck;
-  return ok({ pools: served, skipsFull: !areNamed });
+  return ok({
+    chains: chainPools(served, areNamed ? served : foundingPools),
+    skipsFull: !areNamed,
+  });
 }
 
 /** Exactly these ranges. Codes: `bad-request`, `outside`, `reserved`, `no-space`. */

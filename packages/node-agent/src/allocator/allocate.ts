@@ -5,7 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Address, Prefix } from '@hedgerow/core/address';
 import { addAddressesAdvice, checkRequested, parseExcluded } from '@hedgerow/core/internal/book';
 import {
@@ -46,6 +46,7 @@ import type {
 } from '../contract/allocator.ts';
 import { nameToLabel } from '../support/holderNames.ts';
 import { isSocketListening } from '../support/sockets.ts';
+import { checkStrictOptions } from '../support/strictOptions.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from './chains.ts';
 import {
   type AllocatorContext,
@@ -100,15 +101,12 @@ const optionKinds: OptionKinds<AllocationRequest> = {
   netns: 'a text?',
 };
 
-/** The options that `Allocator.allocate` accepts. */
-export const allocateOptions: readonly string[] = Object.keys(optionKinds);
-
 /** See `Allocator.allocate`. */
 export async function allocate(
   context: AllocatorContext,
   options: AllocationRequest,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
-  const checked = checkOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionKinds);
   if (!checked.ok) return checked;
   const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = options;
   const attachment = attachmentOf(context, options.attachment);

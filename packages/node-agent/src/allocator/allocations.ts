@@ -2,6 +2,7 @@
  * Lists, inspects and releases the allocations of one network. Needs no running agent, and releasing by attachment
  * works even if the pools cannot be read.
  */
+
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
@@ -43,6 +44,7 @@ import type {
   Holder,
   OpenPoolInfo,
 } from '../contract/allocator.ts';
+import { checkStrictOptions } from '../support/strictOptions.ts';
 import {
   type AllocatorContext,
   allocationOf,
@@ -141,7 +143,9 @@ export function release(
 ): AllocatorResult<readonly Held[]> {
   const attachmentKind =
     held?.address === undefined ? 'a text or an object' : 'a text or an object?';
-  const checked = checkOptions<ReleaseTarget>(held, {
+  // An entry of `list` is a valid argument, and has further fields.
+  const check = 'cidr' in Object(held) ? checkOptions : checkStrictOptions;
+  const checked = check<ReleaseTarget>(held, {
     attachment: attachmentKind,
     address: 'a text?',
   });

@@ -1,5 +1,5 @@
 /** The allocator, which serves one network name in a machine's run directory. */
-import { checkOptions, ok, type Refusal, type Result } from '@hedgerow/core';
+import { ok, type Refusal, type Result } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
 import { blockOf } from '@hedgerow/core/internal/book';
 import {
@@ -13,8 +13,8 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
-import { warnOfUnknownOptions } from '../support/unknownOptions.ts';
-import { allocate, allocateOptions } from './allocate.ts';
+import { checkStrictOptions } from '../support/strictOptions.ts';
+import { allocate } from './allocate.ts';
 import {
   holderOf,
   list,
@@ -33,13 +33,12 @@ import { createBlockRequester, sleepOnTicket } from './ticket.ts';
 export function openAllocator(
   options: AllocatorOptions,
 ): Result<Allocator, Refusal<'bad-option' | 'bad-name' | 'relative-path'>> {
-  const checked = checkOptions(options, {
+  const checked = checkStrictOptions(options, {
     network: 'a text',
     runDir: 'a text?',
     isAdopting: 'true or false?',
   });
   if (!checked.ok) return checked;
-  warnOfUnknownOptions('openAllocator', options, ['network', 'runDir', 'isAdopting']);
   const { network, runDir = defaultRunDir, isAdopting = false } = options;
   const name = checkNetworkName(network);
   if (!name.ok) return name;
@@ -48,16 +47,8 @@ export function openAllocator(
   const context = { host: nodeHost, root: root.value, network, isAdopting };
   return ok({
     runDir: root.value,
-    allocate(request) {
-      warnOfUnknownOptions('allocate', request, allocateOptions);
-      return allocate(context, request);
-    },
-    release(held) {
-      // Do not warn about the extra fields of an entry from `list`, which is a valid argument.
-      if (!('cidr' in Object(held)))
-        warnOfUnknownOptions('release', held, ['attachment', 'address']);
-      return release(context, held);
-    },
+    allocate: (request) => allocate(context, request),
+    release: (held) => release(context, held),
     list: () => list(context),
     holder: (address) => holderOf(context, address),
     probe: (address) => probe(context, address),

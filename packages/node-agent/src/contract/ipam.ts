@@ -125,7 +125,7 @@ export interface IpamList<Value = unknown> {
 
 /** The options that all calls about addresses accept. */
 export interface IpamScope {
-  /** The names of pools. Default: all `durable=only` pools, but `allocate` takes no new address from a disabled one. */
+  /** The names of pools. Default: all `durable=only` pools, but `allocate` skips a disabled one, and uses an added one only as a fallback for its family. */
   readonly pools?: readonly string[] | undefined;
   /** Ends the wait with `aborted`, or with `unconfirmed` if a change may still take effect. */
   readonly signal?: AbortSignal | undefined;

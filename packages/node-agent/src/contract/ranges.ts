@@ -60,7 +60,7 @@ export interface RangeAllocation extends Allocation {
 
 /** The options of `Ranges.requestRange`. */
 export interface RangeRequest {
-  /** The names of pools. Default: all that are enabled and serve this peer's zone, less a full one if another of its family has room. */
+  /** The names of pools. Default: all that are enabled and serve this peer's zone, less a full one if another of its family has room. An added pool is only a fallback for its family. */
   readonly pools?: readonly string[] | undefined;
   /** Requests only this range, which may lie in a `static` area. It is refused with `taken` if another peer has it. */
   readonly cidr?: string | undefined;
@@ -72,7 +72,7 @@ export interface RangeRequest {
 
 /** The options of `Ranges.allocate`. */
 export interface RangeScope {
-  /** The names of pools. Default: all in which this peer has a range. */
+  /** The names of pools. Default: all in which this peer has a range. An added pool is only a fallback for its family. */
   readonly pools?: readonly string[] | undefined;
   /** The `cidr` of each range to allocate from. Leave out those that another allocator uses. Default: all. */
   readonly ranges?: readonly string[] | undefined;

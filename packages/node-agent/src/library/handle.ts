@@ -2,7 +2,6 @@
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { exportOptionKinds } from '../agent/operations/durableExport.ts';
 import { importOptionKinds } from '../agent/operations/durableFiles.ts';
-import { checkStrictOptions } from '../agent/operations/guard.ts';
 import type { Agent } from '../contract/agent.ts';
 import type {
   Ipam,
@@ -12,9 +11,12 @@ import type {
   IpamResult,
   IpamScope,
 } from '../contract/ipam.ts';
+import type { PoolReport } from '../contract/pools.ts';
 import { checkHolderName } from '../support/holderNames.ts';
-import { allocateSkippingDisabled } from './defaultPools.ts';
+import { checkStrictOptions } from '../support/strictOptions.ts';
+import { allocateInDefaultPools } from './defaultPools.ts';
 import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from './errors.ts';
+import { foundingPools } from './foundingPools.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
 import { durablePoolKind } from './poolSpecs.ts';
 import { removeReplicas } from './removeReplica.ts';
@@ -54,10 +56,13 @@ const optionKinds = {
  */
 type NamedAllocationResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 
+/** Refuses invalid options, and any call once the replica is closed. */
+type OptionCheck = <T extends object>(options: T, expected: OptionKinds<T>) => Result<T>;
+
 /** Creates the object that `openIpam` returns. */
 export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   const closeController = new AbortController();
-  const currentPoolNames = trackPools(agent);
+  const currentPools = trackPools(agent);
 
   function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
     return closeController.signal.aborted ? refuseClosed() : checkStrictOptions(options, expected);
@@ -71,11 +76,11 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   return {
     id: agent.member,
     agent,
-    ...addressMethods(agent, currentPoolNames, check),
+    ...addressMethods(agent, membership, currentPools, check),
     watch(options = {}) {
       const checked = check(options, scopeOptionKinds);
       if (!checked.ok) return withPublicCode(checked);
-      const pools = selectPools(currentPoolNames(), options);
+      const pools = selectPools(currentPools(), options);
       return pools.ok
         ? ok(watchChanges(agent, closeController.signal, options))
         : withPublicCode(pools);
@@ -117,8 +122,8 @@ type PoolCallRunner = <T extends IpamScope, Value>(
 
 function createPoolCallRunner(
   agent: Agent,
-  poolNames: () => readonly string[],
-  check: typeof checkStrictOptions,
+  currentPools: () => readonly PoolReport[],
+  check: OptionCheck,
 ): PoolCallRunner {
   const isRemoved = trackRemoval(agent);
   return async (options, expected, call) => {
@@ -126,7 +131,7 @@ function createPoolCallRunner(
     if (!checked.ok) return withPublicCode(checked);
     if (options.signal?.aborted) return refuseAborted();
     if (isRemoved()) return refuseRemoved();
-    const pools = selectPools(poolNames(), options);
+    const pools = selectPools(currentPools(), options);
     const outcome = pools.ok ? await call(pools.value) : pools;
     const awaitsUpgrade = !outcome.ok && outcome.error.code === 'too-old';
     return withPublicCode(outcome, awaitsUpgrade ? 'not-ready' : 'failed');
@@ -135,19 +140,20 @@ function createPoolCallRunner(
 
 function addressMethods(
   agent: Agent,
-  poolNames: () => readonly string[],
-  check: typeof checkStrictOptions,
+  membership: Membership,
+  currentPools: () => readonly PoolReport[],
+  check: OptionCheck,
 ): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
-  const runInPools = createPoolCallRunner(agent, poolNames, check);
+  const runInPools = createPoolCallRunner(agent, currentPools, check);
   return {
     allocate: (name, options = {}) =>
       runInPools(options, optionKinds.allocate, async (pools) => {
-        const fallbacks = checkFallbacks(poolNames(), options);
+        const fallbacks = checkFallbacks(currentPools(), options);
         if (!fallbacks.ok) return fallbacks;
         const request = { ...withoutUndefined(options), name, pools };
         const allocated = options.pools
           ? agent.allocateDurable(request)
-          : allocateSkippingDisabled(agent, request);
+          : allocateInDefaultPools(agent, currentPools(), foundingPools(membership), request);
         return allocated as NamedAllocationResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     update: (name, options) =>
@@ -191,14 +197,14 @@ function addressMethods(
 }
 
 /** Returns a function that lists the `durable=only` pools. The agent's report of all pools is too costly for each call. */
-function trackPools(agent: Agent): () => readonly string[] {
-  let names: readonly string[] | undefined;
+function trackPools(agent: Agent): () => readonly PoolReport[] {
+  let pools: readonly PoolReport[] | undefined;
   agent.on('pools', () => {
-    names = undefined;
+    pools = undefined;
   });
   return () => {
-    names ??= agent.pools().flatMap(({ name, durable }) => (durable === 'only' ? name : []));
-    return names;
+    pools ??= agent.pools().filter(({ durable }) => durable === 'only');
+    return pools;
   };
 }
 
@@ -220,7 +226,7 @@ export function checkName(name: string): Result<unknown> {
 }
 
 function checkFallbacks(
-  all: readonly string[],
+  all: readonly PoolReport[],
   { pools, fallbackPools = {} }: IpamRequest,
 ): Result<unknown> {
   const fallbacks = Object.values(fallbackPools).flat();
@@ -233,7 +239,11 @@ function checkFallbacks(
   return selectPools(all, { pools: fallbacks });
 }
 
-function selectPools(all: readonly string[], { pools }: IpamScope): Result<readonly string[]> {
+function selectPools(
+  reports: readonly PoolReport[],
+  { pools }: IpamScope,
+): Result<readonly string[]> {
+  const all = reports.map(({ name }) => name);
   if (all.length === 0)
     return refuse(
       'unknown-pool',

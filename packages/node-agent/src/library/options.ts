@@ -3,12 +3,12 @@
 import { resolve } from 'node:path';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { checkStrictOptions } from '../agent/operations/guard.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
-import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';
+import { checkAgentOptions } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
+import { checkStrictOptions } from '../support/strictOptions.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
@@ -101,14 +101,8 @@ function isLog(log: Log | null): boolean {
 }
 
 function agentOptionsOf(input: AgentOptions): Result<AgentOptions> {
-  const { stateDir, runDir, tuning = {} } = input;
+  const { stateDir, runDir } = input;
   if (stateDir === '') return refuse('bad-option', '`stateDir` must not be empty.');
-  const unknown = Object.keys(tuning).find((key) => !tuningNames.includes(key));
-  if (unknown !== undefined)
-    return refuse(
-      'bad-option',
-      `\`tuning\` has no option "${unknown}". Available options: ${tuningNames.join(', ')}.`,
-    );
   const addresses = checkAddresses(input);
   if (!addresses.ok) return addresses;
   const options = {

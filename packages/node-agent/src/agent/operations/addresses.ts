@@ -1,6 +1,6 @@
 /** The operations that allocate, inspect and release addresses. */
 
-import { checkOptions, must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, bitsOf, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { holdDownLeftMs, stickyBindingAt } from '@hedgerow/core/internal/cluster';
@@ -18,8 +18,8 @@ import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { detach } from '../../support/bugs.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { runInTurns } from '../../support/turns.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
 import type { HeldAddress } from '../runtime/findings.ts';
 import { addressLocation } from '../runtime/locations.ts';
 import type { HostParts, Parts } from '../runtime/parts.ts';
@@ -235,7 +235,12 @@ const optionKinds: OptionKinds<AllocateRequest> = {
 };
 
 /** `Agent.allocate` does not declare these options, but passes them on to the allocator. */
-const containerOptions = ['fallbackPools', 'stickyName', 'pod', 'netns'];
+const containerOptionKinds = {
+  fallbackPools: 'an object?',
+  stickyName: 'a text?',
+  pod: 'a text?',
+  netns: 'a text?',
+} as const;
 
 /** See `Agent.allocate`. `stopSignal`: aborted when the agent stops. */
 async function allocate(
@@ -243,9 +248,8 @@ async function allocate(
   options: AllocateRequest,
   stopSignal: AbortSignal,
 ): ReturnType<Agent['allocate']> {
-  const checked = checkOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, { ...optionKinds, ...containerOptionKinds });
   if (!checked.ok) return checked;
-  warnOfUnknownOptions('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
   const { pool, signal = stopSignal, ...request } = options;
   if (parts.env.replica.pools.current.get(pool)?.durable)
     return refuse(
@@ -274,9 +278,8 @@ function release(
   { host }: Parts,
   request: Parameters<Agent['release']>[0],
 ): ReturnType<Agent['release']> {
-  const checked = checkOptions(request, { attachment: 'a text or an object' });
+  const checked = checkStrictOptions(request, { attachment: 'a text or an object' });
   if (!checked.ok) return checked;
-  warnOfUnknownOptions('release', request, ['attachment']);
   const { attachment } = request;
   if (host === undefined) return ok(undefined);
   const releaseResult = releaseOn(allocatorContext(host, attachment), { attachment });

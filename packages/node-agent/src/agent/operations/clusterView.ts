@@ -11,6 +11,7 @@ import type {
   MissingMember,
 } from '../../contract/clusterView.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { durablePools, rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -18,7 +19,7 @@ import { knownMembers } from '../status/nodes.ts';
 import { namedMember } from '../status/peers.ts';
 import { decode, maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 import { locateAddress, showAddress } from './addressViews.ts';
-import { checkStrictOptions, type MethodContext, refuseStopped } from './guard.ts';
+import { type MethodContext, refuseStopped } from './guard.ts';
 import { createTotalsPoller } from './poolTotals.ts';
 import { durableOnlyNamesPage, showConfirmedAddress } from './sharedViews.ts';
 

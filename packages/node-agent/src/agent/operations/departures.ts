@@ -36,6 +36,7 @@ import type {
 } from '../../contract/departures.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
+import { checkOptionNames, checkStrictOptions } from '../../support/strictOptions.ts';
 import { formatList, plural, shortId } from '../../support/text.ts';
 import { alarmFor } from '../runtime/audience.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
@@ -48,7 +49,7 @@ import { commandLineName, removalReport } from '../status/recovery.ts';
 import { type StatusSources, statusOf, withMemberNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
-import { checkStrictOptions, type MethodContext, parseFlags } from './guard.ts';
+import { type MethodContext, parseFlags } from './guard.ts';
 
 /** The parts that `forget` and `leave` use. */
 export type DepartureDeps = StatusSources &
@@ -83,6 +84,8 @@ export function departureMethods(
       const { now = false, unsafe, order, releaseDurable, isRetry } = parsedFlags.value;
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
         return refuse('input', missingOrdersMessage);
+      const unsafeCheck = checkOptionNames(unsafe ?? {}, ['orders', 'allDestroyed'], 'unsafe');
+      if (!unsafeCheck.ok) return unsafeCheck;
       return guardedForget(member, now, unsafe, order, releaseDurable, isRetry);
     },
     leave: guard((node: DepartureDeps, options?: LeaveOptions) => leave(node, tasks, options), {

@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { maxDrainMembers } from '@hedgerow/core/internal/entries';
 import type { DrainMethods, DrainReport, DrainRequest } from '../../contract/drains.ts';
+import { checkOptionNames } from '../../support/strictOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { drainReport } from '../status/drains.ts';
 import type { MethodContext } from './guard.ts';
@@ -25,10 +26,10 @@ function isIdList(list: unknown): boolean {
   );
 }
 
-function orderDrains(
-  parts: Dependencies,
-  { draining, cordoned = [], deleted }: DrainRequest,
-): Result<DrainReport> {
+function orderDrains(parts: Dependencies, request: DrainRequest): Result<DrainReport> {
+  const namesCheck = checkOptionNames(request, ['draining', 'cordoned', 'deleted']);
+  if (!namesCheck.ok) return namesCheck;
+  const { draining, cordoned = [], deleted } = request;
   if (![draining, cordoned, deleted].every(isIdList))
     return refuse(
       'bad-option',

@@ -26,12 +26,13 @@ import type {
   DurableSelector,
 } from '../../contract/durable.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { addressLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { type ClaimDeps, claimAddress } from './durableClaim.ts';
-import { checkStrictOptions, type MethodContext, refuseStopped } from './guard.ts';
+import { type MethodContext, refuseStopped } from './guard.ts';
 
 type Dependencies = ClaimDeps &
   Pick<Parts, 'host' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'>;

@@ -13,9 +13,9 @@ import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../allocator/chains.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durableRequestKinds } from './durable.ts';
-import { checkStrictOptions } from './guard.ts';
 
 type Dependencies = Pick<Parts, 'durable' | 'env' | 'options'>;
 type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;

@@ -6,11 +6,11 @@ import type { DurableExportOptions } from '../../contract/durableFiles.ts';
 import { formatFile } from '../../support/durableFile/durableFile.ts';
 import { formatDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import type { Row } from '../../support/durableFile/rows.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { findPools } from './durableRouting.ts';
-import { checkStrictOptions } from './guard.ts';
 
 /** The options of an export. */
 export const exportOptionKinds: OptionKinds<DurableExportOptions> = {

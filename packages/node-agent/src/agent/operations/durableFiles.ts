@@ -12,13 +12,14 @@ import type {
 } from '../../contract/durableFiles.ts';
 import { parseFile } from '../../support/durableFile/durableFile.ts';
 import type { Columns } from '../../support/durableFile/rows.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { escapeInvisible, plural } from '../../support/text.ts';
 import { nextTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { exportFile } from './durableExport.ts';
 import { findPools } from './durableRouting.ts';
-import { checkStrictOptions, type MethodContext } from './guard.ts';
+import type { MethodContext } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
 import { type ExistingAllocations, type ImportAddition, planImport } from './importPlan.ts';
 import { checkPoolDefinitions } from './importPools.ts';

@@ -13,11 +13,12 @@ import type {
   DurableUpdateMethods,
 } from '../../contract/durable.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
 import { durableRequestKinds, durableSelectorKinds } from './durable.ts';
-import { checkStrictOptions, type MethodContext } from './guard.ts';
+import type { MethodContext } from './guard.ts';
 import {
   allocateDurableOnly,
   type DurableOnlyQuery,

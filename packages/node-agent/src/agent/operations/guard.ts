@@ -1,5 +1,6 @@
 /** Checks the calls of an agent's methods. A program that embeds the agent may have no type checker, or may have stopped the agent. */
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** The names and kinds of a method's arguments, in order. */
@@ -31,18 +32,6 @@ export function createMethodContext(parts: Parts, stopSignal: AbortSignal): Meth
       return checked.ok ? operation(parts, ...Object.values(namedArgs)) : checked;
     };
   return { parts, stopSignal, guard: guard as MethodContext['guard'] };
-}
-
-/** Like `checkOptions`, but also refuses unknown keys: a misspelled `dryRun` must not release anything. */
-export function checkStrictOptions<T extends object>(options: T, kinds: OptionKinds<T>): Result<T> {
-  const checked = checkOptions(options, kinds);
-  const unknownKey = checked.ok && Object.keys(options).find((key) => !Object.hasOwn(kinds, key));
-  if (!unknownKey) return checked;
-  const knownKeys = Object.keys(kinds).join(', ') || 'none';
-  return refuse(
-    'bad-option',
-    `There is no option "${unknownKey}". Available options: ${knownKeys}.`,
-  );
 }
 
 /** A method's flags, given as one object or in the order of `kinds`. */

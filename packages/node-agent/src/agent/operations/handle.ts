@@ -1,8 +1,8 @@
 /** Assembles the public `Agent` from the methods in this folder, and adds the methods for its life cycle. */
 
-import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allocatesWithoutQuorum, isAllocatingState } from '../status/readiness.ts';
@@ -60,8 +60,7 @@ export function agentHandle(
     ...drainMethods(context),
     ...departureMethods(context, parts.tasks),
     untilReady: async (options = {}) => {
-      const optionsCheck = checkOptions(options, { signal: 'an AbortSignal?' });
-      warnOfUnknownOptions('untilReady', options, ['signal']);
+      const optionsCheck = checkStrictOptions(options, { signal: 'an AbortSignal?' });
       return optionsCheck.ok
         ? untilReady(parts, agent, stopController.signal, optionsCheck.value.signal)
         : optionsCheck;

@@ -33,7 +33,7 @@ import type {
   MigrationStep,
 } from '../../contract/migrations.ts';
 import { hostPrefix } from '../../support/addresses.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
+import { checkOptionNames } from '../../support/strictOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { migrationReport, migrationReports } from '../status/migrations.ts';
@@ -71,7 +71,8 @@ export function migrationMethods({ parts, stopSignal }: MethodContext): Migratio
     migrate: async (step) => {
       const optionsCheck = checkOptions({ step }, { step: 'an object' });
       if (!optionsCheck.ok) return optionsCheck;
-      warnOfUnknownOptions('migrate', step, stepFieldNames);
+      const namesCheck = checkOptionNames(step, stepFieldNames);
+      if (!namesCheck.ok) return namesCheck;
       const result = stopSignal.aborted ? refuseStopped() : await migrate(parts, step, stopSignal);
       return stopSignal.aborted && !result.ok ? refuseStopped() : result;
     },

@@ -8,10 +8,10 @@ import { maxRequestsPerBatch, withSortedKeys } from '@hedgerow/core/internal/nam
 import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
 import { checkHolderName } from '../../support/holderNames.ts';
 import { encodeValue } from '../../support/nameValues.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { adviceTexts } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { checkStrictOptions } from './guard.ts';
 import { parsePoolCached, submitValueCommand } from './sharedNames.ts';
 
 const updateOptionKinds: OptionKinds<DurableUpdate> = {

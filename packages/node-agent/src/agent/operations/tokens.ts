@@ -14,7 +14,7 @@ import {
   tokenText,
 } from '../../identity/token/index.ts';
 import type { KnownToken, OpenedState, Store, TokenUse } from '../../store/index.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
+import { checkOptionNames } from '../../support/strictOptions.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
@@ -39,7 +39,8 @@ export function createToken(
   prepared?: Prepared,
   nowMs: number = Date.now(),
 ): Result<string> {
-  warnOfUnknownOptions('createToken', options, ['ttlMs', 'uses', 'role', 'member']);
+  const namesCheck = checkOptionNames(options, ['ttlMs', 'uses', 'role', 'member']);
+  if (!namesCheck.ok) return namesCheck;
   const preparedInvitation = prepared && decodeInvitation(prepared.signed)?.invitation;
   const problem =
     revokedSelfMessage(parts) ??

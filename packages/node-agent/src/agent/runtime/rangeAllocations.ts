@@ -116,6 +116,26 @@ export class Allocations {
     return ok(all);
   }
 
+  /**
+   * Selects the sources for `allocate` from a pool and its fallbacks. These are the ones in which the name has an address, or
+   * else the first with room. The source of `requested` is always among them.
+   */
+  selectSources(
+    name: string,
+    chain: readonly PoolRanges[],
+    requested?: Address,
+  ): readonly PoolRanges[] {
+    if (chain.length === 1) return chain;
+    const used = chain.filter(
+      ({ pool, ranges }) =>
+        this.#find(name, pool) !== undefined ||
+        ranges.some((range) => requested !== undefined && contains(range, requested)),
+    );
+    if (used.length > 0) return used;
+    const withRoom = chain.find((source) => this.#choose(name, source).ok);
+    return withRoom === undefined ? chain : [withRoom];
+  }
+
   /** Releases the name's addresses, and returns them. Codes: `storage-...`. */
   release(name: string): Result<readonly RangeAllocation[]> {
     const existing = this.list().filter((each) => each.name === name);

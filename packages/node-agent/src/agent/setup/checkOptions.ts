@@ -1,6 +1,6 @@
 /** Checks the options of `createAgent`, whose caller may have no type checker. */
 
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultTuning } from '@hedgerow/core/internal/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
@@ -8,7 +8,7 @@ import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
+import { checkOptionNames, checkStrictOptions } from '../../support/strictOptions.ts';
 
 const optionKinds: OptionKinds<AgentOptions> = {
   stateDir: 'a text',
@@ -48,16 +48,16 @@ const optionKinds: OptionKinds<AgentOptions> = {
 };
 
 /** The keys that `tuning` accepts. */
-export const tuningNames: readonly string[] = [
+const tuningNames: readonly string[] = [
   ...new Set([...Object.keys(defaultTuning), 'checkpointEntries', 'checkpointMs']),
 ];
 
 /** Validates the options of `createAgent`. Codes: `bad-option`, `relative-path`. */
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
-  const checked = checkOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionKinds);
   if (!checked.ok) return checked;
-  warnOfUnknownOptions('createAgent', options, Object.keys(optionKinds));
-  warnOfUnknownOptions('`tuning`', options.tuning, tuningNames);
+  const tuning = checkOptionNames(options.tuning ?? {}, tuningNames, 'tuning');
+  if (!tuning.ok) return tuning;
   const http = checkHttp(options);
   if (!http.ok) return http;
   const forgetAfter = checkForgetAfter(options);

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
+import { type OptionKinds, ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import { initialFences } from '@hedgerow/core/internal/fence';
@@ -31,7 +31,7 @@ import {
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { removeDurably } from '../../support/disk.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { type Born, createMember, readExistingMember } from './createMember.ts';
 
 /** Options of `initCluster`. */
@@ -79,13 +79,12 @@ const optionKinds: OptionKinds<InitOptions> = {
  * `pools-overlap`, `genesis`, `state-used`, and other codes for the state directory and keys.
  */
 export function initCluster(options: InitOptions): Result<Founded> {
-  warnOfUnknownOptions('initCluster', options, Object.keys(optionKinds));
   return initWithKey(options);
 }
 
 /** Like `initCluster`. With `authorityKey`, no key file is read or written. @internal */
 export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
-  const checked = checkOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionKinds);
   if (!checked.ok) return checked;
   const { stateDir, cluster, founders = [], authorities = [] } = options;
   const pathCheck = checkAbsolute('stateDir', stateDir);

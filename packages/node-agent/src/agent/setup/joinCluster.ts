@@ -1,13 +1,6 @@
 /** Joins an existing cluster through a sponsor. */
 import { existsSync } from 'node:fs';
-import {
-  checkOptions,
-  type OptionKinds,
-  ok,
-  type Refusal,
-  type Result,
-  refuse,
-} from '@hedgerow/core';
+import { type OptionKinds, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { decodeGenesis, highestLevel, provesAdmission } from '@hedgerow/core/internal/membership';
 import { checkCanListInterfaces } from '../../host/machine/host.ts';
@@ -29,7 +22,7 @@ import {
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
-import { warnOfUnknownOptions } from '../../support/unknownOptions.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
 import type { Reader } from '../../wording/advice.ts';
 import { type Born, createMember } from './createMember.ts';
@@ -132,9 +125,8 @@ export async function joinWithKeyRequest(
 }
 
 function checkJoin(options: JoinOptions): Result<unknown> {
-  const checked = checkOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionKinds);
   if (!checked.ok) return checked;
-  warnOfUnknownOptions('joinCluster', options, Object.keys(optionKinds));
   const pathCheck = checkAbsolute('stateDir', options.stateDir);
   return pathCheck.ok ? checkCanListInterfaces() : pathCheck;
 }

@@ -2,11 +2,13 @@
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, parseAddress, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Piece } from '@hedgerow/core/internal/cluster';
-import { checkStrictOptions } from '../../agent/operations/guard.ts';
+import { chainPools } from '@hedgerow/core/internal/pool';
 import type { Allocations } from '../../agent/runtime/rangeAllocations.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';
 import type { AddressRange, RangeAllocation, RangeScope, Ranges } from '../../contract/ranges.ts';
+import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { withPeerCode } from '../errors.ts';
+import { foundingPools } from '../foundingPools.ts';
 import { checkName } from '../handle.ts';
 import { createInvitation } from '../invitation.ts';
 import { withoutUndefined } from '../withoutUndefined.ts';
@@ -167,10 +169,18 @@ function allocate(
     .filter(({ ranges }) => scope.pools !== undefined || ranges.length > 0);
   if (rangesByPool.length === 0)
     return refuse('no-space', 'This peer has no range. Call requestRange().');
-  if (scope.address === undefined) return allocations.allocate(name, rangesByPool);
-  const address = parseAddress(scope.address);
+  const address = scope.address === undefined ? ok(undefined) : parseAddress(scope.address);
   if (!address.ok) return refuse('bad-request', address.error.message);
-  return allocations.allocate(name, rangesByPool, address.value);
+  if (scope.pools !== undefined) return allocations.allocate(name, rangesByPool, address.value);
+  const chains = chainPools(
+    rangesByPool.map(({ pool }) => pool),
+    foundingPools(peer.membership),
+  );
+  const sources = chains.flatMap((chain) => {
+    const candidates = rangesByPool.filter(({ pool }) => chain.includes(pool));
+    return allocations.selectSources(name, candidates, address.value);
+  });
+  return allocations.allocate(name, sources, address.value);
 }
 
 function release(allocations: Allocations, name: string): Result<readonly RangeAllocation[]> {

@@ -12,6 +12,7 @@ import {
 } from '@hedgerow/core/internal/ranges';
 import { rangePools } from '../../agent/runtime/poolKinds.ts';
 import type { RangeRequest } from '../../contract/ranges.ts';
+import { foundingPools } from '../foundingPools.ts';
 import { type Peer, waitFor } from './peer.ts';
 import { selectPools } from './pools.ts';
 
@@ -69,6 +70,6 @@ function parseWant(
   if (!pools.ok) return pools;
   const { zone = '' } = peer.ranges.node.options;
   return cidrs === undefined
-    ? wantOfPools(pools.value, zone, names !== undefined)
+    ? wantOfPools(pools.value, zone, names !== undefined, foundingPools(peer.membership))
     : wantOfPrefixes(pools.value, zone, cidrs);
 }
