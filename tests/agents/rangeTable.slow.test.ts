@@ -44,10 +44,10 @@ it("a peer lists a host's ranges, also while the host is off, and gets none of t
   const [four, six] = ['10.244.7.0/24', 'fd00:244:0:7::/64'];
   const host = await startHost([four, six]);
   await until('both ranges are watched', () => watched.length === 2);
-  await until('the host knows the peer', () => host.map().pools[0]?.hosts?.length === 2);
-  expect(host.map().pools[0]?.hosts).toEqual([
-    { member: a.id, name: 'a', ranges: [own(a)[0]] },
-    { member: host.member, name: 'h', ranges: [four] },
+  await until('the host knows the peer', () => host.map().pools[0]?.ranges?.length === 2);
+  expect(host.map().pools[0]?.ranges?.toSorted((x, y) => x.name.localeCompare(y.name))).toEqual([
+    { member: a.id, name: 'a', prefix: own(a)[0] },
+    { member: host.member, name: 'h', prefix: four },
   ]);
   expect(host.status().pools[1]?.free.committed).toBe(Number.MAX_SAFE_INTEGER);
 
@@ -75,7 +75,9 @@ it('a host with more ranges than it can announce is reported on both sides', asy
   await until('the peer warns', () => warned('HEDGEROW_MIXED').length === 1);
   for (const agent of [a.agent, host]) {
     expect(notice(agent, 'unlisted-ranges')).toMatchObject({ args: { members: ['h'] } });
-    expect(agent.map().pools[0]?.hosts?.[1]).toMatchObject({ name: 'h', isIncomplete: true });
+    expect(agent.map().pools[0]?.shares).toContainEqual(
+      expect.objectContaining({ name: 'h', mayHaveMoreRanges: true }),
+    );
   }
 });
 

@@ -116,8 +116,8 @@ async function cordon(members: readonly string[]): Promise<void> {
 async function rangesInMap({ type }: ShellHost): Promise<readonly string[]> {
   const { pools }: MapReport = JSON.parse((await type('hedgerow map --json')).stdout);
   return pools
-    .flatMap((pool) => pool.hosts ?? [])
-    .flatMap(({ name, ranges }) => ranges.map((range) => `${name} ${range}`))
+    .flatMap((pool) => pool.ranges ?? [])
+    .map(({ name, prefix }) => `${name} ${prefix}`)
     .sort();
 }
 

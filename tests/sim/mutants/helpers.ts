@@ -34,6 +34,7 @@ export function startCluster(
     | 'tuning'
     | 'runDir'
     | 'countsWaiters'
+    | 'counts'
   > = {},
 ): Cluster {
   const options = { checkers: allCheckers, tuning, tolerated: ['L1'], ...overrides };

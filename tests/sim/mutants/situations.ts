@@ -35,6 +35,7 @@ import {
   wait,
 } from './helpers.ts';
 import { holdDowns } from './holdDowns.ts';
+import { hostRangeSituations } from './hostRangeSituations.ts';
 import { censusBeforeDrop } from './lateCensus.ts';
 import { lateGrants } from './lateGrants.ts';
 import { laterStartSituations } from './laterStarts.ts';
@@ -244,6 +245,7 @@ export const situations = {
   ...offlineSituations,
   ...pinSituations,
   ...rangeSituations,
+  ...hostRangeSituations,
   ...fixedAddresses,
   ...holdDowns,
   probeAnswered,

@@ -23,4 +23,24 @@ export const ranges: readonly Regression[] = [
     ),
     situation: 'requestedAfterReturn',
   },
+  {
+    ...mutant(
+      'refusedRangeRepeated',
+      'a host whose named range another host has requests it without a pause',
+      'cluster/requests/namedRanges.ts',
+      'request.repeatAtMs = env.nowMs + pauseMs;',
+      '',
+    ),
+    situation: 'namedRangeRefused',
+  },
+  {
+    ...mutant(
+      'rangeForOfflineBlock',
+      'a host opens a second range only to have an offline block',
+      'cluster/supply/plan.ts',
+      'opensSpares && lacksOfflineBlocks(state, pool)',
+      'mayOpenAhead && lacksOfflineBlocks(state, pool)',
+    ),
+    test: ['cluster/supply/plan.test.ts', 'only to be an offline block'],
+  },
 ];

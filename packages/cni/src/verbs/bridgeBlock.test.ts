@@ -44,16 +44,16 @@ function openRanges(node: TestNode, name: string, prefix: string, ...blocks: rea
   for (const block of blocks) publishBlock(node.files, node.place, name, prefixOf(block));
 }
 
-test('a dual-stack bridge whose IPv6 range is full fails at once, names that range, and keeps no IPv4 address', () => {
+test('a dual-stack bridge moves on to a further IPv6 range, but not to a further IPv4 range', () => {
   const node = bridgedNode();
-  openRanges(node, 'narrow', 'fd09::/120', 'fd09::/126', 'fd09::4/126');
-  node.files.writeText('/proc/net/if_inet6', `fd09${'0'.repeat(27)}5 03 7e 00 80     cni0\n`);
+  openRanges(node, 'narrow', 'fd09::/120', 'fd09::/125', 'fd09::8/125');
   const both = { pools: ['classic', 'narrow'] };
-  expect(ips(add(node, 'c', both, bridge))).toEqual(['10.9.0.10/29', 'fd09::6/126']);
-  const startMs = node.clock.passedMs;
-  expect(add(node, 'more', both, bridge).answer?.msg).toMatch(/cni0 is full.* fd09::4\/126/);
-  expect(node.clock.passedMs).toBe(startMs);
-  for (const name of ['d', 'e', 'f', 'g']) expect(add(node, name, ipam, bridge).status).toBe(0);
+  const first = Array.from({ length: 5 }, (_, at) => ips(add(node, `c${at}`, both, bridge)));
+  expect(first.at(-1)?.[0]).toBe('10.9.0.14/29');
+  expect(add(node, 'more', both, bridge).answer?.msg).toMatch(/cni0 is full.* 10\.9\.0\.8\/29/);
+  // Two ranges have 10 addresses, so the refused ADD has kept none.
+  for (const name of ['d', 'e', 'f', 'g', 'h'])
+    expect(add(node, name, { pools: ['narrow'] }, bridge).status).toBe(0);
 });
 
 test('a /22 and a /64 serve 1,021 containers, and then the address that one releases', () => {

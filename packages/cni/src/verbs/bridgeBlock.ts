@@ -1,16 +1,9 @@
 /**
  * Keeps a bridge's containers in one range of a pool with `subnet=block`. The `bridge` plugin refuses a second IPv4
- * gateway, so an ADD that moved on to another block would fail even after the first had room again. IPv6 follows the
- * same rule, because a host would keep every further range permanently.
+ * gateway, so an ADD that moved on to another block would fail even after the first had room again. It accepts
+ * further IPv6 gateways.
  */
-import {
-  covers,
-  enclosingPrefix,
-  formatPrefix,
-  type Prefix,
-  sizeOf,
-  subtract,
-} from '@hedgerow/core/address';
+import { covers, formatPrefix, type Prefix, sizeOf, subtract } from '@hedgerow/core/address';
 import { usableCount } from '@hedgerow/core/internal/book';
 import { blockState, type OpenPool, type RunPlace } from '@hedgerow/core/internal/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
@@ -59,31 +52,22 @@ function bridgeBlocks(network: Network, pool: OpenPool): readonly Prefix[] {
   const { port, config } = network;
   const isGateway = config.isGateway === true || config.isDefaultGateway === true;
   if (config.type !== 'bridge' || !isGateway || config.forceAddress === true) return [];
-  if (pool.subnet !== 'block') return [];
-  const isIpv4 = pool.prefix.family === 4;
-  const table = port.files.readText(`/proc/net/${isIpv4 ? 'route' : 'if_inet6'}`, maxTableBytes);
+  if (pool.subnet !== 'block' || pool.prefix.family !== 4) return [];
+  const table = port.files.readText('/proc/net/route', maxTableBytes);
   if (typeof table === 'string') return [];
-  const rows = table.text.split('\n');
-  const name = bridgeName(network);
-  const subnets = isIpv4
-    ? rows.filter((row) => row.startsWith(`${name}\t`)).map((row) => ipv4Subnet(row, pool))
-    : rows.filter((row) => row.endsWith(` ${name}`)).map((row) => ipv6Subnet(row, pool));
+  const subnets = table.text
+    .split('\n')
+    .filter((row) => row.startsWith(`${bridgeName(network)}\t`))
+    .map((row) => connectedSubnet(row, pool));
   return subnets.filter((each): each is Prefix => each !== undefined && covers(pool.prefix, each));
 }
 
 /** The subnet that a row of `/proc/net/route` reaches without a next hop, if it has the size of a block. */
-function ipv4Subnet(row: string, { blockLength }: OpenPool): Prefix | undefined {
+function connectedSubnet(row: string, { blockLength }: OpenPool): Prefix | undefined {
   const { 1: destination, 2: nextHop, 7: mask } = row.split('\t');
   const block: Prefix = { family: 4, value: fromLittleEndian(destination), length: blockLength };
   const isBlock = fromLittleEndian(mask) === 2n ** 32n - sizeOf(block);
   return isBlock && fromLittleEndian(nextHop) === 0n ? block : undefined;
-}
-
-/** The subnet of the address in a row of `/proc/net/if_inet6`, if it has the size of a block. */
-function ipv6Subnet(row: string, { blockLength }: OpenPool): Prefix | undefined {
-  const { 0: address, 2: length = '' } = row.split(' ');
-  if (Number.parseInt(length, 16) !== blockLength) return undefined;
-  return enclosingPrefix({ family: 6, value: BigInt(`0x${address}`) }, blockLength);
 }
 
 function fromLittleEndian(hex = ''): bigint {

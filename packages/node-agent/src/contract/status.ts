@@ -262,18 +262,15 @@ export interface PoolMap {
   readonly pieces: readonly MapPiece[];
   /** Each owner's share of the pool, largest first. */
   readonly shares: readonly MapShare[];
-  /** In a pool with `subnet=block`: the hosts and peers that have ranges in it, by name, including those that are off. */
-  readonly hosts?: readonly MapHost[];
+  /** In a pool with `subnet=block`: the ranges of all hosts and peers, including those that are off, in address order. */
+  readonly ranges?: readonly MapRange[];
 }
 
-/** A host or peer with its ranges in one pool. */
-export interface MapHost {
+/** A range, and the host or peer that has it. */
+export interface MapRange {
+  readonly prefix: Cidr;
   readonly member: MemberId;
   readonly name: string;
-  /** In address order. */
-  readonly ranges: readonly Cidr[];
-  /** Present if the host's announcement is full, so that it may have further ranges. Its own status lists all. */
-  readonly isIncomplete?: true;
 }
 
 /** One prefix and its owner. */
@@ -292,6 +289,8 @@ export interface MapShare {
   readonly addresses: number;
   /** The fraction of the pool, from 0 to 1. */
   readonly share: number;
+  /** Present if the host's announcement is full, so that `ranges` may omit some of its ranges. Its own status lists all. */
+  readonly mayHaveMoreRanges?: true;
 }
 
 /** A node's activity counters since its agent started. */

@@ -48,14 +48,15 @@ function obstacleOf(state: NodeState, pool: Pool, prefix: Cidr, owner: string): 
   return cause === 'hold-down' ? cause : 'pending';
 }
 
-/** The entry for a full range that no other can relieve: a bridge has its gateway, or the host names its ranges. */
+/** The entry for a full range that no other can relieve: a bridge has its IPv4 gateway, or the host names its ranges. */
 export function waitingInFullRange(state: NodeState, pool: Pool): Waiting | undefined {
   const free = countFreeAddresses(state, pool);
   const isNamed = namedRangesIn(pool, state.namedRanges).length > 0;
   const prefix = openRangesOf(state, pool).find((each) => {
     const key = blockKey(pool.name, each);
     const { used = 0, usable = 0 } = state.blocks.get(key) ?? {};
-    return used > 0 && used >= usable && (state.held.has(key) || (isNamed && free === 0));
+    const limitsBridge = state.held.has(key) && prefixOf(each).family === 4;
+    return used > 0 && used >= usable && (limitsBridge || (isNamed && free === 0));
   });
   return prefix === undefined
     ? undefined

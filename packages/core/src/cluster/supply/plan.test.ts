@@ -62,6 +62,23 @@ describe('the supply plan', () => {
     });
   });
 
+  it('2: a host opens no range only to be an offline block', () => {
+    const ranged = { ...pool, subnet: 'block' } as const;
+    const unusable = { pool: pool.name, prefix: '10.0.9.0/26' } as const;
+    const stored = { blocks: [unusable] } as never;
+    const offline = { count: 2, stored, withdrawn: new Map() };
+    const state = { ...node.turn().state, pools: ofPool(ranged), namedRanges: [], offline };
+    const reserve = {
+      pool: pool.name,
+      use: 'reserve',
+      record: '',
+      version: 1,
+      prefix: block,
+    } as const;
+    const spare = { ...node.estate, holdings: [reserve] };
+    expect(planSupply({ state, pool: ranged, nowMs, spare, excluded: [] }).open).toEqual([]);
+  });
+
   it('3: under a fence, a node that already has an open block requests a specific unfenced one', () => {
     const parts: Partial<Fence> = { state: 'open', fenced: [prefixOf(fourBlocks)] };
     const fence = parts as Fence;

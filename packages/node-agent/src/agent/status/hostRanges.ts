@@ -14,7 +14,8 @@ import type { Parts } from '../runtime/parts.ts';
 export function withBridgeName({ host }: Pick<Parts, 'host'>, entry: Waiting): Waiting {
   const args = entry.args as WaitingArguments['space']['range-full'];
   const bridge = host?.findings.localNetwork.networks.find(
-    ({ isBridge, address }) => isBridge && contains(prefixOf(args.prefix), address),
+    ({ isBridge, address }) =>
+      isBridge && address.family === 4 && contains(prefixOf(args.prefix), address),
   );
   return bridge ? waiting('space', 'range-full', { ...args, bridge: bridge.device }) : entry;
 }

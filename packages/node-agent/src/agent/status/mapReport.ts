@@ -5,7 +5,7 @@ import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
 import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
 import { type ListedRange, mayOmitRanges } from '@hedgerow/core/internal/ranges';
-import type { MapHost, MapReport, MapShare, PoolMap } from '../../contract/status.ts';
+import type { MapRange, MapReport, MapShare, PoolMap } from '../../contract/status.ts';
 
 /** The data from which the report of `hedgerow map` is built. */
 interface MapSources {
@@ -37,34 +37,23 @@ function poolMap(sources: MapSources, pool: Pool): PoolMap {
     .sort(([a, first], [b, second]) =>
       first === second ? (a < b ? -1 : 1) : first > second ? -1 : 1,
     )
-    .map(([member, addresses]) =>
-      shareOf(prefix, member, members.get(member)?.name ?? '', addresses),
+    .map(
+      ([member, addresses]): MapShare => ({
+        ...shareOf(prefix, member, members.get(member)?.name ?? '', addresses),
+        ...(hasHostRanges(pool) &&
+          mayOmitRanges(members.get(member) ?? {}) && { mayHaveMoreRanges: true }),
+      }),
     );
   const { name, blockLength, range } = pool;
-  const hostsField = hasHostRanges(pool) && { hosts: hostsOf(sources, pool, shares) };
+  const rangesField = hasHostRanges(pool) && { ranges: rangesOf(sources, pool) };
   const rangeField = range && { range };
-  return { name, prefix: pool.prefix, blockLength, ...rangeField, pieces, shares, ...hostsField };
+  return { name, prefix: pool.prefix, blockLength, ...rangeField, pieces, shares, ...rangesField };
 }
 
-/** Only an owner can have a range. One whose announcement is full is listed even if no range of this pool fitted. */
-function hostsOf(
-  { members, ranges }: MapSources,
-  pool: Pool,
-  owners: readonly MapShare[],
-): readonly MapHost[] {
-  const rangesInPool = ranges.filter((range) => range.pool === pool.name);
-  const rangesByMember = Map.groupBy(rangesInPool, ({ member }) => member);
-  return owners
-    .map(
-      ({ member, name }): MapHost => ({
-        member,
-        name,
-        ranges: rangesByMember.get(member)?.map(({ prefix }) => prefix) ?? [],
-        ...(mayOmitRanges(members.get(member) ?? {}) && { isIncomplete: true }),
-      }),
-    )
-    .filter((host) => host.ranges.length > 0 || host.isIncomplete)
-    .sort((a, b) => (`${a.name} ${a.member}` < `${b.name} ${b.member}` ? -1 : 1));
+function rangesOf({ members, ranges }: MapSources, pool: Pool): readonly MapRange[] {
+  return ranges
+    .filter((range) => range.pool === pool.name)
+    .map(({ prefix, member }) => ({ prefix, member, name: members.get(member)?.name ?? '' }));
 }
 
 function shareOf(pool: Prefix, member: MemberId, name: string, addresses: bigint): MapShare {

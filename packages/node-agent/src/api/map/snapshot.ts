@@ -5,7 +5,6 @@ import type { Role } from '@hedgerow/core/internal/entries';
 import type { AddressPage, ClusterAddress } from '../../contract/clusterView.ts';
 import type {
   HoldingStatus,
-  MapHost,
   MapPiece,
   PinStatus,
   PoolMap,
@@ -13,6 +12,7 @@ import type {
   Status,
   StatusAlarm,
 } from '../../contract/status.ts';
+import type { HostRanges } from '../../wording/hostSpace.ts';
 
 /** Rows by their keys. */
 export type Rows<Row> = Readonly<Record<string, Row>>;
@@ -22,7 +22,7 @@ export interface Snapshot {
   /** The pools, by name. */
   readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'> & { readonly hasRanges?: true }>;
   /** The ranges of each host and peer, by `keyOf` pool and member. */
-  readonly ranges: Rows<Pick<MapHost, 'ranges' | 'isIncomplete'>>;
+  readonly ranges: Rows<HostRanges>;
   /** The pools with `durable=only`, by name. They have no blocks and no owners. */
   readonly durablePools: Rows<Pick<PoolMap, 'prefix'>>;
   /** The blocks that current and forgotten members pin, by member. */

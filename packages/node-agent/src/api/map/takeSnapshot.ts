@@ -8,6 +8,7 @@ import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
 import { hostAddress } from '../../support/outage.ts';
 import { explainWaiting, waitingText } from '../../wording/conditions.ts';
 import { knownDuplicates } from '../../wording/duplicates.ts';
+import { rangesByHost } from '../../wording/hostSpace.ts';
 import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
 
 const minuteMs = 60_000;
@@ -19,14 +20,14 @@ export type MapTables = Pick<Snapshot, 'pools' | 'pieces' | 'ranges'>;
 export function mapTables({ pools }: MapReport): MapTables {
   return {
     pools: Object.fromEntries(
-      pools.map(({ name, prefix, blockLength, hosts }) => [
+      pools.map(({ name, prefix, blockLength, ranges }) => [
         name,
-        { prefix, blockLength, ...(hosts && { hasRanges: true }) },
+        { prefix, blockLength, ...(ranges && { hasRanges: true }) },
       ]),
     ),
     ranges: Object.fromEntries(
-      pools.flatMap(({ name, hosts = [] }) =>
-        hosts.map(({ member, name: _, ...ranges }) => [keyOf(name, member), ranges]),
+      pools.flatMap((pool) =>
+        [...rangesByHost(pool)].map(([member, ranges]) => [keyOf(pool.name, member), ranges]),
       ),
     ),
     pieces: Object.fromEntries(

@@ -16,7 +16,7 @@ import type {
 import { withPrefixLength } from '../../support/addresses.ts';
 import { formatCount, plural, shortId } from '../../support/text.ts';
 import type { KnownDuplicate } from '../../wording/duplicates.ts';
-import { ownedText, rangesText } from '../../wording/hostSpace.ts';
+import { ownedText, rangesByHost, rangesText } from '../../wording/hostSpace.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
@@ -111,14 +111,15 @@ function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen
 }
 
 /** Each owner with its ranges, or with the space that it owns in a pool without ranges. */
-function hostTable({ hosts, pieces }: PoolMap, owners: readonly MapShare[]): readonly string[] {
-  const hostsByMember = new Map(hosts?.map((host) => [host.member, host]));
+function hostTable(pool: PoolMap, owners: readonly MapShare[]): readonly string[] {
+  const { ranges, pieces } = pool;
+  const hosts = rangesByHost(pool);
   const piecesByOwner = Map.groupBy(pieces, ({ owner }) => owner);
   const rows = owners.map(({ member, name }) => [
     name || shortId(member),
-    hosts ? rangesText(hostsByMember.get(member)) : ownedText(piecesByOwner.get(member) ?? []),
+    ranges ? rangesText(hosts.get(member)) : ownedText(piecesByOwner.get(member) ?? []),
   ]);
-  return rows.length === 0 ? [] : ['', table([['HOST', hosts ? 'RANGES' : 'OWNS'], ...rows])];
+  return rows.length === 0 ? [] : ['', table([['HOST', ranges ? 'RANGES' : 'OWNS'], ...rows])];
 }
 
 function rangeNote({ range }: PoolMap): readonly string[] {
