@@ -4,7 +4,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { must } from '@hedgerow/core';
-import { encodeEntry, signAddition } from '@hedgerow/core/internal/entries';
+import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/internal/entries';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
@@ -78,6 +78,19 @@ it('every response of the local API matches its OpenAPI document', async () => {
   });
 
   await call('GET /v1/pools/change', { pool: 'default', set: 'rest=1m', writer });
+  const prepared = await call('POST /v1/pools/prepare', {
+    pool: 'default',
+    set: ['quota=90%'],
+    writer,
+  });
+  const signedChange = encodeEntry(signProperties(signer, prepared.change));
+  await call('POST /v1/members', { entries: [Buffer.from(signedChange).toString('base64')] });
+  await call('POST /v1/pools/confirm', {
+    attempt: prepared.attempt,
+    pool: 'default',
+    sequence: prepared.change.sequence,
+    properties: ['quota'],
+  });
   await call('GET /v1/pools/growth', { pool: 'default', prefix: '10.70.0.0/15', writer });
   async function addPool(pool: string): Promise<void> {
     const { addition } = await call('GET /v1/pools/addition', { pool, writer });

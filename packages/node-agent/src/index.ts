@@ -95,7 +95,14 @@ export type {
   RevocationPlan,
 } from './contract/members.ts';
 export type { MigratingMember, MigrationReport, MigrationStep } from './contract/migrations.ts';
-export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './contract/pools.ts';
+export type {
+  AdditionPlan,
+  GrowthPlan,
+  PoolAttempt,
+  PoolPlan,
+  PoolReport,
+  PreparedPoolChange,
+} from './contract/pools.ts';
 export type {
   AddressRange,
   RangeAllocation,

@@ -27,6 +27,19 @@ export {
 export type { NameHolder } from './memberNames.ts';
 export { lostMemberNamed, resolveMemberName } from './memberNames.ts';
 export { signPins } from './pins.ts';
+export {
+  answerPoolPoll,
+  confirmChange,
+  type PollAnswers,
+  type Polling,
+  type PollScope,
+  type PoolAcceptor,
+  type PoolPoll,
+  type PoolPromise,
+  type PoolProposer,
+  readProperties,
+  reserveBallot,
+} from './poolPolls.ts';
 export type { PoolsByName } from './pools.ts';
 export { Pools } from './pools.ts';
 

@@ -141,6 +141,21 @@ export class Pools {
     return 1 + Math.max(requestSequence, ...sequences);
   }
 
+  /** The sequence number of the change that sets this property, or 0. */
+  sequenceOf(pool: string, name: PropertyName): number {
+    this.#refresh();
+    return this.#effectiveChange({ name: pool }, name)?.body.sequence ?? 0;
+  }
+
+  /** The values that changes have given to these properties. One that no change has set is absent. */
+  changedValues(pool: string, names: readonly PropertyName[]): Properties {
+    this.#refresh();
+    const values = names.map((name) =>
+      pickProperty(this.#effectiveChange({ name: pool }, name)?.body.properties ?? {}, name),
+    );
+    return Object.assign({}, ...values);
+  }
+
   /**
    * The effective property values that this authority signed. Another authority must sign them again before this one is
    * removed.

@@ -18,7 +18,8 @@ import type { Responses, Routes } from './operations.ts';
  * Matches the paths that get a longer timeout. To answer them, the agent may have to dial other members over a slow
  * link, or queue behind other queries.
  */
-const slowPaths = /^\/v1\/(cluster\/|node\/|nodes$|migrations$|reconnect$)/;
+const slowPaths =
+  /^\/v1\/(cluster\/|node\/|nodes$|migrations$|reconnect$|pools\/(prepare|confirm)$)/;
 
 /**
  * Returns how long to wait for an answer, in milliseconds. Imports and exports get the most time, because a file of

@@ -22,6 +22,7 @@ async function ask(request: string, payload?: unknown, agent: AgentHandle = test
 
 type Verb = Exclude<keyof AgentHandle, 'isPeer'>;
 
+const poolAttempt = { attempt: 'a1', pool: 'lan', sequence: 2, properties: ['routes'] };
 const giveUpOrder = { member: 'birch', heir: 'alder', by: '12D3x' };
 
 /** A request, its body, and the agent's method that it calls, with the arguments. */
@@ -137,6 +138,13 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     ['lan', ['routes=none', 'exclude+=::1'], '12D3x'],
   ],
   [
+    'POST /v1/pools/prepare',
+    { pool: 'lan', set: ['routes=none'], writer: '12D3x', isRetry: true },
+    'preparePool',
+    ['lan', ['routes=none'], '12D3x', { isRetry: true, signal: expect.any(AbortSignal) }],
+  ],
+  ['POST /v1/pools/confirm', poolAttempt, 'confirmPool', [poolAttempt, expect.any(AbortSignal)]],
+  [
     'GET /v1/pools/addition?pool=more%3D10.9.0.0%2F16&writer=12D3x',
     undefined,
     'planAddition',
@@ -174,7 +182,7 @@ describe('the local API', () => {
       const result = await asked.mock.results[0]?.value;
       expect({ status, answer }).toEqual({
         status: 200,
-        answer: result.ok ? result.value : result,
+        answer: result.ok ? (result.value ?? {}) : result,
       });
     },
   );

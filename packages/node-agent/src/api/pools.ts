@@ -1,7 +1,14 @@
 /** Operations on pools. An authority signs each change, which is published with `POST /v1/members`. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
+import type {
+  AdditionPlan,
+  GrowthPlan,
+  PoolAttempt,
+  PoolPlan,
+  PoolReport,
+  PreparedPoolChange,
+} from '../contract/pools.ts';
 import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
 
 /** The routes for pools. */
@@ -11,6 +18,16 @@ export interface PoolRoutes {
     { readonly pool: string; readonly set: string; readonly writer: string },
     PoolPlan
   >;
+  'POST /v1/pools/prepare': Route<
+    {
+      readonly pool: string;
+      readonly set: readonly string[];
+      readonly writer: string;
+      readonly isRetry?: boolean;
+    },
+    PreparedPoolChange
+  >;
+  'POST /v1/pools/confirm': Route<PoolAttempt, Nothing>;
   'GET /v1/pools/addition': Route<{ readonly pool: string; readonly writer: string }, AdditionPlan>;
   'GET /v1/pools/growth': Route<
     { readonly pool: string; readonly prefix: string; readonly writer: string },
@@ -35,6 +52,34 @@ export const pools: Handlers<PoolRoutes> = {
       writer: z.string().min(1).max(128),
     }),
     run: (agent, { pool, set, writer }) => agent.planPool(pool, set.split('\n'), writer),
+  },
+  'POST /v1/pools/prepare': {
+    id: 'preparePoolChange',
+    summary:
+      'What an authority signs to change a pool, with a sequence number that a majority has reserved',
+    input: z.strictObject({
+      pool: z.string().min(1).max(63),
+      set: z.array(z.string().max(8192)).min(1),
+      writer: z.string().min(1).max(128),
+      isRetry: z.boolean().exactOptional(),
+    }),
+    run: (agent, { pool, set, writer, isRetry }, signal) =>
+      agent.preparePool(pool, set, writer, { isRetry, signal }),
+  },
+  'POST /v1/pools/confirm': {
+    id: 'confirmPoolChange',
+    summary:
+      'Wait until a prepared and published change holds; refused with `superseded` if it must be prepared again',
+    input: z.strictObject({
+      attempt: z.string().max(64),
+      pool: z.string().min(1).max(63),
+      sequence: z.int().min(1),
+      properties: z.array(z.string().max(32)).min(1),
+    }),
+    async run(agent, attempt, signal) {
+      const confirmed = await agent.confirmPool(attempt, signal);
+      return confirmed.ok ? ok({}) : confirmed;
+    },
   },
   'GET /v1/pools/addition': {
     id: 'getPoolAddition',

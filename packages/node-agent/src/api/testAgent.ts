@@ -255,6 +255,9 @@ export const testAgent: AgentHandle = {
     name === lanPool.name
       ? ok({ change, before: lanPool, after: { ...lanPool, routes: 'none' }, warnings: ['look'] })
       : refuse('unknown-pool', 'there is none'),
+  preparePool: async () =>
+    ok({ change, before: lanPool, after: lanPool, warnings: [], attempt: 'a1' }),
+  confirmPool: async () => ok(undefined),
   planGrowth: (name, prefix) =>
     ok({
       addition: {

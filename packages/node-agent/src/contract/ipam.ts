@@ -223,7 +223,8 @@ export interface Ipam<Value = unknown> extends AsyncDisposable {
   ): Promise<IpamResult<DurableImportReport>>;
   /**
    * Adds the pool that `spec` defines, such as `vpn=10.8.0.0/19`. If it exists, the call widens it to that prefix, or sets the
-   * properties that `spec` lists. It is safe to repeat. Other replicas learn of the change a moment later.
+   * properties that `spec` lists. It succeeds only once the change holds, which for properties needs a majority of the replicas.
+   * After `unconfirmed`, repeat the call.
    */
   setPool(spec: string, options?: Pick<IpamScope, 'signal'>): Promise<IpamResult<void>>;
   /**

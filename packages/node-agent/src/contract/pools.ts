@@ -96,6 +96,21 @@ export interface PoolPlan {
   readonly warnings: readonly string[];
 }
 
+/** One attempt to change a pool. Its `change` has a sequence number that a majority of the members has reserved. */
+export interface PreparedPoolChange extends PoolPlan {
+  /** Identifies the attempt to `confirmPool`. */
+  readonly attempt: string;
+}
+
+/** A published attempt to change a pool. */
+export interface PoolAttempt {
+  readonly attempt: string;
+  readonly pool: string;
+  readonly sequence: number;
+  /** The keys of `change.properties`. */
+  readonly properties: readonly string[];
+}
+
 /** The agent's methods that list pools and plan changes to them. */
 export interface PoolMethods {
   /** The current properties of all pools. */
@@ -106,6 +121,21 @@ export interface PoolMethods {
    * in a `durable=only` pool, and `too-old` or `version-unknown` for a setting that the agent of some member may not know.
    */
   planPool(name: string, changes: readonly string[], writer: MemberId): Result<PoolPlan>;
+  /**
+   * Like `planPool`, but builds on every confirmed change, for which it polls the members. Sign and publish the change, and then
+   * call `confirmPool`. With `isRetry`, an item that `-=` no longer finds is no error. Further codes: `no-majority`, `storage`, `aborted`.
+   */
+  preparePool(
+    name: string,
+    changes: readonly string[],
+    writer: MemberId,
+    options?: { readonly isRetry?: boolean | undefined; readonly signal?: AbortSignal | undefined },
+  ): Promise<Result<PreparedPoolChange>>;
+  /**
+   * Waits until a published change holds, so that no concurrent one can undo it. Codes: `superseded` if it must be prepared again,
+   * and `unconfirmed`.
+   */
+  confirmPool(attempt: PoolAttempt, signal?: AbortSignal): Promise<Result<void>>;
   /**
    * Prepares what the authority `writer` signs to add a pool, given in the syntax of `init`, and reports what the addition then
    * waits for. Codes: `bad-pool`, `pools-overlap`, `not-authority`, `too-old`, `version-unknown`, and `same` once the pool exists.

@@ -123,7 +123,8 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
   allocations(): IpamResult<readonly RangeAllocation[]>;
   /**
    * Adds the pool that `spec` defines, such as `more=10.246.0.0/16,block=24`. If it exists, the call widens it to that prefix, or
-   * sets the properties that `spec` lists. It is safe to repeat. Other peers learn of the change a moment later.
+   * sets the properties that `spec` lists. It succeeds only once the change holds, which for properties needs a majority of all peers.
+   * After `unconfirmed`, repeat the call.
    */
   setPool(
     spec: string,

@@ -23,7 +23,7 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   'no-space': [],
   limit: [],
   unverified: [],
-  'not-ready': ['leaving', 'version-unknown'],
+  'not-ready': ['leaving', 'no-majority', 'version-unknown'],
   aborted: [],
   unconfirmed: [],
   stopped: [],

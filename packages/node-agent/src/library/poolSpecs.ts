@@ -1,6 +1,7 @@
 /** Reads the pool definitions that a program passes, and compares them with the pools of its cluster. */
 import { isDeepStrictEqual } from 'node:util';
 import { must, ok, type Result } from '@hedgerow/core';
+import { covers, prefixOf } from '@hedgerow/core/address';
 import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import {
@@ -55,9 +56,12 @@ export function changeableSettings(spec: string): readonly string[] {
     .map(({ key, sign = '', value }) => `${key}${sign}=${value}`);
 }
 
-/** True if the cluster's pool has the prefix of this definition, or has grown from it. */
+/** True if the cluster's pool has the prefix of this definition, or has grown from it or past it. */
 export function hasHadPrefix(current: PoolReport, { prefix }: Pool): boolean {
-  return current.prefix === prefix || current.grownFrom?.includes(prefix) === true;
+  const [first = current.prefix] = current.grownFrom ?? [];
+  return (
+    covers(prefixOf(current.prefix), prefixOf(prefix)) && covers(prefixOf(prefix), prefixOf(first))
+  );
 }
 
 /** Warns of each valid definition that describes neither a pool at the founding nor a present one. */

@@ -9,6 +9,7 @@ import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../identity/keys/index.ts';
+import { changeUntilHeld } from './changeUntilHeld.ts';
 import { refuseAborted } from './errors.ts';
 import { becomeOperator } from './invitation.ts';
 import { changeableSettings, hasHadPrefix, type PoolKind } from './poolSpecs.ts';
@@ -43,7 +44,14 @@ export async function setPool(
   const pool = parsed.value;
   const current = agent.pools().find(({ name }) => name === pool.name);
   if (current !== undefined) return changePool(call, current, pool, spec);
-  return addOrGrowPool(call, () => agent.planAddition(kind.complete(spec), call.signer.member));
+  const added = await addOrGrowPool(call, () =>
+    agent.planAddition(kind.complete(spec), call.signer.member),
+  );
+  if (!added.ok) return added;
+  // Another call may have added the pool at the same moment, with other properties.
+  const plan = planProperties(call, pool.name, spec);
+  if (!plan.ok) return plan;
+  return plan.value === undefined ? added : changeProperties(call, pool.name, spec);
 }
 
 async function changePool(
@@ -64,11 +72,11 @@ async function changePool(
   if (hasHadPrefix(current, pool)) {
     // This replica may not know yet that the holder of the gateway was released.
     if (!plan.ok) return plan.error.code === 'taken' ? moveGateway(call, pool.name, spec) : plan;
-    if (plan.value === undefined) return ok(undefined);
+    if (plan.value === undefined) return changeProperties(call, pool.name, spec);
     const { before, after } = plan.value;
     const isGatewayMoved = after.gateway !== before.gateway && after.gateway !== 'none';
     if (isGatewayMoved && pool.durable) return moveGateway(call, pool.name, spec);
-    return publish(call, plan.value);
+    return changeProperties(call, pool.name, spec);
   }
   if (!covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
     return refuse(
@@ -81,11 +89,27 @@ async function changePool(
       'bad-pool',
       `One call cannot both grow pool ${pool.name} and change its properties. Call setPool('${pool.name}=${pool.prefix}') first.`,
     );
-  return addOrGrowPool(call, () => agent.planGrowth(pool.name, pool.prefix, signer.member));
+  return addOrGrowPool(call, () =>
+    agent.pools().some((each) => each.name === pool.name && hasHadPrefix(each, pool))
+      ? refuse('same', 'Another call has widened the pool at least as far.')
+      : agent.planGrowth(pool.name, pool.prefix, signer.member),
+  );
 }
 
-function publish({ agent, signer }: CallContext, { change }: PoolPlan): Result<void> {
-  return agent.publishMembership([encodeEntry(signProperties(signer, change))]);
+/** Succeeds once the pool has the properties that `spec` lists, and no concurrent change can undo that. */
+async function changeProperties(
+  { agent, signer, signal }: CallContext,
+  name: string,
+  spec: string,
+): Promise<Result<void>> {
+  const changes = changeableSettings(spec);
+  if (changes.length === 0) return ok(undefined);
+  const changed = await changeUntilHeld({
+    prepare: (isRetry) => agent.preparePool(name, changes, signer.member, { isRetry, signal }),
+    publish: (change) => agent.publishMembership([encodeEntry(signProperties(signer, change))]),
+    confirm: (attempt) => agent.confirmPool(attempt, signal),
+  });
+  return changed.ok || changed.error.code === 'same' ? ok(undefined) : changed;
 }
 
 /** Makes a change that moves the gateway, unless a name holds the new one. */
@@ -97,9 +121,8 @@ async function moveGateway(call: CallContext, name: string, spec: string): Promi
   if (!current.ok) return current;
   const plan = planProperties(call, name, spec);
   if (!plan.ok) return plan;
-  if (plan.value === undefined) return ok(undefined);
-  const published = publish(call, plan.value);
-  if (!published.ok) return published;
+  const changed = await changeProperties(call, name, spec);
+  if (!changed.ok || plan.value === undefined) return changed;
   // Pool changes are not in the name log, so an allocation that was under way may have got the address.
   const { gateway: address } = plan.value.after;
   const recheck = await agent.findDurable({ ...scope, address });
@@ -130,11 +153,15 @@ async function addOrGrowPool(
 ): Promise<Result<void>> {
   const timeout = AbortSignal.timeout(additionTimeoutMs);
   let waitReason: string | undefined;
+  let requested: AdditionPlan['addition'] | undefined;
   while (!signal.aborted && !timeout.aborted) {
     const next = plan();
     if (next.ok) {
-      if (waitReason === undefined && !next.value.isAsked) {
-        const request = encodeEntry(signAddition(signer, next.value.addition));
+      const { addition, isAsked } = next.value;
+      // A request names the prefix that it widens, so it lapses if another one is served first.
+      if (!isAsked && (requested === undefined || requested.grows !== addition.grows)) {
+        requested = addition;
+        const request = encodeEntry(signAddition(signer, addition));
         const published = agent.publishMembership([request]);
         if (!published.ok) return published;
       }

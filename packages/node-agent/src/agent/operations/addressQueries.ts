@@ -145,7 +145,7 @@ export function decode<T>(schema: z.ZodType<T>, bytes: Uint8Array | undefined): 
 }
 
 /** True if the member is connected, is dialled on demand, or is being dialled without a failure so far. */
-function isMemberQueryable(parts: QueryParts, member: MemberId): boolean {
+export function isMemberQueryable(parts: QueryParts, member: MemberId): boolean {
   if (parts.shell.state.peers.get(member)?.connected || isUnconnectedByDesign(parts, member))
     return true;
   return parts.transport.dials().some((dial) => dial.member === member && dial.failures === 0);

@@ -19,6 +19,7 @@ import { withDurableOnlyPools } from './durableRouting.ts';
 import { createMethodContext, refuseStopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { migrationMethods } from './migrations.ts';
+import { poolChangeMethods } from './poolChanges.ts';
 import { poolMethods } from './pools.ts';
 import { reconnectMethods } from './reconnect.ts';
 import { statusMethods } from './status.ts';
@@ -54,6 +55,7 @@ export function agentHandle(
     ...reconnectMethods(context, parts.tasks),
     ...memberMethods(context),
     ...poolMethods(context),
+    ...poolChangeMethods(context),
     ...migrationMethods(context),
     ...disputeMethods(context),
     ...checkpointMethods(context),

@@ -79,7 +79,9 @@ type Dependencies = Pick<
 >;
 
 /** Creates the agent's methods for pools. */
-export function poolMethods({ guard }: MethodContext): PoolMethods {
+export function poolMethods({
+  guard,
+}: MethodContext): Omit<PoolMethods, 'preparePool' | 'confirmPool'> {
   return {
     pools: guard(listPools, {}),
     planPool: guard(planPoolChange, {
@@ -115,7 +117,7 @@ function refuseSameProperties(pool: Pool, isEnabled: boolean): Result<PoolPlan> 
 }
 
 /** See `Agent.planPool`. */
-function planPoolChange(
+export function planPoolChange(
   parts: Dependencies & Pick<Parts, 'sharedNames'>,
   name: string,
   changes: readonly string[],
@@ -239,7 +241,7 @@ function refuseNoChange(code: string, message: string): Result<never> {
 }
 
 /** The pool as this node sees it. */
-function poolReport(parts: Dependencies, pool: Pool): PoolReport {
+export function poolReport(parts: Dependencies, pool: Pool): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));

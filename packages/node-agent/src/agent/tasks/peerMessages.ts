@@ -5,6 +5,7 @@ import { answerQuery, decode } from '../operations/addressQueries.ts';
 import { handleLeaveOrder, type LeaveTasks } from '../operations/departures.ts';
 import { handleRevocation } from '../operations/members.ts';
 import { answerScanRequest } from '../operations/migratingMembers.ts';
+import { answerPoolQuestion } from '../operations/poolPolls.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
 import { encodeOwnHealth } from '../status/nodeHealth.ts';
@@ -27,7 +28,9 @@ export function answerRequests(parts: Parts, tasks: LeaveTasks): Tasks['requests
         query: async (question, from) =>
           (parts.host
             ? parts.host.tasks.dns.answer(question, from)
-            : answerWithoutNames(question)) ?? answerQuery(parts, question),
+            : answerWithoutNames(question)) ??
+          answerPoolQuestion(parts, question) ??
+          answerQuery(parts, question),
         scan: () => answerScanRequest(parts),
         handleOrder: (order) =>
           void (handleRevocation(parts, order) || handleLeaveOrder(parts, tasks, order)),

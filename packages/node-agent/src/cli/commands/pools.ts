@@ -13,6 +13,7 @@ import { missingMemberText, poolTotalLabels } from '../../contract/clusterTexts.
 import type { PoolTotals } from '../../contract/clusterView.ts';
 import type { DisabledPoolUsage, PoolPlan, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
+import { changeUntilHeld } from '../../library/changeUntilHeld.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { pinLines } from '../../wording/pins.ts';
@@ -94,7 +95,7 @@ async function changeAndPrint(
     : succeedIfUnchanged(context, changed);
 }
 
-/** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `loadAuthority` and of the agent. */
+/** Signs and publishes `KEY=VALUE` changes of a pool, and waits until they hold. Codes: those of `loadAuthority` and of the agent. */
 export async function changePool(
   context: CommandContext,
   pool: string,
@@ -107,12 +108,13 @@ export async function changePool(
   const signer = await loadAuthority(context);
   if (!signer.ok) return signer;
   const writer = signer.value.member;
-  const query = { pool, set: changes.join('\n'), writer };
-  const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
-  if (!plan.ok) return plan;
   const { signProperties } = await import('@hedgerow/core/internal/entries');
-  const published = await publishEntries(config, [signProperties(signer.value, plan.value.change)]);
-  return published.ok ? plan : published;
+  return changeUntilHeld({
+    prepare: (isRetry) =>
+      callAgent(config.run, 'POST /v1/pools/prepare', { pool, set: changes, writer, isRetry }),
+    publish: (change) => publishEntries(config, [signProperties(signer.value, change)]),
+    confirm: (attempt) => callAgent(config.run, 'POST /v1/pools/confirm', attempt),
+  });
 }
 
 /** The commands of this file, in the order of the help. */
