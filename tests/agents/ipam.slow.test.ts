@@ -70,11 +70,8 @@ it('openIpam founds no second cluster if `create` is left in the options', async
   );
 
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  expect((await open('a', { create: true, pools: ['vpn=10.219.0.0/24'] })).id).toBe(a.id);
-  expect(warn.mock.calls.map(([, how]) => how)).toEqual([
-    { code: 'HEDGEROW_CREATE' },
-    { code: 'HEDGEROW_POOLS' },
-  ]);
+  expect((await open('a', { create: true })).id).toBe(a.id);
+  expect(warn.mock.calls.map(([, how]) => how)).toEqual([{ code: 'HEDGEROW_CREATE' }]);
 });
 
 it('openIpam refuses a truncated or foreign invitation, and gets the authority key only with an invitation', async () => {

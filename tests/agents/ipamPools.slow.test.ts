@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { freePort } from '../support/freePort.ts';
 import { requires } from '../support/requires.ts';
@@ -15,7 +15,6 @@ beforeEach(() => {
   home = createHome(cleanup);
 });
 afterEach(() => {
-  vi.restoreAllMocks();
   return cleanup.run();
 });
 
@@ -52,9 +51,43 @@ it('setPool() grows and adds pools from any replica, also from two at once', asy
   const waiting = b.setPool('vpn=10.218.0.0/23');
   await b.close();
   expect(await waiting).toMatchObject(refused('unconfirmed'));
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  await open('a', { pools: ['vpn=10.218.0.0/24', 'six=fd00:8::/64,gateway=none'] });
-  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining("setPool('six=")]);
+});
+
+it('a rolling edit of `pools` applies only what has changed, and an unchanged option needs no other replica', async () => {
+  const before = { pools: ['vpn=10.218.0.0/24,exclude=10.218.0.2,exclude=10.218.0.4'] };
+  const after = {
+    pools: ['vpn=10.218.0.0/23,exclude=10.218.0.3,exclude=10.218.0.4', 'six=fd00:8::/64'],
+  };
+  let a = await open('a', { ...before, create: true });
+  let b = await open('b', { ...before, join: must(await a.invite()) });
+  must(await a.setPool('vpn=10.218.0.0/24,exclude+=10.218.0.5'));
+  await b.close();
+  b = await open('b', { ...after, peers: a.agent.listening });
+  await a.close();
+  a = await open('a', { ...before, peers: b.agent.listening });
+  const addressOf = async (name: string) => must(await a.allocate(name))[0].cidr;
+  await expect.poll(() => a.agent.pools()).toHaveLength(2);
+  expect([await addressOf('x'), await addressOf('y')]).toEqual(['10.218.0.2/23', '10.218.0.6/23']);
+  await Promise.all([a.close(), b.close()]);
+  for (const name of 'ab') await (await open(name, after)).close();
+});
+
+it('openIpam refuses an edit of `pools` that it cannot apply, and unsets a setting only on request', async () => {
+  const [vpn, six] = ['vpn=10.218.0.0/24,exclude=10.218.0.2', 'six=fd00:8::/64'];
+  await (await found(vpn, six)).close();
+  for (const [pools, advice] of [
+    [['vpn=10.218.0.0/24', six], 'exclude=default'],
+    [['vpn=10.218.0.0/25,exclude=10.218.0.2', six], 'can only grow'],
+    [['vpn=10.218.0.0/23,exclude=10.218.1.2', six], 'another name'],
+    [[vpn], 'disabled=true'],
+  ] as const)
+    expect(await openIpam({ stateDir: join(home, 'a'), listen: [], pools })).toMatchObject({
+      error: { code: 'bad-pool', message: expect.stringContaining(advice) },
+    });
+  const a = await open('a', {
+    pools: ['vpn=10.218.0.0/24,exclude=default', `${six},disabled=true`],
+  });
+  expect(must(await a.allocate('laptop'))).toMatchObject([{ address: '10.218.0.2' }]);
 });
 
 it('setPool() refuses an invalid or inapplicable definition, and changes nothing', async () => {

@@ -71,10 +71,8 @@ it('hosts keep the subnets that they use, and a new peer gets none of the static
 
   expect(must(await a.allocate('web'))).toMatchObject([{ cidr: '10.244.1.2/24' }]);
   await a.close();
-  expect(own(await open('a', { ranges: ['10.244.3.0/24'] }))).toEqual([used[0]]);
-  await expect
-    .poll(() => warned('HEDGEROW_RANGES'))
-    .toEqual([expect.stringContaining('10.244.3.0/24')]);
+  expect(await tryOpen('a', { ranges: [used[1]] })).toMatchObject(refused('taken'));
+  expect(own(await open('a', { ranges: [] }))).toEqual([used[0]]);
 });
 
 it('of two peers that request one range at once, one gets it and the other learns who did', async () => {

@@ -103,7 +103,7 @@ it('allocations, releases and the order of addresses survive a restart', async (
   expect(addresses).toEqual(['10.244.0.4', '10.244.0.5', '10.244.0.6', '10.244.0.3']);
   expect(await again.allocate('more')).toMatchObject(refused('no-space'));
   expect(must(again.allocations())).toHaveLength(10);
-  expect(['HEDGEROW_RESTORED', 'HEDGEROW_RANGES', 'HEDGEROW_POOLS'].flatMap(warned)).toEqual([]);
+  expect(warned('HEDGEROW_RESTORED')).toEqual([]);
 });
 
 it('a range is returned only while it has no allocations, and allocate uses only the ranges that it is given', async () => {
@@ -246,16 +246,17 @@ it('a watcher gets each change once, and ends with its signal or its peer', asyn
   expect(await closed).toMatchObject({ done: true });
 });
 
-it('a later start warns of `ranges` and `pools` that have no effect', async () => {
-  await (await open('a', { create: true, pools: [pods], ranges: [] })).close();
-  const again = await open('a', { pools: [pods6], ranges: ['10.244.3.0/24'] });
-  expect(own(again)).toEqual([]);
-  await expect
-    .poll(() => warned('HEDGEROW_RANGES'))
-    .toEqual([expect.stringContaining("cidr: '10.244.3.0/24'")]);
-  await expect
-    .poll(() => warned('HEDGEROW_POOLS'))
-    .toEqual([expect.stringContaining(`setPool('${pods6}')`)]);
+it('a later start applies what was added to `pools` and `ranges`, and neither returns nor regains a range', async () => {
+  const [first, second] = ['10.244.3.0/24', 'fd00:244::300/120'];
+  await (await open('a', { create: true, pools: [pods], ranges: [first] })).close();
+  const edited = { pools: [pods, pods6], ranges: [second] };
+  const a = await open('a', edited);
+  expect(own(a)).toEqual([first, second]);
+  must(await a.returnRange(second));
+  await a.close();
+  const pools = [`${pods},exclude=10.244.3.9`, pods6];
+  expect(await tryOpen('a', { pools })).toMatchObject(refused('taken'));
+  expect(own(await open('a', edited))).toEqual([first]);
 });
 
 it('a chosen address lies in one range of one pool, and the name gets its other addresses as usual', async () => {

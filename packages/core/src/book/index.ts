@@ -4,7 +4,7 @@
  */
 
 export { countAllocatable } from './allocatable.ts';
-export { autoAllocatableSpans, rangeWarnings, usableBlocks } from './automatic.ts';
+export { autoAllocatableSpans, rangeWarnings, usableBlocks, withheldSpans } from './automatic.ts';
 export {
   candidates,
   defaultRestMs,

@@ -7,7 +7,7 @@ import { must, ok, type Result } from '@hedgerow/core';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { checkCanListInterfaces } from '../host/machine/host.ts';
 import { stopAddTimings } from '../rundir/addTimings.ts';
-import { type OpenedState, openState } from '../store/index.ts';
+import { type OpenedState, openState, type Store } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { memberTasks, startTasks } from './memberTasks.ts';
 import { agentHandle } from './operations/handle.ts';
@@ -32,11 +32,18 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   return started.ok ? ok(started.value.agent) : started;
 }
 
+/** An agent, and the parts of it that the library uses directly. */
+interface StartedAgent {
+  readonly agent: Agent;
+  readonly notes: Pick<Store, 'note' | 'putNotes'>;
+  readonly ranges: OwnRanges | undefined;
+}
+
 /** Like `createAgent`, but the library can state the member's kind, and gets a peer's ranges. */
 export async function startAgent(
   options: AgentOptions,
   role?: LibraryRole,
-): Promise<Result<{ readonly agent: Agent; readonly ranges: OwnRanges | undefined }>> {
+): Promise<Result<StartedAgent>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
   const interfacesCheck = checkCanListInterfaces();
@@ -85,7 +92,7 @@ export async function startAgent(
     stopTasks();
     await stopParts(parts, stopReason(parts));
   });
-  return ok({ agent, ranges });
+  return ok({ agent, notes: state.value.store, ranges });
 }
 
 /** Builds the parts for the kind of this agent. Nothing runs yet. @internal */

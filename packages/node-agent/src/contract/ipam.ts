@@ -29,7 +29,7 @@ export interface IpamOptions
   readonly stateDir: string;
   /** The name by which `remove` and `status` know this replica. Default: its entry in `replicas`, or else the host name. */
   readonly name?: string | undefined;
-  /** The pools of a new cluster, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. `setPool` changes them later. */
+  /** The pools, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. A later start applies what you have edited since the last one, or refuses. */
   readonly pools?: readonly string[] | undefined;
   /**
    * The `HOST:PORT` of every replica, including this one. The replicas found a cluster once all of them run and are empty, and an

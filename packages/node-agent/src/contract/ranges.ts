@@ -10,13 +10,13 @@ import type { IpamOptions, IpamResult } from './ipam.ts';
  */
 export interface RangesOptions<Value = unknown> extends IpamOptions {
   /**
-   * The pools of a new cluster, such as `pods=10.244.0.0/16,block=24`. `block` is the prefix length of a range, such as 22,
-   * or 64 for IPv6. Default: 26 or 122. Each range is a subnet with its own gateway.
+   * The pools, such as `pods=10.244.0.0/16,block=24`. `block` is the prefix length of a range, such as 22,
+   * or 64 for IPv6. Default: 26 or 122. Each range is a subnet with its own gateway. A later start applies what you have edited since the last one, or refuses.
    */
   readonly pools?: readonly string[] | undefined;
   /** The IP addresses that other peers see as this host's. Default: those of its interfaces, the uplink's first. */
   readonly nodeAddresses?: readonly string[] | undefined;
-  /** The `cidr` of each range that the first start gets, such as a subnet that this host already uses. Default: any one in each pool. */
+  /** The `cidr` of each range to get, such as a subnet that this host already uses. A later start requests those that you have added, and returns none. Default: any one in each pool. */
   readonly ranges?: readonly string[] | undefined;
   /** Up to 1,024 bytes of JSON that other peers see as `range.peer.value`, such as a public key. Pass it at every start. */
   readonly value?: Value | undefined;

@@ -21,6 +21,7 @@ import { becomeOperator, createInvitation, type Membership } from './invitation.
 import { durablePoolKind } from './poolSpecs.ts';
 import { removeReplicas } from './removeReplica.ts';
 import { setPool } from './setPool.ts';
+import type { RunningMember } from './startMember.ts';
 import { watchChanges } from './watchChanges.ts';
 import { withoutUndefined } from './withoutUndefined.ts';
 
@@ -60,7 +61,8 @@ type NamedAllocationResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 type OptionCheck = <T extends object>(options: T, expected: OptionKinds<T>) => Result<T>;
 
 /** Creates the object that `openIpam` returns. */
-export function ipamHandle(agent: Agent, membership: Membership): Ipam {
+export function ipamHandle(running: RunningMember): Ipam {
+  const { agent, membership } = running;
   const closeController = new AbortController();
   const currentPools = trackPools(agent);
 
@@ -92,7 +94,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
         closeController.signal,
         options.signal ?? closeController.signal,
       ]);
-      return withPublicCode(await setPool({ agent, membership }, durablePoolKind, spec, signal));
+      return withPublicCode(await setPool(running, durablePoolKind, spec, signal));
     },
     async invite(options = {}) {
       const checked = check(options, { ttlMs: 'a number?' });
@@ -105,7 +107,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
       if (!checked.ok) return withPublicCode(checked);
       const operator = becomeOperator(agent, membership);
       if (!operator.ok) return withPublicCode(operator, 'not-allowed');
-      const outcome = await removeReplicas({ agent, membership }, [replica].flat(), options);
+      const outcome = await removeReplicas(running, [replica].flat(), options);
       return withPublicCode(outcome, 'cannot-remove');
     },
     close,

@@ -1,14 +1,17 @@
 /** Opens a replica of an allocator whose names belong to the cluster. */
-import { ok } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
+import { applyEditedPools } from './edits/editedPools.ts';
 import { withPublicCode } from './errors.ts';
 import { ipamHandle } from './handle.ts';
 import { openMember } from './openMember.ts';
 import { parseSettings } from './options.ts';
-import { durablePoolKind, parseDurablePools, warnOfIgnoredPools } from './poolSpecs.ts';
+import { durablePoolKind, parseDurablePools } from './poolSpecs.ts';
+import { setPool } from './setPool.ts';
+import type { RunningMember } from './startMember.ts';
 
 /**
- * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
+ * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, and waits for the others only if `pools` was edited. If that
  * directory is empty, it joins or founds a cluster as `replicas`, `join` or `create` says, and waits until the replica is part of the quorum.
  * A refusal leaves nothing running, and the call is safe to repeat.
  *
@@ -21,7 +24,21 @@ export async function openIpam<Value = unknown>(
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
   const running = await openMember({ ...settings.value, role: { kind: 'replica' } }, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
-  const { agent, membership } = running.value;
-  warnOfIgnoredPools(running.value, durablePoolKind, options.pools ?? []);
-  return ok(ipamHandle(agent, membership) as Ipam<Value>);
+  const edited = await applyPools(running.value, options);
+  if (edited.ok) return ok(ipamHandle(running.value) as Ipam<Value>);
+  await running.value.agent.stop();
+  return withPublicCode(edited, 'cannot-start');
+}
+
+function applyPools(
+  running: RunningMember,
+  { pools = [], signal = new AbortController().signal }: IpamOptions,
+): Promise<Result<void>> {
+  const { agent } = running;
+  return applyEditedPools(running, pools, {
+    kind: durablePoolKind,
+    setPool: async (spec) =>
+      withPublicCode(await setPool(running, durablePoolKind, spec, signal), 'cannot-start'),
+    catchUp: () => agent.findDurable({ name: agent.member, allowStale: true, signal }),
+  });
 }

@@ -1,19 +1,10 @@
 /** Reads the pool definitions that a program passes, and compares them with the pools of its cluster. */
-import { isDeepStrictEqual } from 'node:util';
-import { must, ok, type Result } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
-import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import {
-  fixedKeys,
-  parseNewPools,
-  specifiesBlockLength,
-  splitSettings,
-} from '@hedgerow/core/internal/pool';
-import type { Agent } from '../contract/agent.ts';
+import { fixedKeys, parseNewPools, splitSettings } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../contract/pools.ts';
 import { withPublicCode } from './errors.ts';
-import type { RunningMember } from './startMember.ts';
 
 /** How one of the two handles reads a pool's definition. */
 export interface PoolKind {
@@ -62,33 +53,4 @@ export function hasHadPrefix(current: PoolReport, { prefix }: Pool): boolean {
   return (
     covers(prefixOf(current.prefix), prefixOf(prefix)) && covers(prefixOf(prefix), prefixOf(first))
   );
-}
-
-/** Warns of each valid definition that describes neither a pool at the founding nor a present one. */
-export function warnOfIgnoredPools(
-  { agent, membership: { genesis } }: RunningMember,
-  kind: PoolKind,
-  specs: readonly string[],
-): void {
-  const openFunction = kind === durablePoolKind ? 'openIpam' : 'openRanges';
-  const genesisPools = must(decodeGenesis(genesis)).pools;
-  for (const spec of specs) {
-    const pool = must(kind.parse(spec));
-    if (genesisPools.some((each) => isDeepStrictEqual(each, pool))) continue;
-    if (isInEffect(agent, pool, spec)) continue;
-    process.emitWarning(
-      `${openFunction}: \`pools\` applies only to a new cluster, and this one lacks that definition of "${pool.name}". To apply it, call setPool('${spec}').`,
-      { code: 'HEDGEROW_POOLS' },
-    );
-  }
-}
-
-function isInEffect(agent: Agent, pool: Pool, spec: string): boolean {
-  const current = agent.pools().find(({ name }) => name === pool.name);
-  if (current === undefined || !hasHadPrefix(current, pool)) return false;
-  if (specifiesBlockLength(spec) && pool.blockLength !== current.blockLength) return false;
-  const settings = changeableSettings(spec);
-  if (settings.length === 0) return true;
-  const plan = agent.planPool(pool.name, settings, agent.authorities().authorities[0]?.key ?? '');
-  return !plan.ok && plan.error.code === 'same';
 }

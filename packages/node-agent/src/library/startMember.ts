@@ -6,7 +6,7 @@ import { readMembershipEnd } from '../agent/runtime/memberEnd.ts';
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
-import { openState } from '../store/index.ts';
+import { openState, type Store } from '../store/index.ts';
 import { detach } from '../support/bugs.ts';
 import { nextTurn } from '../support/turns.ts';
 import { startWithServers } from './createAgent.ts';
@@ -18,6 +18,7 @@ import { openFunctions } from './terms.ts';
 export interface RunningMember {
   readonly agent: Agent;
   readonly membership: Membership;
+  readonly notes: Pick<Store, 'note' | 'putNotes'>;
   /** Only a peer has them. */
   readonly ranges?: OwnRanges | undefined;
 }

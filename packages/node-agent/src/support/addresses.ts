@@ -1,5 +1,7 @@
 // Conversions between addresses, their texts and prefixes.
+import { must } from '@hedgerow/core';
 import { type Address, bitsOf, type Prefix, parseAddress } from '@hedgerow/core/address';
+import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/spans';
 
 /** The prefix that contains only this address. */
 export function hostPrefix({ family, value }: Address): Prefix {
@@ -9,6 +11,15 @@ export function hostPrefix({ family, value }: Address): Prefix {
 /** Parses the texts, and skips those that are not addresses. */
 export function validAddresses(texts: readonly string[]): readonly Address[] {
   return texts.map((text) => parseAddress(text)).flatMap((each) => (each.ok ? [each.value] : []));
+}
+
+/** The addresses of `items` that are not in `removed`. Each item is a valid address, prefix or `FIRST-LAST`. */
+export function subtractSpans(
+  items: readonly string[] = [],
+  removed: readonly string[] = [],
+): readonly string[] {
+  const spansOf = (list: readonly string[]) => list.map((item) => must(parseSpan(item)));
+  return withoutSpans(spansOf(items), spansOf(removed)).map(formatSpan);
 }
 
 /** The family of a valid address or prefix. */

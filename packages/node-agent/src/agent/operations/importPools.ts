@@ -2,12 +2,12 @@
  * Compares the pools of a backup with those of the cluster. A server or router uses its address without a name, so only the pool's
  * settings keep that address from being allocated. A pool may be wider than in the backup, and may withhold more.
  */
-import { must, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatAddress, overlaps, prefixOf } from '@hedgerow/core/address';
 import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { formatSpan, parseSpan, withoutSpans } from '@hedgerow/core/internal/spans';
 import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
+import { subtractSpans } from '../../support/addresses.ts';
 import { formatDefinition, parseDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import { refuseBadFile } from '../../support/durableFile/rows.ts';
 import { escapeInvisible } from '../../support/text.ts';
@@ -143,9 +143,4 @@ function* exclusionDifferences(current: Pool, savedPool: Pool): Generator<PoolDi
     };
   if (savedPool.disabled && !current.disabled)
     yield { text: 'is not disabled', settings: ['disabled=true'] };
-}
-
-function subtractSpans(items: readonly string[], removed: readonly string[]): readonly string[] {
-  const spansOf = (list: readonly string[]) => list.map((item) => must(parseSpan(item)));
-  return withoutSpans(spansOf(items), spansOf(removed)).map(formatSpan);
 }

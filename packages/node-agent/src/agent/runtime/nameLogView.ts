@@ -1,10 +1,12 @@
 /** Tells the name log what the replicated set says about members and pools. */
-import { bookPool } from '@hedgerow/core/internal/book';
+import { type BookPool, bookPool } from '@hedgerow/core/internal/book';
 import type { Env } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Genesis } from '@hedgerow/core/internal/membership';
 import { nameValueLevel } from '@hedgerow/core/internal/membership';
 import type { NameLogView } from '@hedgerow/core/internal/nameLog';
+import type { Pool } from '@hedgerow/core/internal/pool';
+import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import { membersBelowLevel } from '../admission/levels.ts';
 import { durablePools } from './poolKinds.ts';
 
@@ -22,16 +24,28 @@ export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView 
   const founders = genesis.founders.map(({ member }) => member);
   const knownMembers = new Set([...founders, ...env.replica.members.keys(), env.signer.member]);
   const pools = durablePools(node);
+  const members = [...knownMembers].filter((member) => departureOf(node, member) === undefined);
   return {
-    members: [...knownMembers].filter((member) => departureOf(node, member) === undefined),
+    members,
     departure: (member) => departureOf(node, member),
     lostWith: (member) => membersLostWith(node, [...knownMembers], member),
-    pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
+    pools: new Map(pools.map((pool) => [pool.name, withoutHostAddresses(env, members, pool)])),
     isCreatorGone: pools.some(({ name }) => hasCreatorDeparted(node, name)),
     allReadValues: () => membersBelowLevel(env, env.signer.member, nameValueLevel).length === 0,
     isLeaving,
     isCopied: node.isCopied === true,
   };
+}
+
+/** Keeps the addresses that the members' hosts have from automatic allocation. A name can still request one. */
+function withoutHostAddresses(env: Env, members: readonly MemberId[], pool: Pool): BookPool {
+  const hostAddresses = members.flatMap((member) => {
+    const announcement = env.replica.members.get(member);
+    return announcement === undefined ? [] : announcedAddressesInPool(pool, announcement);
+  });
+  const layout = bookPool(pool);
+  if (hostAddresses.length === 0) return layout;
+  return { ...layout, excluded: [...hostAddresses, ...(layout.excluded ?? [])] };
 }
 
 function departureOf({ env }: ViewSources, member: MemberId): ReturnType<NameLogView['departure']> {

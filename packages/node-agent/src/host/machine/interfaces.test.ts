@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readInterfaces } from './interfaces.ts';
+import { lanAddresses, readInterfaces } from './interfaces.ts';
 
 let root = '';
 beforeEach(() => {
@@ -42,6 +42,29 @@ describe('the interfaces of a host', () => {
     const names = ['docker0', 'cni0', 'br-web', 'br0', 'br-0123456789ab', 'veth1', 'eth0', 'wg0'];
     const ours = names.filter((name) => !isForContainers(name));
     expect(ours).toEqual(['br0', 'eth0', 'wg0']);
+  });
+
+  it('lead to a LAN if they are uplinks or physical, unless they are VPN devices or other bridges', () => {
+    const uplinks = ['eth0', 'wg0', 'tap0', 'br0', 'br1'];
+    const routes = uplinks.map((name) => `${name} 00000000 0102000A 0003 0 0 0 00000000`);
+    put('proc/net/route', routes.join('\n'));
+    put('sys/class/net/eth1/device/vendor');
+    for (const name of ['br0', 'br1', 'br2']) put(`sys/class/net/${name}/bridge/bridge_id`);
+    for (const name of ['br0', 'br2']) put(`sys/class/net/${name}/lower_eth3/device/vendor`);
+    const infoOf = (name: string) => ({
+      address: '192.0.2.7',
+      cidr: '192.0.2.7/24',
+      netmask: '255.255.255.0',
+      family: 'IPv4' as const,
+      internal: false,
+      mac: name === 'wg0' ? '00:00:00:00:00:00' : '02:00:00:00:00:01',
+    });
+    const names = [...uplinks, 'eth1', 'eth2', 'br2'];
+    const found = lanAddresses(
+      root,
+      Object.fromEntries(names.map((name) => [name, [infoOf(name)]])),
+    );
+    expect(found.map(({ device }) => device)).toEqual(['eth0', 'br0', 'eth1']);
   });
 
   it('count as hardware if any device beneath them is physical', () => {

@@ -1,6 +1,7 @@
 /** Classifies this host's interfaces: which are uplinks, and which belong to containers. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { validAddresses } from '../../support/addresses.ts';
 import { listDirectory } from '../../support/files.ts';
@@ -22,6 +23,11 @@ const containerDevicePattern =
   /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|hedgerow[0-9a-f]{6}w?$|hedgerow-dns$|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
 /** The names of bridge ports that lead to containers or VMs. */
 const guestPortPattern = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
+
+/** The names of VPN devices that have a link layer. */
+const vpnDevicePattern = /^(tap|zt)/;
+/** The hardware address that Node reports for loopback, WireGuard and TUN devices. */
+const noLinkLayer = '00:00:00:00:00:00';
 
 /** Flags of an address in /proc/net/if_inet6: temporary, duplicate, deprecated. */
 const transientFlags = 0x01 | 0x08 | 0x20;
@@ -62,6 +68,29 @@ export function outerInterfaces(
   return networks
     .map(({ device }) => device)
     .filter((name) => isUplink(name) || (!containerDevicePattern.test(name) && hasHardware(name)));
+}
+
+/**
+ * The host's addresses on its LANs, such as `192.0.2.7/24`. A LAN's interface has a default route or is physical. A VPN device
+ * does not count, and a bridge counts only if it is both.
+ */
+export function lanAddresses(
+  root = '/',
+  byInterface: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
+): readonly { readonly device: string; readonly address: string; readonly length: number }[] {
+  const { isUplink, hasHardware } = readInterfaces(root);
+  function isLan(name: string): boolean {
+    if (containerDevicePattern.test(name) || vpnDevicePattern.test(name)) return false;
+    const isBridge = existsSync(join(root, 'sys/class/net', name, 'bridge'));
+    return isBridge ? isUplink(name) && hasHardware(name) : isUplink(name) || hasHardware(name);
+  }
+  return Object.entries(byInterface).flatMap(([device, addresses = []]) =>
+    (isLan(device) ? addresses : []).flatMap(({ address, cidr, mac }) =>
+      cidr === null || mac === noLinkLayer
+        ? []
+        : { device, address, length: Number(cidr.split('/')[1]) },
+    ),
+  );
 }
 
 /** The interfaces that have a default route in a routing table of /proc. `columns` gives the table's column numbers. */

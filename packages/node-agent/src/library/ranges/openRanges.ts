@@ -10,9 +10,9 @@ import { encodeValue } from '../../support/nameValues.ts';
 import { withPeerCode } from '../errors.ts';
 import { openMember } from '../openMember.ts';
 import { parseSettings, type Settings } from '../options.ts';
-import { warnOfIgnoredPools } from '../poolSpecs.ts';
 import { rangesHandle } from './handle.ts';
-import { parseRangePools, rangePoolKind } from './pools.ts';
+import { checkFoundingAvoidsLan } from './lan.ts';
+import { parseRangePools } from './pools.ts';
 import { prepareRanges } from './start.ts';
 
 /**
@@ -34,6 +34,10 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   if (!settings.ok) return settings;
   const rangesCheck = checkFirstRanges(allOptions, settings.value);
   if (!rangesCheck.ok) return rangesCheck;
+  const lanCheck = mayFound(allOptions, settings.value)
+    ? checkFoundingAvoidsLan(settings.value.pools)
+    : ok(undefined);
+  if (!lanCheck.ok) return lanCheck;
   const json = value === undefined ? ok(undefined) : encodeValue(value);
   if (!json.ok) return json;
   const running = await openMember(
@@ -48,13 +52,20 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const { agent, ranges } = running.value;
   if (ranges === undefined) throw new Error('a peer started without ranges');
   const peer = { ...running.value, ranges };
-  const prepared = await prepareRanges(peer, { ranges: cidrs, signal: options.signal });
+  const prepared = await prepareRanges(peer, { ...options, ranges: cidrs });
   if (!prepared.ok) {
     await agent.stop();
     return prepared;
   }
-  warnOfIgnoredPools(peer, rangePoolKind, options.pools ?? []);
   return ok(rangesHandle(peer, ranges.allocations));
+}
+
+function mayFound(
+  { create }: RangesOptions,
+  { agent, invitation, list }: Omit<Settings, 'role'>,
+): boolean {
+  const isAllowed = list !== undefined || (create === true && invitation === undefined);
+  return isAllowed && checkStateDirUnused(agent.stateDir).ok;
 }
 
 /** Checks the option `ranges` before anything is stored. Only a founder knows the pools by then. */

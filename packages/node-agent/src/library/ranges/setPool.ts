@@ -4,6 +4,7 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import { hasLargeBlocks } from '@hedgerow/core/internal/pool';
 import { announcesRanges, listRanges } from '@hedgerow/core/internal/ranges';
 import { setPool } from '../setPool.ts';
+import { checkChangeAvoidsLan } from './lan.ts';
 import { requestLevel } from './level.ts';
 import type { Peer } from './peer.ts';
 import { rangePoolKind } from './pools.ts';
@@ -17,6 +18,8 @@ export async function setRangePool(
   const pool = rangePoolKind.parse(spec);
   if (!pool.ok) return pool;
   const current = peer.ranges.node.env.replica.pools.current.get(pool.value.name);
+  const lanCheck = checkChangeAvoidsLan(current, pool.value, spec);
+  if (!lanCheck.ok) return lanCheck;
   const added = (pool.value.exclude ?? []).filter((each) => !current?.exclude?.includes(each));
   for (const range of listRanges(peer.ranges)) {
     const exclusion = added.find((each) => overlaps(prefixOf(each), prefixOf(range.prefix)));

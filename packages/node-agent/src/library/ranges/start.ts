@@ -1,11 +1,11 @@
 /** What a peer does between the start of its agent and the return of `openRanges`. */
 import { ok, type Result } from '@hedgerow/core';
-import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
 import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { rangesLevel } from '@hedgerow/core/internal/membership';
 import type { RangesOptions } from '../../contract/ranges.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
+import { applyPools, applyRanges } from './editedOptions.ts';
 import { requestLevel } from './level.ts';
 import { type Peer, type WaitOptions, waitFor } from './peer.ts';
 import { requestRanges } from './request.ts';
@@ -18,7 +18,7 @@ const aloneDelayMs = 5_000;
 /** Waits until the program may use the peer's ranges, and gets the first ones. */
 export async function prepareRanges(
   peer: Peer,
-  { ranges: cidrs, signal }: Pick<RangesOptions, 'ranges' | 'signal'>,
+  { pools = [], ranges: cidrs, signal }: Pick<RangesOptions, 'pools' | 'ranges' | 'signal'>,
 ): Promise<Result<void>> {
   const { agent, ranges } = peer;
   const wait = { waitMs: openTimeoutMs, signal };
@@ -30,13 +30,14 @@ export async function prepareRanges(
   if (!confirmed.ok) return confirmed;
   const published = await publishValue(peer, signal);
   if (!published.ok) return published;
+  const edited = await applyPools(peer, pools, signal);
+  if (!edited.ok) return edited;
   if (ranges.isNew) {
     const requested = await requestRanges(peer, wait, cidrs);
     if (!requested.ok) return requested;
   }
   if (isFirstStart) await waitForGuardians(agent, signal);
-  warnOfMissingRanges(peer, cidrs ?? []);
-  return ok(undefined);
+  return applyRanges(peer, cidrs ?? [], wait);
 }
 
 /** Waits until the peer has settled. One that has run before also opens if it reaches no quorum. */
@@ -124,16 +125,4 @@ async function waitUntilAnnounced(
   const announced = await waitFor(peer, wait, () => (isAnnounced() ? ok(undefined) : undefined));
   const isOverdue = !announced.ok && announced.error.code === 'not-ready';
   return isOverdue && !isNew ? ok(undefined) : announced;
-}
-
-function warnOfMissingRanges({ ranges }: Peer, cidrs: readonly string[]): void {
-  for (const cidr of cidrs) {
-    const parsed = parsePrefix(cidr);
-    if (parsed.ok && ranges.stored.some(({ prefix }) => prefix === formatPrefix(parsed.value)))
-      continue;
-    process.emitWarning(
-      `openRanges: \`ranges\` applies only to a first start, and this peer does not have ${cidr}. To get it, call requestRange({ cidr: '${cidr}' }).`,
-      { code: 'HEDGEROW_RANGES' },
-    );
-  }
 }
