@@ -43,4 +43,14 @@ export const ranges: readonly Regression[] = [
     ),
     test: ['cluster/supply/plan.test.ts', 'only to be an offline block'],
   },
+  {
+    ...mutant(
+      'returnEndsAfterRestore',
+      'S11 blames a restored peer for a return that it proposed before the restore',
+      'testing/checkers/offline.ts',
+      'if (!wasReturnedBeforeRestore(node, prefix)) return problem;',
+      'return problem;',
+    ),
+    test: ['testing/checkers/restoredReturn.test.ts', 'seed 62828186'],
+  },
 ];

@@ -77,6 +77,7 @@ export {
   type Preset,
   type ShrinkLimits,
   type Shrunk,
+  shippedOptions,
   shrink,
   simulate,
   ViolationError,

@@ -28,21 +28,32 @@ export function offlineBlocksRetained(): Checker {
     says: 'a node gives up no block that its disk marks as an offline block',
     register({ cluster, member }, before, after) {
       const [node, ...copies] = cluster.nodesOf(member);
-      const offlineBlocks = node?.disk.offline?.blocks ?? [];
+      if (node === undefined) return undefined;
+      const offlineBlocks = node.disk.offline?.blocks ?? [];
       if (offlineBlocks.length === 0 || copies.length > 0 || after.sealed) return undefined;
       if (cluster.liars.has(member) || isNamedInCensus(cluster, member)) return undefined;
       const { gone, come } = changedHoldings(before, after);
-      const closedOfflineBlock = offlineBlocks.find(({ pool, prefix }) => {
+      const closedOfflineBlocks = offlineBlocks.filter(({ pool, prefix }) => {
         const isSameOpenBlock = (each: (typeof gone)[number]): boolean =>
           each.use === 'committed' && each.pool === pool && each.prefix === prefix;
         return gone.some(isSameOpenBlock) && !come.some(isSameOpenBlock);
       });
-      return (
-        closedOfflineBlock &&
-        `${node?.name} gave up ${closedOfflineBlock.prefix}, which its disk marks as an offline block`
-      );
+      for (const { prefix } of closedOfflineBlocks) {
+        const problem = `${node.name} gave up ${prefix}, which its disk marks as an offline block`;
+        if (!wasReturnedBeforeRestore(node, prefix)) return problem;
+        cluster.excuse('S11', 'offline blocks of a restored disk', problem);
+      }
+      return undefined;
     },
   };
+}
+
+/**
+ * True if only a restore has put this block back on a peer's disk, and the peer has not yet read its register. Until then it
+ * proposes no withdrawal, so the guardians are completing one from before the restore.
+ */
+function wasReturnedBeforeRestore({ disk, state }: Machine, prefix: string): boolean {
+  return disk.revived?.includes(prefix) === true && state?.booted !== true;
 }
 
 /** S11: offline blocks that are not pinned expire after half the hold-down, in virtual time and not by the wall clock. */
@@ -132,6 +143,8 @@ export function mayOpenOfflineBlocks(node: Machine, state: NodeState): boolean {
 function limitOfOfflineBlocks(node: Machine, state: NodeState): Limit | undefined {
   const { cluster, disk } = node;
   const { blocks = [], pinned = [] } = disk.offline ?? {};
+  if (node.program && !pinned.some((block) => listsBlock(disk.ranges?.ranges, block)))
+    return 'a peer without a pinned range';
   if (disk.isCopied || disk.clones?.isUnconfirmed)
     return 'a starting node that no member can confirm';
   if (isIsolated(state)) return 'no quorum for --forget-after';
@@ -148,9 +161,6 @@ function hasUsableOfflineBlocks(node: Machine, state: NodeState): boolean {
   const { blocks = [], pinned = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
   if (state.offline?.count === 0 || blocks.length === 0) return false;
-  // A peer opens only the blocks that are still ranges.
-  if (node.program && !pinned.some((block) => listsBlock(node.disk.ranges?.ranges, block)))
-    return false;
   if (state.offline?.pins && pinned.length > 0) return true;
   if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);

@@ -139,8 +139,8 @@ function runsAs(member: string): (node: Machine) => boolean {
 function isWorkingPeer(cluster: World, node: Machine): boolean {
   const { program, state, replica, member } = node;
   if (program === undefined || state === undefined || replica === undefined) return false;
-  if (state.quarantined || node.isLeaving || isRetired(replica, member)) return false;
-  if (isRemoved(cluster, member)) return false;
+  if (node.isLeaving || isRetired(replica, member) || isRemoved(cluster, member)) return false;
+  if (state.quarantined && recordExcuse(cluster, 'a quarantined node', 'L18')) return false;
   if (cluster.liars.has(member) && recordExcuse(cluster, 'a Byzantine member', 'L18')) return false;
   return !hasNoQuorum(cluster, member) && !hasNoGuardians(cluster, member);
 }

@@ -18,7 +18,7 @@ export type {
   NetFaultKind,
 } from './faults.ts';
 export type { GivenUp, Incidents, Piece, WentBack } from './incidents.ts';
-export type { Limit } from './limits.ts';
+export { type Limit, limitNames } from './limits.ts';
 export type {
   CheckpointPace,
   ClusterOptions,

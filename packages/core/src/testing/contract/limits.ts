@@ -36,6 +36,7 @@ export const limitNames = [
   'a grant to a retired member',
   'a quarantined node',
   'a starting node that no member can confirm',
+  'a peer without a pinned range',
   'a pool outside the zone',
   'an address that is kept for a name',
   'no quorum for --forget-after',

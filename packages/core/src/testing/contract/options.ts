@@ -91,7 +91,10 @@ export interface ClusterOptions {
   readonly probesHoldDowns?: boolean;
   /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
-  /** Invariants whose violation does not end the run, for scenarios that show a known limit. */
+  /**
+   * What does not fail the run: a documented limit, such as `a running node was forgotten`, or every violation of an
+   * invariant, such as `L1`.
+   */
   readonly tolerated?: readonly string[];
   /**
    * Ends the faults after this many steps, even before the end of `lastsMs`. The cluster's recovery then takes more

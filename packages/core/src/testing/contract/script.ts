@@ -60,4 +60,6 @@ export interface Violation {
   readonly message: string;
   /** Virtual time, milliseconds. */
   readonly atMs: number;
+  /** The documented limit that explains the violation, if any. The option `tolerated` accepts this name. */
+  readonly limit?: string;
 }

@@ -1,5 +1,6 @@
 // `check` stops at a violation, shrinks the run, and prints a script that reproduces it.
 import { describe, expect, it } from 'vitest';
+import { featureLevel, rangesLevel } from '../../membership/levels.ts';
 import { allCheckers } from '../checkers/index.ts';
 import type { Checker, Script } from '../contract/index.ts';
 import { action, allFaultEvents } from '../events/index.ts';
@@ -32,6 +33,22 @@ describe("the simulator's check function", () => {
     const done = check({ ...small, seeds: [3, 4], faults: { crash: 20 } });
     expect(done).toMatchObject({ runs: 2, steps: expect.any(Number) });
     expect(done.coverage.faults.get('crash')).toBeGreaterThan(0);
+  });
+
+  it.each<[string, CheckOptions, number]>([
+    ['hosts', {}, featureLevel],
+    ['peers', { ranges: true }, rangesLevel],
+  ])('runs %s with the features that ship', (_, options, level) => {
+    const seen: unknown[] = [];
+    const settled: Checker['settled'] = ({ nodes }) => {
+      for (const { featureLevel: announced, disk } of nodes)
+        seen.push([announced, Boolean(disk.offline?.pinned?.length)]);
+      return undefined;
+    };
+    const checkers = () => [{ invariant: 'P1', says: 'looks', settled }];
+    const pools = ['default=10.244.0.0/16'];
+    check({ ...small, ...options, seeds: 1, lastsMs: 1_000, pools, checkers });
+    expect(seen).toEqual(Array(3).fill([level, true]));
   });
 
   it('runs only the scripted actions and the workload', () => {
@@ -72,6 +89,7 @@ describe("the simulator's check function", () => {
       'the pools have more than',
       { pools: [{ name: 'p', prefix: 'fd00::/64', blockLength: 122, subnet: 'pool' }] },
     ],
+    ['no limit or invariant of this run is named a clone: ', { tolerated: ['a clone'] }],
     ['no option is named fautls: seeds, ', { fautls: {} }],
     ['no event is named crush: ', { actions: [{ atMs: 0, name: 'crush', args: [] }] }],
   ])('refuses invalid options instead of passing: %s', (message, options) => {

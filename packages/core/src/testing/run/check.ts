@@ -5,7 +5,7 @@
 import { mixFaults, Random } from '../chance/index.ts';
 import type { ClusterOptions, RunOptions, Script } from '../contract/index.ts';
 import { Coverage, mustBe, mustKnow, optionNames } from '../world/index.ts';
-import { warnOfDuplicates } from './excuses.ts';
+import { shippedOptions } from './shippedOptions.ts';
 import type { ShrinkLimits } from './shrink.ts';
 import type { RandomEvents } from './simulate.ts';
 import { simulate } from './simulate.ts';
@@ -36,7 +36,7 @@ export interface CheckOptions
   readonly script?: Script;
   /** The limits for shrinking a failing run. `false` disables shrinking. */
   readonly shrink?: ShrinkLimits | false;
-  /** Also fails on what a documented limit excuses, except for the invariants in `tolerated`. Default: false. */
+  /** Fails on all that a documented limit excuses, and not only on duplicates, unless `tolerated` names it. Default: false. */
   readonly strict?: boolean;
 }
 
@@ -76,14 +76,15 @@ export interface Checked {
 
 /**
  * Runs a cluster for each seed, and throws a `ViolationError` at the first violation. Without `faults`, each seed draws its own mix.
- * It warns on the console of duplicates that a documented limit excused. Equal options produce equal runs, so a nightly job needs new seeds each time.
+ * Without a `preset`, the nodes have `shippedOptions`. A duplicate is a violation even under a documented limit, unless `tolerated` names that limit.
+ * Equal options produce equal runs, so a nightly job needs new seeds each time.
  */
 export function check(
   options: Omit<CheckOptions, 'pools' | 'spare'> & Pick<RunOptions, 'pools' | 'spare'> = {},
 ): Checked {
   mustKnow('option', Object.keys(options), [...Object.keys(checkOptionNames), ...optionNames]);
   const {
-    preset = defaultPreset,
+    preset = (seed) => ({ script: defaultScript(seed), options: shippedOptions(options) }),
     seeds = 100,
     nodes,
     lastsMs,
@@ -100,7 +101,10 @@ export function check(
   for (const seed of script === undefined ? resolveSeeds(seeds) : [script.seed]) {
     const defaults = preset(seed);
     const seedScript = script ?? buildScript(defaults.script);
-    const clusterOptions = withDefaults(overrides, defaults.options);
+    const clusterOptions = {
+      ...withDefaults(overrides, defaults.options),
+      failsOnDuplicates: true,
+    };
     const outcome = simulate(seedScript, clusterOptions);
     runs += 1;
     steps += outcome.steps;
@@ -113,7 +117,6 @@ export function check(
       throw violationError(seedScript, { outcome, runs }, clusterOptions, shrink);
     }
   }
-  warnOfDuplicates(excused);
   return { runs, steps, simulatedMs, coverage, excused, excusedRuns };
 
   function buildScript(defaults: ReturnType<Preset>['script']): Script {
@@ -135,15 +138,9 @@ export function check(
   }
 }
 
-const defaultPreset: Preset = (seed) => ({
-  script: {
-    seed,
-    nodes: 5,
-    lastsMs: 1_800_000,
-    events: { faults: mixFaults(new Random(seed, 9)) },
-  },
-  options: {},
-});
+function defaultScript(seed: number): ReturnType<Preset>['script'] {
+  return { seed, nodes: 5, lastsMs: 1_800_000, events: { faults: mixFaults(new Random(seed, 9)) } };
+}
 
 /**
  * Merges the caller's options into a preset's. A given event replaces the preset's event of the same name. Given pools

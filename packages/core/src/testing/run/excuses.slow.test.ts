@@ -1,8 +1,7 @@
-// `check` reports what documented limits excused, warns of duplicates, and fails on them under `strict`.
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+// `check` counts what documented limits excused. It fails on the duplicates among that, and under `strict` on all of it.
+import { expect, it } from 'vitest';
 import { action } from '../events/index.ts';
 import { check } from './check.ts';
-import { simulate } from './simulate.ts';
 import { ViolationError } from './violationError.ts';
 
 const minute = 60_000;
@@ -21,42 +20,41 @@ const scriptOf = (actions: typeof mistake) => ({
 });
 const script = scriptOf([...mistake, reuse]);
 
-let warnings: string[] = [];
-beforeEach(() => {
-  warnings = [];
-  vi.stubGlobal('console', { warn: (text: string) => warnings.push(text) });
-});
-afterEach(() => void vi.unstubAllGlobals());
+const limit = 'a running node was forgotten';
 
-it('check counts excused duplicates by limit over all runs, and warns of them once', () => {
-  const { nodes, lastsMs, events } = script;
-  const options = { nodes, lastsMs, actions: events.actions, faults: {}, workload: {}, pools };
-  const { excused, excusedRuns } = check({ ...options, seeds: [1, 1] });
-  const limit = 'S1: a running node was forgotten, with --now';
-  expect([excused.get('S1'), excused.get(limit), excusedRuns]).toEqual([20, 20, 2]);
-  expect(warnings).toEqual([expect.stringContaining(`${limit} (20)`)]);
-});
-
-it('a strict check fails on the duplicate, although another failure was excused earlier, and its script reproduces that', () => {
-  let error: unknown;
+function failure(options: Parameters<typeof check>[0]): ViolationError {
   try {
-    check({ script, pools, strict: true, shrink: { maxRuns: 4 } });
-  } catch (thrown) {
-    error = thrown;
+    check({ pools, shrink: false, ...options });
+  } catch (error) {
+    if (error instanceof ViolationError) return error;
+    throw error;
   }
-  if (!(error instanceof ViolationError)) throw new Error(`expected a violation, got ${error}`);
+  throw new Error('no invariant was violated');
+}
+
+it('check fails on an excused duplicate, although another failure was excused earlier, and its script reproduces that', () => {
+  const error = failure({ script, shrink: { maxRuns: 2 } });
   expect(error.message).toMatch(
     /^S1 is broken.*is live on n\d and on n\d \(documented limit: a running node was forgotten/s,
   );
+  expect(error.message).toContain(`pass tolerated: ["${limit}"]`);
   expect(error.message).toMatch(/excused under S1: .*\n\nTo reproduce/);
-  expect(simulate(error.script, { pools, strict: true }).violation).toEqual(error.violation);
+  const again = failure({ script: error.script, strict: true, tolerated: ['a cloned node'] });
+  expect(again.violation).toEqual(error.violation);
 });
 
-it('a failure without a duplicate causes no warning, and fails a strict check unless it is tolerated', () => {
-  const options = { script: scriptOf(mistake), pools, shrink: false } as const;
+it('check counts the duplicates of a tolerated limit over all runs', () => {
+  const { nodes, lastsMs, events } = script;
+  const options = { nodes, lastsMs, actions: events.actions, faults: {}, workload: {}, pools };
+  const { excused, excusedRuns } = check({ ...options, seeds: [1, 1], tolerated: [limit] });
+  const counts = [excused.get('S1'), excused.get(`S1: ${limit}, with --now`), excusedRuns];
+  expect(counts).toEqual([20, 20, 2]);
+});
+
+it('a failure without a duplicate fails only a strict check, unless it is tolerated', () => {
+  const options = { script: scriptOf(mistake), pools };
   expect(check(options).excused.has('S4: a forgotten node')).toBe(true);
-  expect(warnings).toEqual([]);
-  expect(() => check({ ...options, strict: true })).toThrow(/^S4 is broken/);
+  expect(failure({ ...options, strict: true }).violation.invariant).toBe('S4');
   expect(check({ ...options, strict: true, tolerated: ['S4'] }).excusedRuns).toBe(1);
 });
 

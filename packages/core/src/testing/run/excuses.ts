@@ -1,46 +1,34 @@
-/** What a run does about failures that documented limits excused: it fails under `strict`, and `check` warns of duplicates. */
+/** Decides which failure ends a run although a documented limit excused it. */
 import type { Limit, Violation } from '../contract/index.ts';
 import type { Cluster } from '../world/index.ts';
-
-/** Core has no types of a runtime, but every runtime has a console. */
-declare const console: { warn(message: string): void };
 
 /** The invariants whose failure means that an address is, or may be, in use twice. The most direct comes first. */
 const duplicateInvariants: readonly string[] = ['S1', 'S26', 'S21', 'S23', 'S10'];
 
 /** The limits that excuse a failure of those invariants although no address has two users. */
-const harmlessLimits: readonly Limit[] = ["a VM's second pod", 'half of the voters were lost'];
+const harmlessLimits: ReadonlySet<string> = new Set<Limit>([
+  "a VM's second pod",
+  'half of the voters were lost',
+]);
 
-/** True for the key in `excused` of a limit under which an address is, or may be, in use twice. */
-function isDuplicate(key: string): boolean {
-  return (
-    duplicateInvariants.some((invariant) => key.startsWith(`${invariant}: `)) &&
-    !harmlessLimits.some((limit) => key.endsWith(limit))
+/** The first failure under each limit, unless the run tolerates that limit or the invariant. */
+function untoleratedExcuses({ firstExcuses, tolerated }: Cluster): readonly Violation[] {
+  return [...(firstExcuses?.values() ?? [])].filter(
+    ({ invariant, limit = '' }) => !tolerated.has(invariant) && !tolerated.has(limit),
   );
+}
+
+/** An excused failure that the run does not tolerate, and by which an address is, or may be, in use twice. */
+export function excusedDuplicate(cluster: Cluster): Violation | undefined {
+  const harmful = untoleratedExcuses(cluster).filter(
+    ({ limit = '' }) => !harmlessLimits.has(limit),
+  );
+  return duplicateInvariants.flatMap((each) =>
+    harmful.filter(({ invariant }) => invariant === each),
+  )[0];
 }
 
 /** The excused failure that a strict run reports: a duplicate if there was one, and otherwise the earliest. */
-export function strictViolation({ firstExcuses, tolerated }: Cluster): Violation | undefined {
-  const excuses = [...(firstExcuses ?? [])].filter(
-    ([, { invariant }]) => !tolerated.has(invariant),
-  );
-  const duplicates = duplicateInvariants.flatMap((invariant) =>
-    excuses.filter(([key, excuse]) => excuse.invariant === invariant && isDuplicate(key)),
-  );
-  return (duplicates[0] ?? excuses[0])?.[1];
-}
-
-/** Prints the excused duplicates, so that a test that ignores the result of `check` does not pass in silence. */
-export function warnOfDuplicates(excused: ReadonlyMap<string, number>): void {
-  const lines = [...excused].flatMap(([key, count]) =>
-    isDuplicate(key) ? [`  ${key} (${count})`] : [],
-  );
-  if (lines.length === 0) return;
-  console.warn(
-    [
-      'hedgerow: check() passed, but documented limits excused addresses that are or may be duplicates:',
-      ...lines.sort(),
-      'Pass strict: true to fail on them.',
-    ].join('\n'),
-  );
+export function strictViolation(cluster: Cluster): Violation | undefined {
+  return excusedDuplicate(cluster) ?? untoleratedExcuses(cluster)[0];
 }

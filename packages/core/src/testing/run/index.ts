@@ -6,6 +6,7 @@
  */
 export { type Checked, type CheckOptions, check, type Preset } from './check.ts';
 export { followAdvice } from './operator.ts';
+export { shippedOptions } from './shippedOptions.ts';
 export { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 export { type Outcome, simulate } from './simulate.ts';
 export { ViolationError } from './violationError.ts';

@@ -16,7 +16,7 @@ import type {
 } from '../contract/index.ts';
 import { confirmDisk, containerHoldings, waitForAddress, workloadEvents } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
-import { strictViolation } from './excuses.ts';
+import { excusedDuplicate, strictViolation } from './excuses.ts';
 import { faultEventsOf } from './faultEvents.ts';
 import { followAdvice } from './operator.ts';
 import { startStuckCopiesAlone } from './overrideCopies.ts';
@@ -53,20 +53,28 @@ interface RecordedEvents {
   readonly net: NetFault[];
 }
 
-/** Runs a script until the final invariant has been checked, or until the first violation. */
+/**
+ * Runs a script until the final invariant has been checked, or until the first violation. Unlike `check`, it turns on only the
+ * features that the options name, and only counts the duplicates that documented limits excuse.
+ */
 export function simulate(
   script: Script,
   givenOptions: RunOptions & {
     /** Reports a failure that a documented limit excused as the run's violation, as in `check`. */
     readonly strict?: boolean;
+    /** @internal Reports such a failure if it is a duplicate. `check` sets this. */
+    readonly failsOnDuplicates?: boolean;
   } = {},
 ): Outcome {
-  const { strict = false, ...options } = givenOptions;
+  const { strict = false, failsOnDuplicates = false, ...options } = givenOptions;
   if (typeof strict !== 'boolean')
     throw new Error(`strict must be true or false, not ${JSON.stringify(strict)}`);
   const cluster = runScript(script, options, undefined);
   return {
-    violation: cluster.violation ?? (strict ? strictViolation(cluster) : undefined),
+    violation:
+      cluster.violation ??
+      (strict ? strictViolation(cluster) : undefined) ??
+      (failsOnDuplicates ? excusedDuplicate(cluster) : undefined),
     hash: cluster.history.hash,
     steps: cluster.steps,
     simulatedMs: cluster.nowMs,

@@ -40,15 +40,16 @@ export function violationError(
     ...options,
     isTraced: true,
   });
-  const { invariant, message, atMs } = violation;
+  const { invariant, message, atMs, limit } = violation;
   const checker = (options.checkers ?? allCheckers)().find((each) => each.invariant === invariant);
-  // A strict run continues after the excused failure that it reports.
+  // A run continues after the excused failure that it reports.
   const { lines } = cluster.history;
   const excuseAt = cluster.violation ? -1 : lines.findIndex((line) => line.endsWith(message));
   const history = excuseAt < 0 ? lines : lines.slice(0, excuseAt + 1);
   const parts = [
     `${invariant} is broken${checker === undefined ? '' : `: ${checker.says}`}`,
     `${message}\n(after ${(atMs / 1_000).toFixed(1)} s of virtual time; seed ${failingScript.seed}, run ${runs})`,
+    ...(limit === undefined ? [] : [`To accept this limit, pass tolerated: ["${limit}"]`]),
     ...eventsText(script, shrunk, options),
     `The end of the history:\n${history.slice(-maxShownLines).join('\n')}`,
     `To reproduce, with the same other options: check({ script: ${JSON.stringify(script)} })`,

@@ -17,7 +17,7 @@ describe('a simulated cluster', () => {
     ['no hook of checker P1 is named steped: claimed, freed, ', watchedBy({ steped: looks })],
     ['checker P1 has no hook: give it one of claimed, freed, ', watchedBy({ seen: 0 })],
     [
-      'no invariant of this run is named S99: P1, ',
+      'no limit or invariant of this run is named S99: P1, ',
       {
         ...watchedBy({ stepped: looks }),
         tolerated: ['S99'],

@@ -14,6 +14,7 @@ import {
   type FaultEvent,
   type FaultShape,
   liesIn,
+  limitNames,
   type Script,
   Space,
 } from '../contract/index.ts';
@@ -112,7 +113,7 @@ export function checkClusterOptions(
     ...checkers.map(({ invariant }) => invariant),
     ...builtInInvariants,
   ]);
-  mustKnow('invariant of this run', tolerated, [...checkedInvariants]);
+  mustKnow('limit or invariant of this run', tolerated, [...checkedInvariants, ...limitNames]);
 }
 
 function checkCheckpoints({ checkpoints, areReplicasShared }: ClusterOptions): void {

@@ -84,7 +84,7 @@ export class Cluster implements World<SimNode> {
   readonly tried: Set<string> = new Set();
   readonly equivocations: string[] = [];
   /** @internal */ readonly wentBack: Map<string, WentBack> = new Map();
-  /** The invariants that may be violated: `options.tolerated`. */
+  /** The invariants and limits that do not fail the run: `options.tolerated`. */
   readonly tolerated: ReadonlySet<string>;
   nowMs = 0;
   steps = 0;
@@ -248,7 +248,7 @@ export class Cluster implements World<SimNode> {
       this.excused.set(each, (this.excused.get(each) ?? 0) + 1);
     if (!isFirst && what === undefined) return;
     const message = `${what ?? 'a check was skipped'} (documented limit: ${name})`;
-    if (isFirst) this.firstExcuses?.set(key, { invariant, message, atMs: this.nowMs });
+    if (isFirst) this.firstExcuses?.set(key, { invariant, message, atMs: this.nowMs, limit });
     this.say(() => `excused under ${invariant}: ${message}`);
   }
 
