@@ -111,6 +111,7 @@ it('every response of the local API matches its OpenAPI document', async () => {
   await call('GET /v1/cluster/address', { address });
   await call('GET /v1/cluster/addresses');
   await call('GET /v1/cluster/totals');
+  await call('GET /v1/cluster/live', { prefixes: '10.71.0.0/16' });
   await call('POST /v1/cluster/duplicates', {});
   await call('POST /v1/reconnect', await call('POST /v1/tokens', {}));
   await call('POST /v1/roster', { members: [] });

@@ -240,24 +240,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('a CNI migratio
     expect(await held()).toEqual(expect.arrayContaining([own, first, last]));
   });
 
-  it.concurrent('warns of containers that have addresses of a new pool', slow, async () => {
-    const conf = '/etc/cni/net.d/old.conflist';
-    const [a] = (await createOldCluster(cleanup, 1)).machines as [Machine];
-    const ranges = [[{ subnet: '10.244.1.0/24' }], [{ subnet: '10.245.1.0/24' }]];
-    await a.host.write(
-      conf,
-      networkText('old', { type: 'ptp', ipam: { type: 'host-local', ranges } }),
-    );
-    await a.add(conf, 'web');
-    const made = await a.type('hedgerow init --pool default=10.244.0.0/16');
-    expect(made.code).toBe(0);
-    expect(made.stderr).toMatch(/warning: .* pool default: 10\.244\.1\.2 .*--migrating/);
-    await a.node.start().untilReady();
-    const added = await a.type('hedgerow pool add lan=10.245.0.0/16 --yes');
-    expect(added.code).toBe(0);
-    expect(added.stderr).toMatch(/warning: .* pool lan: 10\.245\.1\.2 .*hedgerow import/);
-  });
-
   it.concurrent('imports from whereabouts, and can be undone at each stage', slow, async () => {
     const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];
     const { machines, ipPools } = await createOldCluster(cleanup, 2);

@@ -45,6 +45,12 @@ describe.skipIf(requires({ release: lastRelease }))(
       await untilConnected(started[0]);
       const refused = await alder.cli('pool', 'add', largePool);
       expect(refused.stderr).toMatch(/Too old: .*Nothing was changed/s);
+      // The last release does not know the question about its containers, and goes on serving.
+      const added = await alder.cli('pool', 'add', 'more=10.46.0.0/16', '--yes');
+      expect([added.code, added.stderr]).toEqual([0, expect.stringMatching(/birch \(.*0\.7\.0/)]);
+      await until('birch allocates', async () =>
+        addressOf(await birch.cni('ADD', 'early', { pool: 'more' })),
+      );
       await started[0].stop();
       alder.install(old);
       await (await startReady(alder)).stop();

@@ -65,12 +65,13 @@ describe.skipIf(blocked)("with host-gw, and pools on the hosts' own LAN", () => 
     const flags = [...pools.flatMap((pool) => ['--pool', pool]), '--listen', address];
     const where = ['--state', place.stateDir, '--run', place.runDir, '--advertise', address];
     const [command = 'ip', ...enter] = a.host.enter;
-    const made = await mustRun(command, [...enter, hedgerow, 'init', ...flags, ...where]);
+    // `init` would take the namespace of the other host for a container.
+    const init = [hedgerow, 'init', '--ignore-live-addresses'];
+    const made = await mustRun(command, [...enter, ...init, ...flags, ...where]);
     await start(a);
     await b.node.join(made.stdout.trim().split('\n').at(-1) ?? '');
     await start(b);
-    // `init` takes the namespace of the other host for a container.
-    return made.stderr.replace(/^.*Containers on this machine already have addresses.*\n/gm, '');
+    return made.stderr;
   }
   async function start(member: Member, routes = 'host-gw'): Promise<void> {
     member.agent = member.node.start(...shortTimerFlags, '--routes', routes);

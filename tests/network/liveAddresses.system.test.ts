@@ -7,7 +7,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { copyState } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
-import { hedgerowIpam } from '../support/testNode.ts';
+import { hedgerow, hedgerowIpam } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createShippedHosts, type ShippedHost } from './shippedHosts.ts';
 import { sandboxPrograms } from './shippedSandbox.ts';
@@ -117,7 +117,7 @@ describe.skipIf(blocked)('an agent with the privileges that it ships with', () =
     await a.container('db', '10.93.0.42');
     await a.agent.kill();
     rmSync(stateDir, { recursive: true });
-    await a.node.init(pool, '--ignore-live-addresses');
+    await a.node.init(pool);
     await a.start();
     await scan(a);
     await until(
@@ -156,6 +156,33 @@ describe.skipIf(blocked)('an agent with the privileges that it ships with', () =
     expect(await useOf(b, lost)).toBeUndefined();
     await a.sh('ip netns del lost');
     expect(await a.agent.ended).toBe(0);
+  });
+
+  test('creates, adds and grows no pool over the address of a container on any host', async () => {
+    const [a, b] = await hosts(['unit', 'pod'], pool, 'small=10.94.0.0/24');
+    await until('they are connected', async () => (await a.agent.status()).peers[0]?.connected);
+    await b.container('old', '10.94.1.5', '10.95.0.5', '10.96.0.5', 'fd00:95::5');
+    const run = (line: string) => a.node.cli('pool', ...line.split(' '), '--yes');
+    const refusal = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) });
+
+    const refused = await run('add lan=10.95.0.0/24');
+    expect(refused).toMatchObject(refusal('10.95.0.5 (/run/netns/old on n2)'));
+    const [, exclusion] = /Append "(.+?)"/.exec(refused.stderr) ?? [];
+    expect(await run(`add lan=10.95.0.0/24${exclusion}`)).toMatchObject({ code: 0 });
+    expect(await run('add six=fd00:95::/112')).toMatchObject(refusal('fd00:95::5'));
+    expect(await run('add old=10.96.0.0/24 --migrating')).toMatchObject({ code: 0 });
+
+    expect(await run('grow small 10.94.0.0/23')).toMatchObject(refusal('pool disable small'));
+    await a.node.json('pool', 'disable', 'small');
+    expect(await run('grow small 10.94.0.0/23')).toMatchObject({ code: 0 });
+
+    const init = (name: string, words: string) => {
+      const directories = `--state ${b.host.scratch}/${name} --run ${b.host.scratch}/run-${name}`;
+      return b.sh(`${hedgerow} init ${directories} --pool ${words}`);
+    };
+    await expect(init('one', 'new=10.95.0.0/24')).rejects.toThrow('10.95.0.5 (/run/netns/old)');
+    await init('one', `new=10.95.0.0/24${exclusion}`);
+    await init('two', 'new=10.95.0.0/24 --migrating');
   });
 
   test('refuses to end a migration while a member is blind, is unreachable or has a container that was not imported', async () => {

@@ -103,6 +103,8 @@ export async function createNode(
     ask: (path) => callLocalApi(place, path, undefined),
     async init(...args) {
       const flags = args.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
+      // Test hosts look like containers to each other, and tests of `import` begin with containers in the pool.
+      if (hedgerow === thisBuild.hedgerow) flags.push('--ignore-live-addresses');
       const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'init'];
       const result = await mustRun(command, [
         ...rest,

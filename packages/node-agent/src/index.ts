@@ -37,6 +37,7 @@ export type {
   Duplicate,
   DuplicateHolder,
   DuplicateReport,
+  LiveAddressReport,
   MissingMember,
   PoolTotals,
 } from './contract/clusterView.ts';

@@ -1,5 +1,7 @@
 /** The tasks that inspect or change the machine. Only a host loads this file. */
+
 import type { Result } from '@hedgerow/core';
+import { scanAddresses } from '../host/leaks/index.ts';
 import { memberTasks } from './memberTasks.ts';
 import type { BaseParts } from './runtime/assemble.ts';
 import { assembleHost } from './runtime/assembleHost.ts';
@@ -48,6 +50,7 @@ function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): Hos
       endRouting: () => endRouting(parts),
     }),
     orphans: watchOrphans(parts),
+    scanAddresses,
     order: () => hostOrder(parts),
   };
 }

@@ -4,6 +4,7 @@ import type {
   AddressPage,
   ClusterAddressDetail,
   DuplicateReport,
+  LiveAddressReport,
   PoolTotals,
 } from '../contract/clusterView.ts';
 import { emptyInput, type Handlers, type Nothing, type Route } from './operation.ts';
@@ -16,6 +17,7 @@ export interface ClusterViewRoutes {
     AddressPage
   >;
   'GET /v1/cluster/totals': Route<Nothing, readonly PoolTotals[]>;
+  'GET /v1/cluster/live': Route<{ readonly prefixes: string }, LiveAddressReport>;
   'POST /v1/cluster/duplicates': Route<Nothing, DuplicateReport>;
 }
 
@@ -41,6 +43,12 @@ export const clusterViewHandlers: Handlers<ClusterViewRoutes> = {
     summary: 'How full each pool is',
     input: emptyInput,
     run: (agent) => agent.poolTotals(),
+  },
+  'GET /v1/cluster/live': {
+    id: 'findLiveAddresses',
+    summary: 'The addresses that containers of any allocator have in comma-separated `prefixes`',
+    input: z.strictObject({ prefixes: z.string().min(1).max(3000) }),
+    run: (agent, { prefixes }) => agent.findLiveAddresses(prefixes.split(',')),
   },
   'POST /v1/cluster/duplicates': {
     id: 'findDuplicates',

@@ -42,6 +42,12 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['GET /v1/cluster/address?address=::1', undefined, 'showClusterAddress', ['::1']],
   ['GET /v1/cluster/addresses?name=a', undefined, 'listClusterAddresses', [{ name: 'a' }]],
   ['GET /v1/cluster/totals', undefined, 'poolTotals', []],
+  [
+    'GET /v1/cluster/live?prefixes=::/8,1::/16',
+    undefined,
+    'findLiveAddresses',
+    [['::/8', '1::/16']],
+  ],
   ['POST /v1/cluster/duplicates', {}, 'findDuplicates', []],
   ['GET /v1/block?block=10.0.0.0/26', undefined, 'showBlock', ['10.0.0.0/26']],
   ['GET /v1/durable', undefined, 'listDurable', []],

@@ -150,6 +150,7 @@ export const testAgent: AgentHandle = {
   findDuplicates: async () => ok({ duplicates: [], compared: 2, missing: [] }),
   listClusterAddresses: async () =>
     ok({ addresses: [], missing: [{ ...peerBirch, reason: 'too-old' }] }),
+  findLiveAddresses: async () => ok({ addresses: [], unchecked: [] }),
   poolTotals: async () => ok([]),
   showBlock: (block) =>
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),

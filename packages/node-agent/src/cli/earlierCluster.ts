@@ -14,7 +14,7 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Command } from 'commander';
-import { machineNamespaces, namespaceState, scanAddresses } from '../host/leaks/index.ts';
+import { machineNamespaces, namespaceState } from '../host/leaks/index.ts';
 import { decodeToken } from '../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkStateDirUnused } from '../store/index.ts';
@@ -83,31 +83,6 @@ export function checkBeforeJoin({ config, command }: CheckContext, token: string
   );
 }
 
-/**
- * Warns of containers on this machine that have addresses in the new pools, from any allocator. It also warns of
- * containers that it cannot inspect.
- */
-export async function liveAddressWarnings(all: readonly Pool[]): Promise<readonly string[]> {
-  const pools = all.filter((pool) => !pool.durable);
-  if (pools.length === 0) return [];
-  const { addresses, unseen } = await scanAddresses();
-  const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
-  const warnings = pools.flatMap((pool) => {
-    const overlapping = addressesInPools(live, [pool]);
-    if (overlapping.length === 0) return [];
-    return [
-      `Containers on this machine already have addresses of pool ${pool.name}: ${liveAddressesText(overlapping)}. Hedgerow can allocate them again. ` +
-        `Before any network uses the pool, stop these containers, or run "hedgerow migration begin ${pool.name}" and "hedgerow import". ` +
-        '--migrating fences a pool from its creation.',
-    ];
-  });
-  if (unseen === undefined) return warnings;
-  return [
-    ...warnings,
-    `Cannot check whether all containers on this machine are outside the new pools: ${unseen}.`,
-  ];
-}
-
 /** The id of the cluster whose agent last ran on this boot: '' if the agent did not record it, undefined if none ran. */
 export function earlierClusterId(runDir: string): string | undefined {
   const agent = readAgentFile(nodeFiles, runDir);
@@ -134,7 +109,7 @@ export function liveAddressesText(live: readonly LiveAddress[]): string {
  * True if the check for live addresses is turned off, or the state directory has a member. `init` and `join` refuse
  * such a directory anyway, and `memberIn` looks for its containers.
  */
-function skipsLiveAddressCheck({ config, command }: CheckContext): boolean {
+export function skipsLiveAddressCheck({ config, command }: CheckContext): boolean {
   return ignoresLiveAddresses(command) || !checkStateDirUnused(config.state).ok;
 }
 

@@ -1,5 +1,6 @@
-/** The reports and methods that ask other members about their addresses. Replies are only for display. */
+/** The reports and methods that ask other members about their addresses. Replies never decide ownership. */
 import type { Result } from '@hedgerow/core';
+import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { AddressDetail, AddressReport } from './addresses.ts';
 import type { NamedMember } from './members.ts';
@@ -94,6 +95,18 @@ export interface DuplicateReport {
   readonly missing: readonly MissingMember[];
 }
 
+/** What the members find in the network namespaces of their machines, whichever allocator put it there. */
+export interface LiveAddressReport {
+  /** At most 1,000 addresses of each member. `namespace` is a path, or names a process. */
+  readonly addresses: readonly {
+    readonly address: string;
+    readonly namespace: string;
+    readonly node: NamedMember;
+  }[];
+  /** The members that may have more, and why. */
+  readonly unchecked: readonly { readonly node: NamedMember; readonly reason: string }[];
+}
+
 /** The agent's methods that ask other members about their addresses. */
 export interface ClusterViewMethods {
   /** Like `showAddress`, but asks the owner. */
@@ -113,4 +126,6 @@ export interface ClusterViewMethods {
   poolTotals(): Promise<Result<readonly PoolTotals[]>>;
   /** Compares the allocations of all members. Raises the alarm `duplicate` for each duplicate that has a holder on this node. */
   findDuplicates(): Promise<Result<DuplicateReport>>;
+  /** Asks all members which addresses of these prefixes their containers have. Call it before a pool gains them. Code: `bad-option`. */
+  findLiveAddresses(prefixes: readonly Cidr[]): Promise<Result<LiveAddressReport>>;
 }

@@ -3,10 +3,14 @@ import { must } from '@hedgerow/core';
 import {
   type Address,
   bitsOf,
+  type Cidr,
   compareAddress,
+  contains,
   formatAddress,
   lastAddress,
   parseAddress,
+  parseCidr,
+  prefixOf,
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import * as z from 'zod';
@@ -37,18 +41,24 @@ export type QueryParts = Pick<
 /** A reply reads at most `maxPageRows` allocations, and cuts strings at `maxTextLength` characters. */
 const [maxPageRows, maxPageBytes, maxTextLength] = [500, 200_000, 512];
 
+/** These limits keep the reply to `live` within one frame. */
+const [maxLiveRows, maxNamespaceLength] = [1000, 150];
+
 /** This ends the listing of a member that never sends a last page. */
 export const maxPages = 500;
 
 type AddressQuery =
   | { type: 'show'; address: string }
   | { type: 'list'; name: string; after?: string | undefined }
+  | { type: 'live'; prefixes: readonly Cidr[] }
   | { type: 'totals' };
 
 /** The reply to each type of question. */
 export interface RepliesByQuery {
   show: Omit<AddressDetail, 'address' | 'owner'> & { isOwner: boolean };
   list: { rows: readonly AddressReport[]; next?: string; unreachable?: readonly MemberId[] };
+  /** `unseen` says why the member may have more than `rows`. */
+  live: { rows: readonly { address: string; namespace: string }[]; unseen?: string };
   totals: readonly (Counts & { pool: string })[];
 }
 
@@ -57,6 +67,7 @@ const addressSchema = textSchema.refine((each) => {
   const parsed = parseAddress(each);
   return parsed.ok && formatAddress(parsed.value) === each;
 });
+const cidrSchema = textSchema.refine((each) => parseCidr(each).ok);
 const optionalMsSchema = z.number().min(0).exactOptional();
 const countSchema = z
   .string()
@@ -75,6 +86,7 @@ const holderSchema = z.object({
 const querySchema: z.ZodType<AddressQuery> = z.union([
   z.object({ type: z.literal('show'), address: addressSchema }),
   z.object({ type: z.literal('list'), name: textSchema, after: addressSchema.optional() }),
+  z.object({ type: z.literal('live'), prefixes: z.array(cidrSchema) }),
   z.object({ type: z.literal('totals') }),
 ]);
 
@@ -110,6 +122,10 @@ const replySchemas: { [Type in keyof RepliesByQuery]: z.ZodType<RepliesByQuery[T
     ),
     next: addressSchema.exactOptional(),
     unreachable: boundedList(textSchema).exactOptional(),
+  }),
+  live: z.object({
+    rows: boundedList(z.object({ address: addressSchema, namespace: textSchema }), maxLiveRows),
+    unseen: optionalText,
   }),
   totals: boundedList(
     z.object({
@@ -178,6 +194,7 @@ export async function answerQuery(
   const question = decode(querySchema, bytes);
   if (question === undefined) return undefined;
   if (question.type === 'totals') return encode(await runInTurns(localTotals(parts)));
+  if (question.type === 'live') return encode(await localLiveAddresses(parts, question.prefixes));
   if (question.type === 'list') {
     const page = await localAddressPage(parts, question.name, question.after);
     if (question.name !== '' || question.after !== undefined) return encode(page);
@@ -185,6 +202,25 @@ export async function answerQuery(
   }
   const detail = must(showAddress(parts, question.address));
   return encode({ ...detail, isOwner: detail.owner?.isSelf === true });
+}
+
+async function localLiveAddresses(
+  { host }: QueryParts,
+  prefixes: readonly Cidr[],
+): Promise<RepliesByQuery['live']> {
+  if (host === undefined) return { rows: [] };
+  const scan = await host.tasks.scanAddresses();
+  const wanted = prefixes.map(prefixOf);
+  const found = scan.addresses.filter(({ address }) =>
+    wanted.some((each) => contains(each, address)),
+  );
+  const rows = found.slice(0, maxLiveRows).map(({ text, path, process }) => ({
+    address: text,
+    namespace: (path ?? `process ${process}`).slice(-maxNamespaceLength),
+  }));
+  const unseen =
+    found.length > maxLiveRows ? `it has more than ${maxLiveRows} of them` : scan.unseen;
+  return { rows, ...(unseen && { unseen }) };
 }
 
 async function localAddressPage(

@@ -20,6 +20,7 @@ import { namedMember } from '../status/peers.ts';
 import { decode, maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 import { locateAddress, showAddress } from './addressViews.ts';
 import { type MethodContext, refuseStopped } from './guard.ts';
+import { findLiveAddresses } from './liveAddresses.ts';
 import { createTotalsPoller } from './poolTotals.ts';
 import { durableOnlyNamesPage, showConfirmedAddress } from './sharedViews.ts';
 
@@ -59,6 +60,8 @@ export function clusterViewMethods(
     poolTotals: async () => (stopSignal.aborted ? refuseStopped() : ok(await pollPoolTotals())),
     findDuplicates: async () =>
       stopSignal.aborted ? refuseStopped() : ok(await duplicates.compareAll()),
+    findLiveAddresses: async (prefixes) =>
+      guard(findLiveAddresses, { prefixes: 'a list of texts' })(prefixes),
   };
 }
 

@@ -5,6 +5,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { DuplicateReport } from '../../contract/clusterView.ts';
 import type { DnsName } from '../../contract/status.ts';
 import type { RosterMember } from '../../contract/tokens.ts';
+import type { AddressScan } from '../../host/leaks/index.ts';
 import type { TokenContacts } from './latestToken.ts';
 
 /** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
@@ -119,6 +120,8 @@ export interface HostTasks {
     /** Scans now. Returns what it could not inspect, and the pools whose old allocator may still run. */
     scan(): Promise<[unseen: string, pools: string[]]>;
   };
+  /** Reads the addresses in the other network namespaces of this machine. */
+  scanAddresses(): Promise<AddressScan>;
   /** Creates the host's remaining tasks, and orders all but `kernel`. */
   order(): TaskOrder;
 }

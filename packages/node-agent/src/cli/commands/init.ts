@@ -75,7 +75,7 @@ export async function foundCluster(
     readKey = async () => ok({}),
   }: FoundingOptions = {},
 ): Promise<Result<Founded & { readonly token: string }>> {
-  const { config, command, io } = context;
+  const { config, io } = context;
   const { cluster, members, authorities, ...input } = config.newCluster;
   const pools = parsePools(input.pools);
   if (!pools.ok) return pools;
@@ -85,11 +85,13 @@ export async function foundCluster(
   const { initWithKey } = await import('../../agent/index.ts');
   const { tokenWarnings } = await import('../../identity/token/index.ts');
   const { firstToken } = await import('../firstToken.ts');
-  const { checkBeforeInit, ignoresLiveAddresses, liveAddressWarnings } = await import(
-    '../earlierCluster.ts'
-  );
+  const { checkBeforeInit, skipsLiveAddressCheck } = await import('../earlierCluster.ts');
+  const { checkFirstPoolsUnused } = await import('../liveAddresses.ts');
   const precheck = checkBeforeInit(context, pools.value);
   if (!precheck.ok) return precheck;
+  const isUnchecked = migrating || skipsLiveAddressCheck(context);
+  const liveCheck = isUnchecked ? ok([]) : await checkFirstPoolsUnused(pools.value);
+  if (!liveCheck.ok) return liveCheck;
   const key = await readKey();
   if (!key.ok) return key;
   const { signer, ...keyFile } = key.value;
@@ -113,7 +115,7 @@ export async function foundCluster(
     ...pools.value.flatMap(rangeWarnings),
     ...capacityWarnings(pools.value, members),
     ...(await hostWarnings(pools.value, migrating, isForUp)),
-    ...(migrating || ignoresLiveAddresses(command) ? [] : await liveAddressWarnings(pools.value)),
+    ...liveCheck.value,
     ...tokenWarnings(token.value).map(withFlagNames),
   ];
   for (const warning of warnings) io.err(`warning: ${warning}`);

@@ -67,13 +67,13 @@ export const poolAdd: CommandSpec = {
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
     if (migrating && pool.durable) return refuseDurableOnlyMigration();
+    const { checkAddedPoolUnused } = await import('../liveAddresses.ts');
+    const liveCheck = migrating || isAsked ? ok([]) : await checkAddedPoolUnused(config.run, pool);
+    if (!liveCheck.ok) return liveCheck;
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
-    const { liveAddressWarnings } = await import('../earlierCluster.ts');
-    // Only warn of live addresses in the pool. Asking for confirmation would stop scripts.
-    const liveWarnings = migrating ? [] : await liveAddressWarnings([pool]);
     for (const note of [...strandedAddressNotes([pool]), ...loneBootNotes(pool)])
       io.err(`note: ${note}`);
-    for (const warning of [...rangeWarnings(pool), ...warnings, ...liveWarnings])
+    for (const warning of [...rangeWarnings(pool), ...warnings, ...liveCheck.value])
       io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
@@ -114,7 +114,7 @@ export const poolGrow: CommandSpec = {
   help: 'permanently widen a pool on all hosts to a prefix that contains it',
   setUp: (command) => {
     command
-      .option('--yes', 'do not ask for confirmation if the new addresses seem to be in use')
+      .option('--yes', 'do not ask for confirmation if the new addresses overlap a network')
       .option('--timeout <time>', 'how long to wait until it has grown, such as 30s or 5m', '30s');
     addAuthorityOptions(command);
   },
@@ -129,10 +129,12 @@ export const poolGrow: CommandSpec = {
     const query = { pool, prefix, writer: signer.value.member };
     const plan = await callAgent(config.run, 'GET /v1/pools/growth', query);
     if (!plan.ok) return succeedIfUnchanged(context, plan);
-    const { liveAddressWarnings } = await import('../earlierCluster.ts');
-    const added = addedPrefixPools(plan.value);
-    const conflicts = [...(await hostWarnings(added)), ...(await liveAddressWarnings(added))];
-    for (const warning of [...conflicts, ...plan.value.warnings]) io.err(`warning: ${warning}`);
+    const { checkGrowthUnused } = await import('../liveAddresses.ts');
+    const liveCheck = plan.value.isAsked ? ok([]) : await checkGrowthUnused(config.run, plan.value);
+    if (!liveCheck.ok) return liveCheck;
+    const conflicts = await hostWarnings(addedPrefixPools(plan.value));
+    for (const warning of [...conflicts, ...liveCheck.value, ...plan.value.warnings])
+      io.err(`warning: ${warning}`);
     if (conflicts.length > 0 && !yes && !plan.value.isAsked) {
       io.err('A pool cannot shrink later.');
       const confirmation = await confirm(io, pool);

@@ -26,6 +26,7 @@ import { waitFor } from '../../agentCalls.ts';
 import { publishEntries } from '../../authority.ts';
 import { ignoresLiveAddresses } from '../../earlierCluster.ts';
 import { installFile } from '../../installFile.ts';
+import { checkAddedPoolUnused, checkGrowthUnused } from '../../liveAddresses.ts';
 import { hostWarnings } from '../../poolWarnings.ts';
 import { addedPrefixPools, growPool } from '../poolSpace.ts';
 import { checkNoPodInPools, ensureCluster } from './founding.ts';
@@ -267,10 +268,14 @@ async function addPool(
   const plan = await fetchPlan();
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
-    const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
+    const isUnchecked = ignoresLiveAddresses(context.command);
+    const pods = isUnchecked ? ok([]) : await readPodAddresses(client);
     const podCheck = pods.ok ? await checkNoPodInPools(pods.value, [pool]) : pods;
     if (!podCheck.ok) return podCheck;
+    const liveCheck = isUnchecked ? ok([]) : await checkAddedPoolUnused(context.config.run, pool);
+    if (!liveCheck.ok) return liveCheck;
     for (const warning of [
+      ...liveCheck.value,
       ...poolWarnings([pool]),
       ...rangeWarnings(pool),
       ...(await hostWarnings([pool], false)),
@@ -303,10 +308,19 @@ async function widenPool(
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
     const added = addedPrefixPools(plan.value);
-    const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
+    const isUnchecked = ignoresLiveAddresses(context.command);
+    const pods = isUnchecked ? ok([]) : await readPodAddresses(client);
     const podOverlapCheck = pods.ok ? await checkNoPodInPools(pods.value, added) : pods;
     if (!podOverlapCheck.ok) return podOverlapCheck;
-    for (const warning of [...(await hostWarnings(added)), ...plan.value.warnings])
+    const liveCheck = isUnchecked
+      ? ok([])
+      : await checkGrowthUnused(context.config.run, plan.value);
+    if (!liveCheck.ok) return liveCheck;
+    for (const warning of [
+      ...liveCheck.value,
+      ...(await hostWarnings(added)),
+      ...plan.value.warnings,
+    ])
       log.warn({}, warning);
   }
   const grown = await growPool(context.config, signer, plan.value, poolAdditionTimeoutMs);
