@@ -66,6 +66,8 @@ const config: KnipConfig = {
         'compat/{record,recordUp,surfaceRecord}.ts',
         // Started by the tests of large imports.
         'agents/largeImport.fixture.ts',
+        // Started in a network namespace.
+        'agents/ownLan.fixture.ts',
         // Started by hand: each says how in its first lines.
         'model/register/deep.ts',
         // Started by startAttack.ts, as a process of its own.

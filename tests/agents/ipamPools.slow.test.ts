@@ -87,7 +87,8 @@ it('openIpam refuses an edit of `pools` that it cannot apply, and unsets a setti
   const a = await open('a', {
     pools: ['vpn=10.218.0.0/24,exclude=default', `${six},disabled=true`],
   });
-  expect(must(await a.allocate('laptop'))).toMatchObject([{ address: '10.218.0.2' }]);
+  const requested = ['10.218.0.2'];
+  expect(must(await a.allocate('laptop', { requested }))).toMatchObject([{ pool: 'vpn' }]);
 });
 
 it('setPool() refuses an invalid or inapplicable definition, and changes nothing', async () => {
@@ -151,6 +152,11 @@ it('allocate() uses an added pool only as a fallback for its family, and returns
   expect(await poolsOf(a, 'laptop')).toEqual(['vpn', 'admin', 'more']);
   const requested = must(await a.release('laptop')).map(({ address }) => address);
   expect(must(await a.allocate('laptop', { requested, adopt: true }))).toHaveLength(3);
+
+  const backup = must(await a.export());
+  const restored = await open('b', { create: true, pools: JSON.parse(backup)[0].poolDefinitions });
+  must(await restored.import(backup, { adopt: true, complete: true }));
+  expect(await poolsOf(restored, 'tablet')).toEqual(['more', 'admin']);
 });
 
 it("the totals and metrics report a huge pool's capacity as 65,536, the maximum number of names", async () => {

@@ -12,6 +12,7 @@ import type {
   IpamScope,
 } from '../contract/ipam.ts';
 import type { PoolReport } from '../contract/pools.ts';
+import { withoutFallbackMark } from '../support/durableFile/poolDefinitions.ts';
 import { checkHolderName } from '../support/holderNames.ts';
 import { checkStrictOptions } from '../support/strictOptions.ts';
 import { allocateInDefaultPools } from './defaultPools.ts';
@@ -94,7 +95,8 @@ export function ipamHandle(running: RunningMember): Ipam {
         closeController.signal,
         options.signal ?? closeController.signal,
       ]);
-      return withPublicCode(await setPool(running, durablePoolKind, spec, signal));
+      const definition = typeof spec === 'string' ? withoutFallbackMark(spec) : spec;
+      return withPublicCode(await setPool(running, durablePoolKind, definition, signal));
     },
     async invite(options = {}) {
       const checked = check(options, { ttlMs: 'a number?' });

@@ -1,12 +1,13 @@
 /** Opens a replica of an allocator whose names belong to the cluster. */
 import { ok, type Result } from '@hedgerow/core';
 import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
+import { withoutFallbackMark } from '../support/durableFile/poolDefinitions.ts';
 import { applyEditedPools } from './edits/editedPools.ts';
 import { withPublicCode } from './errors.ts';
 import { ipamHandle } from './handle.ts';
 import { openMember } from './openMember.ts';
 import { parseSettings } from './options.ts';
-import { durablePoolKind, parseDurablePools } from './poolSpecs.ts';
+import { durablePoolKind, parseFoundingPools } from './poolSpecs.ts';
 import { setPool } from './setPool.ts';
 import type { RunningMember } from './startMember.ts';
 
@@ -20,7 +21,7 @@ import type { RunningMember } from './startMember.ts';
 export async function openIpam<Value = unknown>(
   options: IpamOptions,
 ): Promise<IpamResult<Ipam<Value>>> {
-  const settings = parseSettings(options, parseDurablePools);
+  const settings = parseSettings(options, parseFoundingPools);
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
   const running = await openMember({ ...settings.value, role: { kind: 'replica' } }, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
@@ -35,7 +36,7 @@ function applyPools(
   { pools = [], signal = new AbortController().signal }: IpamOptions,
 ): Promise<Result<void>> {
   const { agent } = running;
-  return applyEditedPools(running, pools, {
+  return applyEditedPools(running, pools.map(withoutFallbackMark), {
     kind: durablePoolKind,
     setPool: async (spec) =>
       withPublicCode(await setPool(running, durablePoolKind, spec, signal), 'cannot-start'),

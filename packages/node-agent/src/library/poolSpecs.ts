@@ -4,6 +4,7 @@ import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { fixedKeys, parseNewPools, splitSettings } from '@hedgerow/core/internal/pool';
 import type { PoolReport } from '../contract/pools.ts';
+import { fallbackMark, withoutFallbackMark } from '../support/durableFile/poolDefinitions.ts';
 import { withPublicCode } from './errors.ts';
 
 /** How one of the two handles reads a pool's definition. */
@@ -28,8 +29,14 @@ function withDurableOnly(spec: string): string {
   return /,\s*durable=/.test(spec) ? spec : `${spec},durable=only`;
 }
 
+/** Parses the option `pools` of `openIpam`, and returns those to found a cluster with. Code: `bad-pool`. */
+export function parseFoundingPools(specs: readonly string[]): Result<readonly Pool[]> {
+  const pools = parseDurablePools(specs.map(withoutFallbackMark));
+  return pools.ok ? ok(pools.value.filter((_, at) => !specs[at]?.includes(fallbackMark))) : pools;
+}
+
 /** Parses definitions as those of `durable=only` pools. Code: `bad-pool`. */
-export function parseDurablePools(specs: readonly string[]): Result<readonly Pool[]> {
+function parseDurablePools(specs: readonly string[]): Result<readonly Pool[]> {
   const pools = parseNewPools(specs.map(withDurableOnly));
   if (pools.ok) return pools;
   // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.

@@ -1,10 +1,12 @@
 /** Writes durable allocations as a file that an import restores. */
 import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, compareAddress, parseAddress } from '@hedgerow/core/address';
+import { decodeGenesis } from '@hedgerow/core/internal/membership';
+import { chainPools } from '@hedgerow/core/internal/pool';
 import type { DurableMethods } from '../../contract/durable.ts';
 import type { DurableExportOptions } from '../../contract/durableFiles.ts';
 import { formatFile } from '../../support/durableFile/durableFile.ts';
-import { formatDefinition } from '../../support/durableFile/poolDefinitions.ts';
+import { fallbackMark, formatDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import type { Row } from '../../support/durableFile/rows.ts';
 import { checkStrictOptions } from '../../support/strictOptions.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
@@ -54,10 +56,19 @@ function withPoolDefinitions(
 ): readonly Row[] {
   const [first] = rows;
   if (first === undefined || discarded) return rows;
-  const poolDefinitions = allPools(parts)
+  const exported = allPools(parts)
     .filter(({ name }) => pools?.includes(name) ?? true)
-    .filter(({ name, durable }) => durable || rows.some(({ pool }) => pool === name))
-    .map(formatDefinition);
+    .filter(({ name, durable }) => durable || rows.some(({ pool }) => pool === name));
+  const fallbacks =
+    parts.library === 'replica'
+      ? chainPools(
+          exported.filter(({ durable }) => durable),
+          must(decodeGenesis(parts.state.store.identity.genesis)).pools,
+        ).flatMap((chain) => chain.slice(1))
+      : [];
+  const poolDefinitions = exported.map(
+    (pool) => formatDefinition(pool) + (fallbacks.includes(pool) ? fallbackMark : ''),
+  );
   return rows.with(0, { ...first, poolDefinitions });
 }
 

@@ -9,6 +9,14 @@ import {
 
 const durableOnly = 'durable=only';
 
+/** Ends the definition of a pool that `openIpam` adds after the founding, so that a restored cluster uses it as a fallback too. */
+export const fallbackMark = ',fallback=true';
+
+/** The definition as `pool add` takes it. */
+export function withoutFallbackMark(definition: string): string {
+  return definition.replace(fallbackMark, '');
+}
+
 /** Writes a definition without spaces. That of a grown pool has the gateway and exclusions that it kept from its earlier prefixes. */
 export function formatDefinition(pool: Pool): string {
   const listSettings = (['range', 'static', 'exclude'] as const).flatMap((key) =>
@@ -26,7 +34,7 @@ export function formatDefinition(pool: Pool): string {
 
 /** The inverse of `formatDefinition`. Code: `bad-pool`. */
 export function parseDefinition(text: string): Result<Pool> {
-  const [head = '', ...settings] = text.split(',');
+  const [head = '', ...settings] = withoutFallbackMark(text).split(',');
   const pool = parsePoolSpec(settings.includes(durableOnly) ? `${head},${durableOnly}` : head);
   if (!pool.ok) return pool;
   // Read the settings as changes, because a pool can gain exclusions that a new pool may not have.

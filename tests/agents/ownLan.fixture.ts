@@ -1,0 +1,26 @@
+// Runs on a host with 10.131.40.3/24 on its uplink, and 10.131.41.1/24 on a bridge. Prints what each step returns.
+import { must, openIpam, openRanges, type Result } from '@hedgerow/node-agent';
+
+const [home] = process.argv.slice(2);
+const placeOf = (name: string) => ({ stateDir: `${home}/${name}`, listen: [], create: true });
+const outcomeOf = (result: Result<unknown>) => (result.ok ? 'ok' : result.error.message);
+const pods = 'pods=10.131.40.0/22,block=24';
+
+const founding = outcomeOf(await openRanges({ ...placeOf('peer'), pools: [pods] }));
+const peer = must(
+  await openRanges({ ...placeOf('peer'), pools: [`${pods},exclude=10.131.40.0/24`] }),
+);
+const lifting = outcomeOf(await peer.setPool(`${pods},exclude=default`));
+const other = must(await openRanges({ ...placeOf('other'), pools: ['pods=10.131.32.0/21'] }));
+const widening = outcomeOf(await other.setPool('pods=10.131.32.0/20'));
+const adding = outcomeOf(await other.setPool('more=10.131.40.0/21'));
+
+const ipam = must(await openIpam({ ...placeOf('replica'), pools: ['vpn=10.131.40.0/24'] }));
+const addresses = [
+  await ipam.allocate('first'),
+  await ipam.allocate('second'),
+  await ipam.allocate('host', { requested: ['10.131.40.3'] }),
+].map((each) => must(each)[0].address);
+
+console.log(JSON.stringify({ founding, lifting, widening, adding, addresses }));
+await Promise.all([peer.close(), other.close(), ipam.close()]);
