@@ -155,6 +155,9 @@ importers:
       fastest-levenshtein:
         specifier: 1.0.16
         version: 1.0.16
+      ipaddr.js:
+        specifier: 2.5.0
+        version: 2.5.0
       libp2p:
         specifier: 3.6.2
         version: 3.6.2
@@ -1845,6 +1848,10 @@ packages:
 
   ip-num@1.6.2:
     resolution: {integrity: sha512-NECaiXtcprXHALHE3c/isP2mJAjhJqnMWbrNLnZXoKg8LsZm1TTGkvbXBodXaNfXMCJ24uE5SUq7tCln9vUBwQ==}
+
+  ipaddr.js@2.5.0:
+    resolution: {integrity: sha512-aq+t5NAc+cS6rZQQVWC2x98CPqGtKKTMDd4Gaodv0wShnItdKg/51djkGJ1hqH+Oy0ivDftCbSLCQob8zso01w==}
+    engines: {node: '>= 10'}
 
   is-electron@2.2.2:
     resolution: {integrity: sha512-FO/Rhvz5tuw4MCWkpMzHFKWD2LsfHzIb7i6MdPYZ/KW7AlxawyLkqdy+jPZP1WubqEADE3O4FUENlJHDfQASRg==}
@@ -4192,6 +4199,8 @@ snapshots:
       abort-error: 1.0.2
 
   ip-num@1.6.2: {}
+
+  ipaddr.js@2.5.0: {}
 
   is-electron@2.2.2: {}
 
