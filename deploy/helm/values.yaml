@@ -44,6 +44,7 @@ network:
 # More options of the agents, by their keys in docs/reference/cli.md, such as `hold-down: 12h`. A null or blank key has its default.
 # A new installation uses `routes: vxlan`, an unencrypted tunnel on UDP port 4710. One from 0.5.0 or earlier keeps host-gw.
 # `routes: wireguard` encrypts that tunnel. Every node needs the kernel module wireguard.
+# A new node with a public address does not start until you set `routes`.
 # `routes: host-gw` needs no tunnel, but one link that carries the pods' addresses, which a cloud's subnet does not.
 config: {}
 

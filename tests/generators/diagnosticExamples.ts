@@ -241,7 +241,6 @@ export const waitingExamples: Examples<WaitingArguments> = {
     ...routes,
     all: [{ detail }],
     'no-filter': [
-      { detail, tunnel: 'open' },
       { detail, tunnel: 'closed' },
       { detail, tunnel: 'outdated' },
     ],

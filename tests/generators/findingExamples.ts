@@ -76,7 +76,6 @@ export const findingExamples: Examples<FindingArguments> = {
     ],
     unreadable: [{ part: 'routes', detail }],
   },
-  'tunnel-open': { 'no-filter': [{ detail, command }] },
   routing: {
     unreadable: [{ detail }],
     off: [{}],

@@ -13,6 +13,7 @@ import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
 import { canPing, createLan, type Lan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, type RunResult, run } from '../support/run.ts';
+import { shellIn } from '../support/subnets.ts';
 import { createHome, hedgerow, hedgerowIpam } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
@@ -103,6 +104,20 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
       timeoutMs: patienceMs,
     });
   }
+
+  it('neither founds nor joins on a node with a public address while the route mode is the default', async () => {
+    const host = await lan.addHost('public', '11.0.0.1');
+    const node = createKubelet(cleanup, { home, api, manifests }, host, 'public', debianPluginDir);
+    // The LAN has no uplink. This second address reaches the API.
+    await shellIn(host, 'ip address add 192.0.2.11/24 dev eth0');
+    for (const { code, stderr } of [
+      await bootstrap(node),
+      await start(node, 'DaemonSet', 'hedgerow', 'join').ended,
+    ]) {
+      expect(stderr).toMatch(/public address 11.0.0.1.*config.routes=wireguard/s);
+      expect(code).toBe(1);
+    }
+  });
 
   it('creates no cluster while pods on other nodes have addresses of its pool', async () => {
     const pod = (name: string, ip: string, phase = 'Running') => ({

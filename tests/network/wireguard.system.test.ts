@@ -17,6 +17,7 @@ import {
   forceDown,
   runOn,
   Site,
+  tryUp,
   untilDelivered,
 } from './wireguardHosts.ts';
 
@@ -109,12 +110,12 @@ async function changePools(site: Site, a: Member, b: Member, pa: Pod): Promise<v
 }
 
 /** Makes the member's nft crash, removes its filter, and waits for the outage. */
-async function breakFilter(member: Member, consequence: string): Promise<void> {
+async function breakFilter(member: Member): Promise<void> {
   await runOn(member.host, 'touch /run/wireguard/nft-crashes');
   await shellIn(member.host, 'nft flush ruleset');
   const outage = await until('the agent reports the missing filter', async () =>
     (await statusOf(member)).waiting.find(
-      ({ cause, message }) => cause === 'no-filter' && message.includes(consequence),
+      ({ cause, message }) => cause === 'no-filter' && message.includes('is dropped'),
     ),
   );
   expect(outage).toMatchObject({ code: 'route-refused' });
@@ -123,7 +124,7 @@ async function breakFilter(member: Member, consequence: string): Promise<void> {
 
 /** Leaves `from` without a filter, while another program's routes lead the traffic for `to` to the router. */
 async function loseFilter(site: Site, member: Member, from: Pod, to: Pod): Promise<void> {
-  await breakFilter(member, 'is dropped');
+  await breakFilter(member);
   const strayRoute = (verb: string) =>
     `ip route ${verb} ${to.addresses[0]} via $(ip route show default | cut -d' ' -f3)`;
   await runOn(member.host, strayRoute('add'));
@@ -159,8 +160,8 @@ async function startCopy(site: Site, original: Member): Promise<void> {
 }
 
 describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900_000 }, () => {
-  test('can read the payload of unencrypted vxlan during every fault, which shows that the capture works', async () => {
-    const { readable, a } = await runFaults('vxlan');
+  test('can read the payload of unencrypted vxlan during every fault, which shows that the capture works, until a missing filter closes the tunnel', async () => {
+    const { readable, a, pa, pb } = await runFaults('vxlan');
     expect(readable).toEqual([
       'join',
       'power cut',
@@ -169,7 +170,33 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900
       'revocation',
     ]);
     expect((await a.node.cli('status')).stdout).toContain('UDP port 4710, not encrypted');
-    await breakFilter(a, 'any machine');
+
+    await breakFilter(a);
+    expect(await runOn(a.host, 'ss -Hlun sport 4710')).toBe('');
+    expect(await canDeliver(pb, pa.addresses)).toBe(false);
+    expect(await doctor(a)).toContain("the tunnel's filter cannot be written");
+    await runOn(a.host, 'rm /run/wireguard/nft-crashes');
+    await untilDelivered(pb, pa);
+  });
+
+  test('gets no clear text from a public address unless the user of up chooses it', async () => {
+    const site = await Site.create(cleanup);
+    const a = await site.addMember(await site.addHost('a'), ['vxlan']);
+    const host = await site.addHost('public');
+    // The router has no uplink, so this address exists only here.
+    await runOn(host, 'ip address add 11.0.0.1/32 dev eth0');
+    const newToken = async (): Promise<string> =>
+      (await a.node.json<{ token: string }>('token', 'create', '--uses', '1')).token;
+    expect(await tryUp(host, '')).toContain('routes: wireguard');
+
+    const token = await newToken();
+    expect(await tryUp(host, token)).toContain('The cluster sends container traffic in clear text');
+    expect(await tryUp(host, `--routes vxlan ${token}`), 'the token is unspent').toContain(
+      'routes: vxlan',
+    );
+
+    await restart(a, 'wireguard');
+    expect(await tryUp(host, await newToken())).toContain('routes: wireguard');
   });
 
   test('cannot read the payload of wireguard, even during a hold-down probe, without the tunnel device or its filter, or during down', async () => {

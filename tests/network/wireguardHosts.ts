@@ -61,16 +61,35 @@ export function doctor({ host, node: { place } }: Member): Promise<string> {
   );
 }
 
-/** Stops the agent, and runs `down --force`. That needs the default directories, so it gets private copies of the member's. */
-export async function forceDown({ host, node: { place }, agent }: Member): Promise<void> {
-  await agent.stop();
-  await runOn(
+/** Runs a script on this host with private, empty default directories, which `up` and `down` need. */
+function runWithDefaultPaths(host: Namespace, script: string): Promise<string> {
+  return runOn(
     { ...host, enter: [...host.enter, 'unshare', '--mount', '--pid', '--fork'] },
     `for folder in /run /var/lib /etc/hedgerow; do [ ! -e $folder ] || mount -t tmpfs -o mode=755 tmpfs $folder; done
+    mkdir /run/etc /run/work; mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work overlay /etc
     boot=/proc/sys/kernel/random/boot_id
     cp $boot /run/boot_id; mount -t proc proc /proc; mount --bind /run/boot_id $boot
-    cp -a ${place.stateDir} /var/lib/hedgerow; cp -a ${place.runDir} /run/hedgerow
-    ${hedgerow} down --force --yes --skip docker,podman,containerd,nomad`,
+    ${script}`,
+  );
+}
+
+const skipRuntimes = '--skip docker,podman,containerd,nomad';
+
+/** Stops the agent, and runs `down --force` on private copies of the member's directories. */
+export async function forceDown({ host, node: { place }, agent }: Member): Promise<void> {
+  await agent.stop();
+  await runWithDefaultPaths(
+    host,
+    `cp -a ${place.stateDir} /var/lib/hedgerow; cp -a ${place.runDir} /run/hedgerow
+    ${hedgerow} down --force --yes ${skipRuntimes}`,
+  );
+}
+
+/** Runs `up` on a new host until it needs an agent, and resolves to its output and the options that it stored. */
+export function tryUp(host: Host, args: string): Promise<string> {
+  return runWithDefaultPaths(
+    host,
+    `${hedgerow} up ${skipRuntimes} ${args} 2>&1 || cat /etc/hedgerow/up.yaml || true`,
   );
 }
 

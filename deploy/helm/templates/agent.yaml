@@ -41,6 +41,10 @@ spec:
         - name: join
           {{- include "hedgerow.image" . | nindent 10 }}
           args: [join, --if-needed, --wait, 15s, --token-file, /etc/hedgerow-join/token{{ if .Values.ignoreLiveAddresses }}, --ignore-live-addresses{{ end }}]
+          # A node with a public address joins only if the configuration names a route mode.
+          env:
+            - name: HEDGEROW_NODE_ADDRESS
+              valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
           {{- include "hedgerow.rights" list | nindent 10 }}
           volumeMounts:
             - { name: config, mountPath: /etc/hedgerow, readOnly: true }

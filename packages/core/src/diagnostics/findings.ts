@@ -86,7 +86,6 @@ export interface FindingArguments extends ContainerFindingArguments {
     };
     unreadable: Detail & { readonly part: string };
   };
-  'tunnel-open': { 'no-filter': Detail & { readonly command: string } };
   routing: {
     unreadable: Detail;
     off: NoArguments;
@@ -457,19 +456,6 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: `cannot read the ${part}: ${detail}`,
         remedy:
           'run "hedgerow doctor" as root, with iproute2, nftables and iptables installed. On Kubernetes, run it in the agent\'s pod',
-      }),
-    },
-  },
-  'tunnel-open': {
-    title: 'The tunnel accepts packets from outside the cluster',
-    severity: 'warning',
-    impact: 'Any machine that reaches the UDP port can send packets to containers.',
-    steps: applyRemedySteps,
-    runbook: 'docs/how-to/host-networking.md#vxlan',
-    messages: {
-      'no-filter': ({ detail, command }) => ({
-        message: detail,
-        remedy: `run this at each boot and when hosts change: ${command}`,
       }),
     },
   },

@@ -198,8 +198,7 @@ export interface WaitingArguments {
 }
 
 const unfilteredTunnelTexts = {
-  open: 'any machine that reaches its port can send packets to containers',
-  closed: 'container traffic to and from other hosts is dropped rather than sent unencrypted',
+  closed: 'container traffic to and from other hosts is dropped',
   outdated: 'it ignores hosts that join or are removed',
 };
 

@@ -34,6 +34,14 @@ const staleTokenCodes: ReadonlySet<string> = new Set([
 const busySponsorCodes: ReadonlySet<string> = new Set(['failed', 'no-answer', 'not-hedgerow']);
 const busyRetryWindowMs = 15_000;
 
+/** What a command asks of a join. */
+export interface JoinTerms {
+  /** How long to retry. */
+  readonly waitMs: number;
+  /** If true, the sponsor of a cluster that sends clear text refuses. Code: `clear-text`. */
+  readonly needsEncryption?: boolean | undefined;
+}
+
 /** Options of `joinWithRetries`. */
 interface JoinRetryOptions<T> {
   /** Reads the token. With `isFile`, it is called again before each retry. */
@@ -160,12 +168,17 @@ function readTokenFile(file: string, io: Io): Result<string> {
 }
 
 /** Joins as a new member. If that replaces a member, warns that the token's role replaces its role. Codes: those of `joinAsNewMember`. */
-export async function joinAgain(io: Io, stateDir: string, token: string): Promise<Result<Born>> {
+export async function joinAgain(
+  io: Io,
+  stateDir: string,
+  token: string,
+  needsEncryption = false,
+): Promise<Result<Born>> {
   const { joinAsNewMember } = await import('../agent/index.ts');
   const { checkStateDirUnused } = await import('../store/index.ts');
   const { decodeToken } = await import('../identity/token/index.ts');
   const hadMember = !checkStateDirUnused(stateDir).ok;
-  const joined = await joinAsNewMember({ stateDir, token });
+  const joined = await joinAsNewMember({ stateDir, token }, needsEncryption);
   const decoded = decodeToken(token);
   const role = decoded.ok ? decoded.value.invitation.role : undefined;
   if (joined.ok && hadMember && role !== 'operator')

@@ -413,8 +413,6 @@ export interface TunnelStatus {
     readonly address: string;
     readonly up: boolean;
   }[];
-  /** Present if the agent cannot restrict the tunnel's UDP port to members. */
-  readonly warning?: string;
 }
 
 /** How a member uses its part of a pool. */

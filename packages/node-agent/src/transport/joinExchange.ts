@@ -2,7 +2,8 @@
 // proved its key when it connected, and the handler decides whether to admit it.
 //
 // Question: CBOR `[network, invitation or null, proof or null]`, followed in version 3 by the joining node's feature
-// level and, if it has one, its voucher. Version 4 has the level, the voucher or null, and the node's kind.
+// level and, if it has one, its voucher. Version 4 has the level, the voucher or null, the node's kind, and whether
+// it needs encryption.
 // Answer: CBOR, see `JoinAnswer`.
 
 import { createHash } from 'node:crypto';
@@ -30,6 +31,7 @@ const requestSchema = z.tuple([
   z.int().min(0).optional(),
   bytes.nullable().optional(),
   z.enum(['host', 'replica', 'peer']).optional(),
+  z.boolean().optional(),
 ]);
 const answerSchema: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
   z.strictObject({
@@ -59,7 +61,8 @@ export async function answerJoin(
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
     const decoded = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof, level, voucher, kind] = requestSchema.parse(decoded);
+    const [network, invitation, proof, level, voucher, kind, needsEncryption] =
+      requestSchema.parse(decoded);
     const question = {
       network,
       ...(invitation === null ? {} : { invitation }),
@@ -67,6 +70,7 @@ export async function answerJoin(
       ...(level === undefined ? {} : { level }),
       ...(voucher && { voucher }),
       ...(kind && { kind }),
+      ...(needsEncryption && { needsEncryption }),
     };
     await frames.write(encode(answer(question)), { signal });
     await stream.close({ signal });
@@ -81,14 +85,14 @@ export async function answerJoin(
  */
 export async function sendJoinRequest(
   stream: Stream,
-  { network, invitation, proof, level, voucher, kind }: JoinQuestion,
+  { network, invitation, proof, level, voucher, kind, needsEncryption = false }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
     const extraFields =
       kind && stream.protocol === joinProtocol
-        ? [level ?? 0, voucher ?? null, kind]
+        ? [level ?? 0, voucher ?? null, kind, needsEncryption]
         : [level, voucher].filter((field) => field !== undefined);
     await frames.write(encode([network, invitation ?? null, proof ?? null, ...extraFields]), {
       signal,

@@ -43,6 +43,8 @@ export interface JoinQuestion {
   readonly voucher?: Uint8Array;
   /** The kind that the joining node will run as. Agents of release 0.7.0 do not state it. */
   readonly kind?: MemberKind;
+  /** True if the node must not join a cluster that sends container traffic in clear text. A sponsor of 0.7.0 is not told. */
+  readonly needsEncryption?: boolean;
 }
 
 /** An agent for containers, a replica of `openIpam` or a peer of `openRanges`. */

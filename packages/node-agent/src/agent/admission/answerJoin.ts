@@ -28,7 +28,7 @@ import { checkJoinerKind, type KindSources } from './mixedKinds.ts';
 
 /** The parts of a running agent that answering a join needs. */
 export interface JoinContext extends KindSources {
-  readonly options: { readonly stateDir: string };
+  readonly options: { readonly stateDir: string; readonly routes?: string | undefined };
   readonly state: OpenedState;
   readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
@@ -76,6 +76,7 @@ export function answerJoin(
   if (!levelCheck.ok) return refusalAnswer(levelCheck.error);
   const kindCheck = checkJoinerKind(context, question.kind);
   if (!kindCheck.ok) return refusalAnswer(kindCheck.error);
+  if (question.needsEncryption && !isClusterEncrypted(context)) return clearTextAnswer(context);
   const invitation = validated.value;
   const { counter = context.state.key.member } = invitation.uses ?? {};
   const mayAdmit = admissions.mayAdmit(context.state.key.member, invitation.role);
@@ -87,6 +88,22 @@ export function answerJoin(
   if (!recordUseResult.ok) return refusalAnswer(recordUseResult.error);
   const membershipProof = existingProof ?? admit(context, peer, invitation, remoteAddress);
   return { ...welcomeAnswer(context, membershipProof), ...voucherResult.value };
+}
+
+/** True if this node or another live member has the encrypted tunnel. */
+function isClusterEncrypted({ options, env }: JoinContext): boolean {
+  if (options.routes === 'wireguard') return true;
+  const { members, registers } = env.replica;
+  return [...members.values()].some(
+    ({ member, tunnelKey }) => tunnelKey && !registers.isGone(member),
+  );
+}
+
+function clearTextAnswer({ options: { routes = 'none' } }: JoinContext): JoinAnswer {
+  return refusalAnswer({
+    code: 'clear-text',
+    message: `The cluster sends container traffic in clear text. Run "hedgerow up --routes wireguard" on each of its hosts, then repeat this command. To accept clear text instead, add --routes ${routes}.`,
+  });
 }
 
 /** Returns the seed of the authority key that created the voucher, if this node stores that key. Code: `token-issuer`. */

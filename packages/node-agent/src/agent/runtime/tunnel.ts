@@ -26,7 +26,6 @@ export class TunnelTracker implements Tunnel {
   #state: KernelState | undefined;
   #router: Tunnel['route'] | undefined;
   #addresses: readonly string[] = [];
-  #filterFailure: string | undefined;
 
   constructor(
     { network, options, env }: Pick<StoredNode, 'options' | 'env'> & { readonly network: string },
@@ -42,10 +41,9 @@ export class TunnelTracker implements Tunnel {
   }
 
   /** Records the desired state that the agent has just applied to the kernel, and which parts of it failed. */
-  record(state: KernelState, { failures, lacksTunnelFilter }: Outcome): void {
+  record(state: KernelState, { failures }: Outcome): void {
     this.#state = state;
     this.#router = undefined;
-    this.#filterFailure = lacksTunnelFilter && failures['packet filter'];
     if (failures['tunnel device'] === undefined)
       this.#addresses = state.tunnel?.device.addresses ?? [];
   }
@@ -81,23 +79,15 @@ export class TunnelTracker implements Tunnel {
   }
 
   status(): TunnelStatus {
-    const port = this.#port;
-    const failure = this.#filterFailure;
-    const encrypted = this.key !== undefined;
     const { endpoints = [], vpn = [] } = this.#underlay.status();
-    const warning =
-      !encrypted &&
-      failure &&
-      `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to hosts (${failure}). Install nftables, or add the rule that "hedgerow doctor" prints`;
     return {
       device: tunnelDeviceName(this.#network),
-      port,
+      port: this.#port,
       addresses: this.#addresses,
-      encrypted,
+      encrypted: this.key !== undefined,
       inOtherMode: this.#peersInOtherMode(),
       endpoints: endpoints.map((each) => ({ ...each, ...this.#handshakeWith(each.member) })),
       vpn,
-      ...(warning && { warning }),
     };
   }
 

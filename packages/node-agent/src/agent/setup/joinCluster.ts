@@ -54,6 +54,13 @@ export interface KeyRequest {
   store(key: AgentKey): Result<void>;
 }
 
+/** How the node will run. @internal */
+export interface JoiningNode extends Reader {
+  readonly peers?: readonly string[] | undefined;
+  /** See `JoinQuestion`. */
+  readonly needsEncryption?: boolean;
+}
+
 /** Joins the cluster that issued the token. A refusal changes nothing. */
 export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
   return joinWithKeyRequest(options, undefined);
@@ -63,7 +70,7 @@ export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
 export async function joinWithKeyRequest(
   options: JoinOptions,
   request: KeyRequest | undefined,
-  { peers = [], library }: Reader & { readonly peers?: readonly string[] | undefined } = {},
+  { peers = [], library, needsEncryption = false }: JoiningNode = {},
 ): Promise<Result<Born>> {
   const checked = checkJoin(options);
   if (!checked.ok) return checked;
@@ -94,6 +101,7 @@ export async function joinWithKeyRequest(
       ...buildJoinQuestion(token.value, member),
       level: highestLevel,
       kind: library ?? 'host',
+      needsEncryption,
       ...(request && { voucher: request.voucher }),
     },
     ...(signal === undefined ? {} : { signal }),

@@ -19,7 +19,7 @@ import { removeDurably } from '../../support/disk.ts';
 import { formatList } from '../../support/text.ts';
 import type { MembershipEnd } from '../runtime/memberEnd.ts';
 import { type Born, readExistingMember } from './createMember.ts';
-import { type JoinOptions, joinCluster } from './joinCluster.ts';
+import { type JoinOptions, joinWithKeyRequest } from './joinCluster.ts';
 import {
   archiveMember,
   finishStateReplacement,
@@ -70,9 +70,14 @@ function checkNotInUse(options: MemberLookupOptions, end: EndReason): Result<und
  * refusal changes nothing. The old state then moves to `former`, replacing what was there; a damaged state gets a
  * folder of its own. Codes: those of `joinCluster`.
  */
-export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born>> {
+export async function joinAsNewMember(
+  options: JoinOptions,
+  needsEncryption = false,
+): Promise<Result<Born>> {
   const { stateDir, token } = options;
-  if (checkStateDirUnused(stateDir).ok) return joinCluster(options);
+  const joinInto = (directory: string): Promise<Result<Born>> =>
+    joinWithKeyRequest({ ...options, stateDir: directory }, undefined, { needsEncryption });
+  if (checkStateDirUnused(stateDir).ok) return joinInto(stateDir);
   const stagingDir = stagingPath(stateDir);
   const stagedMember = existsSync(stagingDir) ? readExistingMember(stagingDir) : ok(undefined);
   if (!stagedMember.ok) return stagedMember;
@@ -81,9 +86,7 @@ export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born
   // An earlier attempt may have been admitted, and killed before it moved its state into place.
   const isReady = stagedMember.value?.network === decoded.value.invitation.network;
   if (stagedMember.value !== undefined && !isReady) removeDurably(stagingDir, { recursive: true });
-  const newMember = isReady
-    ? ok(stagedMember.value)
-    : await joinCluster({ ...options, stateDir: stagingDir });
+  const newMember = isReady ? ok(stagedMember.value) : await joinInto(stagingDir);
   if (!newMember.ok) return newMember;
   const archived = archiveMember(stateDir);
   const moved = archived.ok ? finishStateReplacement(stateDir) : archived;

@@ -23,7 +23,7 @@ test('a failed join of "up" names the unreachable host by its address, and sugge
   const caller = {
     config: { state: join(base, 'new'), run: join(base, 'new-run') },
   } as CallerContext;
-  expect(await joinIfNeeded(caller, out.split('\n').at(-1) ?? '', 0)).toEqual(
+  expect(await joinIfNeeded(caller, out.split('\n').at(-1) ?? '', { waitMs: 0 })).toEqual(
     refuse(
       'refused',
       `No connection to the token's host (127.0.0.1 port ${port}). Hedgerow may be stopped there, or a firewall may reject that TCP port.`,

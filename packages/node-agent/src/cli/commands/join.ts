@@ -14,6 +14,7 @@ import { withFlagNames } from '../flagNames.ts';
 import {
   addTokenOptions,
   addWaitOption,
+  type JoinTerms,
   joinAgain,
   joinWithRetries,
   parseWaitOption,
@@ -53,6 +54,9 @@ export const join: CommandSpec = {
     if (!existingMembership.ok) return existingMembership;
     if (existingMembership.value !== undefined)
       return printAlreadyMember(context, existingMembership.value);
+    const { checkInstalledRoutes } = await import('../publicAddress.ts');
+    const routesCheck = checkInstalledRoutes(context.config);
+    if (!routesCheck.ok) return routesCheck;
     const membership = await requestAdmission(context, {
       token: () => readTokenInput(command, io),
       isFile: tokenFile !== undefined,
@@ -63,11 +67,11 @@ export const join: CommandSpec = {
   },
 };
 
-/** Joins, unless this node is a member of the token's cluster. Retries for `waitMs`, and prints only why it retries. */
+/** Joins, unless this node is a member of the token's cluster. It prints only why it retries. */
 export async function joinIfNeeded(
   context: CallerContext,
   token: string,
-  waitMs: number,
+  terms: JoinTerms,
 ): Promise<Result<Born>> {
   const existing = await localMembership(context);
   if (!existing.ok) return existing;
@@ -77,25 +81,24 @@ export async function joinIfNeeded(
       isFile: false,
       ifNeeded: true,
       isBrief: true,
-      waitMs,
+      ...terms,
     });
   const clusterMismatch = await reconnectIfSameCluster(context, existing.value.network, ok(token));
   return clusterMismatch ?? ok(existing.value);
 }
 
-interface AdmissionOptions {
+interface AdmissionOptions extends JoinTerms {
   token(): Promise<Result<string>>;
   readonly isFile: boolean;
   /** If true, the join may replace the state of a member that has left. */
   readonly ifNeeded: boolean;
   /** If true, a failed connection is reported without advice, because the caller adds its own. */
   readonly isBrief?: boolean;
-  readonly waitMs: number;
 }
 
 async function requestAdmission(
   context: CallerContext,
-  { ifNeeded, isBrief, ...attempts }: AdmissionOptions,
+  { ifNeeded, isBrief, needsEncryption, ...attempts }: AdmissionOptions,
 ): Promise<Result<Born>> {
   const { config, io } = context;
   const { joinCluster } = await import('../../agent/index.ts');
@@ -106,7 +109,7 @@ async function requestAdmission(
       const precheck = checkBeforeJoin(context, token);
       if (!precheck.ok) return precheck;
       const joined = ifNeeded
-        ? await joinAgain(io, config.state, token)
+        ? await joinAgain(io, config.state, token, needsEncryption)
         : await joinCluster({ stateDir: config.state, token });
       return isBrief && !joined.ok ? rewordConnectionRefusal(joined.error, token) : joined;
     },

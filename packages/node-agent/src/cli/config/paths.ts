@@ -7,5 +7,8 @@ export const defaultConfigFile = '/etc/hedgerow/config.yaml';
 /** The options that `hedgerow up` stored. They apply with `defaultConfigFile`, which overrides them. */
 export const upConfigFile = '/etc/hedgerow/up.yaml';
 
+/** Exists if the user chose the unencrypted tunnel for a public address. up.yaml cannot tell that from the default. */
+export const clearTextFile = '/etc/hedgerow/up.clear-text';
+
 /** Where the Kubernetes manager's pod mounts the authority key. */
 export const mountedKeyFile: string = '/etc/hedgerow-authority/authority.key';

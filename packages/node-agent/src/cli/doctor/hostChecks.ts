@@ -57,7 +57,6 @@ export function checkRoutes({
   const paths = packets.flatMap((network) => network.paths);
   const found = [
     ...missing.map((entry) => toFinding('problem', entry)),
-    ...checkTunnelFilter(agent),
     ...(status
       ? probes.flatMap((probe) => checkProbe(status, probe, paths, { firewall, overlaps }))
       : []),
@@ -74,22 +73,6 @@ export function checkRoutes({
     return [okFinding('no pool needs routes between hosts')];
   if (!routeModeOf(config).writesRoutes) return [faultFinding('routing', 'off', {})];
   return [faultFinding('routing', 'not-restarted', { mode: config.routes })];
-}
-
-/** Suggests a firewall rule that limits the tunnel to members, if the agent cannot write its own. */
-function checkTunnelFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
-  if (status?.tunnel?.warning === undefined) return [];
-  const removedMembers = new Set(
-    status.peers.flatMap((peer) => (peer.gone || peer.revoked ? peer.member : [])),
-  );
-  const hosts = nodes.flatMap(({ member, nodeAddresses }) =>
-    removedMembers.has(member) ? [] : nodeAddresses,
-  );
-  const family = hosts.some((host) => isIP(host) === 4) ? 4 : 6;
-  const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${status.tunnel.port}`;
-  const memberAddressList = hosts.filter((host) => isIP(host) === family).join();
-  const command = `${rule} -j DROP && ${rule} -s ${memberAddressList} -j ACCEPT`;
-  return [faultFinding('tunnel-open', 'no-filter', { detail: status.tunnel.warning, command })];
 }
 
 /** One finding for each address family in which the member has a live address. */

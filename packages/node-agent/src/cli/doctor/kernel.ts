@@ -56,12 +56,11 @@ export async function gatherMissingModules(
 
 /** Reports each part of the kernel state that is not as desired, unless `checkRoutes` explains the difference. */
 export function checkKernel({ kernel, pools, agent: { status } }: Facts): readonly Finding[] {
-  if (kernel === undefined) return [];
+  if (kernel === undefined || status?.waiting.some(({ cause }) => cause === 'no-filter')) return [];
   if (kernel.length === 0) return [okFinding("the kernel has all of the agent's routes and rules")];
   return kernel.flatMap(({ part, changes, failure }): Finding[] => {
     if (part === 'routes' && status?.waiting.some(({ code }) => code.startsWith('route')))
       return [];
-    if (part === 'packet filter' && status?.tunnel?.warning !== undefined) return [];
     if (changes.length === 0)
       return [
         {

@@ -4,6 +4,7 @@ import type { Address } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { Born } from '../../agent/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
+import type { JoinTerms } from '../joining.ts';
 
 /** The text of a file, or the target of a symbolic link. */
 export type FileContent = string | { readonly link: string };
@@ -76,7 +77,7 @@ export interface LocalNode {
   /** The names of the containers that have addresses. Needs no agent. */
   containers(): Promise<readonly string[]>;
   foundCluster(pools: readonly string[]): Promise<Result<unknown>>;
-  join(token: string, waitMs: number): Promise<Result<unknown>>;
+  join(token: string, terms: JoinTerms): Promise<Result<unknown>>;
   /** Has this member dial the addresses in a token. */
   reconnect(token: string): Promise<void>;
   /** Fails with `cannot-leave` if a leave would not finish. It needs the agent, and changes nothing. */

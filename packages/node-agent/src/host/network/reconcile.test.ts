@@ -121,12 +121,28 @@ describe('the tunnel', () => {
     expect(kernel.tables.get(filter)?.join()).not.toContain('192.0.2.2');
   });
 
-  test('works without nft, and reports the missing program', async () => {
+  test('has no device while nft is missing, and returns with the filter', async () => {
+    await apply();
+    kernel.tables.clear();
     kernel.missing.add('nft');
-    expect((await apply()).failures).toEqual({
-      'packet filter': 'nft: not installed',
-    });
+    expect((await apply()).failures).toEqual({ 'packet filter': 'nft: not installed' });
+    expect(kernel.links.has(device)).toBe(false);
+    expect([...kernel.rows.blackhole.keys()]).toContain('10.0.128.0/174711');
+    kernel.missing.clear();
+    await apply();
     expect(kernel.rows.route.size).toBe(1);
+    expect([...kernel.rows.blackhole.keys()].join()).not.toContain('4711');
+  });
+
+  test('does not open another port under the filter of the former one', async () => {
+    await apply();
+    const run = kernel.run.bind(kernel);
+    kernel.run = async (program, args, input) =>
+      program === 'nft' && args.join().includes('dport 4800')
+        ? { status: 1, stdout: '', stderr: 'Error: Cannot allocate memory' }
+        : run(program, args, input);
+    await apply({ options: { routes: 'vxlan', tunnelPort: 4800 } });
+    expect(kernel.links.has(device)).toBe(false);
   });
 });
 

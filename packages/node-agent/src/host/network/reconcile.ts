@@ -221,22 +221,14 @@ export async function applyState(
         written[part.name] = (written[part.name] ?? 0) + changes.length - refused.length;
       }, fail);
     }
-    if (part.name === 'packet filter' && outcome.lacksTunnelFilter)
-      state = await stateWithoutFilter(kernel, state, outcome);
+    const hasFilterFailed = part.name === 'packet filter' && outcome.lacksTunnelFilter;
+    if (hasFilterFailed && !(await hasFilterInKernel(kernel, state))) {
+      outcome.isTunnelClosed = true;
+      state = closedTunnelState(state);
+    }
     onPart?.(part.name);
   }
   return outcome;
-}
-
-/** Returns the state for the remaining parts after the tunnel's filter has failed, and notes the reason in `outcome`. */
-async function stateWithoutFilter(
-  kernel: KernelAccess,
-  state: KernelState,
-  outcome: Outcome,
-): Promise<KernelState> {
-  if (await hasFilterInKernel(kernel, state)) outcome.hasEarlierFilter = true;
-  else if (state.tunnel?.device.key !== undefined) outcome.isTunnelClosed = true;
-  return outcome.isTunnelClosed ? closedTunnelState(state) : state;
 }
 
 /**

@@ -65,6 +65,9 @@ export async function ensureCluster(
   if (membership.value !== undefined) return ok(undefined);
   const noAgents = await checkNoAgents(settings);
   if (!noAgents.ok) return noAgents;
+  const { checkInstalledRoutes } = await import('../../publicAddress.ts');
+  const routesCheck = checkInstalledRoutes(context.config);
+  if (!routesCheck.ok) return routesCheck;
   const noPods = await checkNoPods(context, client, pools.value);
   if (!noPods.ok) return noPods;
   const created = await foundProvisionalCluster(context, settings, pools.value);

@@ -1,12 +1,13 @@
 // `up` and the encrypted tunnel, on a fake host.
 import { must } from '@hedgerow/core';
 import { beforeEach, expect, it } from 'vitest';
-import { upConfigFile } from '../../config/paths.ts';
+import { clearTextFile, upConfigFile } from '../../config/paths.ts';
 import { checkEncryption } from './encryption.ts';
 import { gatherUpFacts } from './facts.ts';
-import { FakeHost, refusalOf, token, up, upPlan } from './testHost.ts';
+import { FakeHost, hostThatIsUp, refusalOf, token, up, upPlan } from './testHost.ts';
 
 const flags = { routes: 'wireguard' };
+const publicAddress = '11.0.0.1';
 
 let host: FakeHost;
 beforeEach(() => {
@@ -20,10 +21,33 @@ async function check(): Promise<string> {
   return refusalOf(await checkEncryption(host, request, must(await gatherUpFacts(host, []))));
 }
 
-it('up suggests --routes wireguard only before it founds a cluster in the default mode', async () => {
-  expect(must(await upPlan(host)).notices.join()).toContain('--routes wireguard');
-  for (const request of [{ flags }, { token }])
-    expect(must(await upPlan(host, request)).notices.join()).not.toContain('wireguard');
+it('up founds with WireGuard only if the tunnel would use a public address', async () => {
+  must(await up(host, { publicAddress }));
+  expect(host.read(upConfigFile)).toContain('routes: wireguard');
+  expect((await hostThatIsUp()).read(upConfigFile)).toContain('routes: vxlan');
+});
+
+it('a host with a public address joins only an encrypted cluster, unless the user chooses clear text', async () => {
+  expect(refusalOf(await up(host, { token, publicAddress }))).toMatch(/^clear-text/);
+  expect(host.state.member).toBeUndefined();
+  host.state.doOthersEncrypt = true;
+  must(await up(host, { token, publicAddress }));
+  expect(host.read(upConfigFile)).toContain('routes: wireguard');
+
+  const chosen = await hostThatIsUp({ token, publicAddress, flags: { routes: 'vxlan' } });
+  must(await up(chosen, { publicAddress }));
+  expect(chosen.read(upConfigFile)).toContain('routes: vxlan');
+  expect(chosen.exists(clearTextFile)).toBe(true);
+});
+
+it('a repeated up keeps the mode of a running host, but moves its clear text to no new public address', async () => {
+  const advertised = { advertise: [publicAddress] };
+  must(await up(host, { flags: advertised }));
+  must(await up(host, { publicAddress, flags: advertised }));
+  expect(host.read(upConfigFile)).toContain('routes: vxlan');
+  expect(host.exists(clearTextFile)).toBe(false);
+  const moved = { publicAddress: '11.0.0.2', flags: { advertise: ['11.0.0.2'] } };
+  expect(refusalOf(await upPlan(host, moved))).toMatch(/^clear-text.*11.0.0.2/);
 });
 
 it.each<[string, () => unknown]>([

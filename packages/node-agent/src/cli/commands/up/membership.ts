@@ -79,10 +79,11 @@ function hadMemberWithoutDown(host: Host, runtimes: readonly Runtime[]): boolean
  * Plans whether `up` creates a cluster, joins one or stays a member. The pools must not overlap the ranges in `used`.
  */
 export function planMembership(
-  { token, waitMs, pools, flags, missedToken }: UpRequest,
+  request: UpRequest,
   facts: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
+  const { token, pools, flags, missedToken } = request;
   if (facts.state === 'removed') return removedRefusal;
   const cluster = facts.cluster ?? token?.cluster;
   if (cluster === undefined && missedToken !== undefined)
@@ -104,7 +105,7 @@ export function planMembership(
     title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${shortClusterId(cluster)}`,
     async run(host) {
       if (mustJoin) {
-        const joined = await joinWithToken(host, token.text, waitMs);
+        const joined = await joinWithToken(host, token.text, request);
         if (!joined.ok) return joined;
         // The sandbox of a running driver still has the former state directory. If this fails, `doctor` reports it.
         if (facts.formerCluster) await systemctl(host, 'try-restart', 'hedgerow-docker.service');
@@ -128,9 +129,18 @@ const staleTokenCodes = [
   'failed',
 ];
 
-async function joinWithToken(host: Host, token: string, waitMs: number): Promise<Result<unknown>> {
-  const joined = await host.node.join(token, waitMs);
+async function joinWithToken(
+  host: Host,
+  token: string,
+  { waitMs, needsEncryption, publicAddress }: UpRequest,
+): Promise<Result<unknown>> {
+  const joined = await host.node.join(token, { waitMs, needsEncryption });
   if (joined.ok) return joined;
+  if (joined.error.code === 'clear-text')
+    return refuse(
+      'clear-text',
+      `${joined.error.message}\nThis host needs encryption because ${publicAddress} is a public address. If the hosts share a private network, pass this host's address in it with --advertise.`,
+    );
   if (!staleTokenCodes.includes(joined.error.code)) return joined;
   return refuse(
     joined.error.code,

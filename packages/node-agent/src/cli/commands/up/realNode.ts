@@ -89,7 +89,7 @@ export function realNode(
         { io, config: { ...config, newCluster: { ...config.newCluster, pools } } },
         { discardsToken: true, isForUp: true },
       ),
-    join: (token, waitMs) => joinIfNeeded({ config, io }, token, waitMs),
+    join: (token, terms) => joinIfNeeded({ config, io }, token, terms),
     reconnect: (token) => reconnectWithToken({ config, io }, token),
     checkLeave: () => waitUntilAbleToLeave({ config, io }, 'down', timeoutMs),
     leave: (durable) => leaveCluster({ config, io }, timeout, durable),

@@ -14,6 +14,7 @@ import {
 import { isCausedByOutage, isUnansweredDial } from '../../../support/outage.ts';
 import { formatList, nameOrId, plural } from '../../../support/text.ts';
 import { retryAcrossRestart, waitFor } from '../../agentCalls.ts';
+import { clearTextFile } from '../../config/paths.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
@@ -142,8 +143,9 @@ function nextHostFlags(
   { tunnelPort }: CallerContext['config'],
   { routes }: Status,
 ): readonly string[] {
+  const isDefaultMode = routes === defaultUpMode.name && !existsSync(clearTextFile);
   return [
-    ...(routes === defaultUpMode.name ? [] : [`--routes ${routes}`]),
+    ...(isDefaultMode ? [] : [`--routes ${routes}`]),
     ...(tunnelPort === undefined ? [] : [`--tunnel-port ${tunnelPort}`]),
   ];
 }

@@ -8,6 +8,7 @@ import { defaultConfigFile, defaultStateDir } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
 import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
 import { optionValues } from '../../options.ts';
+import { publicTunnelAddress } from '../../publicAddress.ts';
 import type { CommandContext } from '../types.ts';
 import { explainMissingToken } from './missedToken.ts';
 
@@ -27,6 +28,10 @@ export interface UpRequest {
   readonly hidesToken?: boolean;
   /** If no token arrived although the user seems to have passed one, the explanation of what went wrong. */
   readonly missedToken?: string | undefined;
+  /** A public address that this host's tunnel could use. */
+  readonly publicAddress?: string | undefined;
+  /** True if `up` itself chose WireGuard, because of `publicAddress`. */
+  readonly needsEncryption?: boolean;
   /** How long to retry a join. */
   readonly waitMs: number;
   /** The pools of a new cluster, as the user wrote them. */
@@ -79,6 +84,7 @@ export async function readUpRequest({
     pools: config.newCluster.pools,
     flags: optionValues(command),
     env: io.env,
+    publicAddress: publicTunnelAddress(config),
   };
   const hasToken =
     command.args.length > 0 ||

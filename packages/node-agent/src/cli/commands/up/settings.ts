@@ -15,7 +15,12 @@ import {
   keysOf,
   nodeOptions,
 } from '../../config/index.ts';
-import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/paths.ts';
+import {
+  clearTextFile,
+  defaultConfigFile,
+  defaultStateDir,
+  upConfigFile,
+} from '../../config/paths.ts';
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { isUserFile, writeOwnFiles } from '../../system/ownFiles.ts';
@@ -41,6 +46,8 @@ export interface SettingsFacts {
   readonly upFileText: string;
   /** True if the user wrote or edited up.yaml. */
   readonly isEdited: boolean;
+  /** True if an earlier `up` recorded that the user chose clear text for a public address. */
+  readonly acceptsClearText: boolean;
   /** False if `up` has stored options before, or if this member's agent has run without them. */
   readonly isNewHost: boolean;
   /** Whether the firewall script that release 0.2.0 wrote is absent, unedited or edited. */
@@ -58,6 +65,7 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
     upOptions: withCurrentKeys(upOptions.value),
     upFileText: host.read(upConfigFile),
     isEdited: isUserFile(host, upConfigFile),
+    acceptsClearText: host.exists(clearTextFile),
     isNewHost: !host.exists(upConfigFile) && !(host.node.hasState() && host.node.hasRunSinceBoot()),
     script: scriptState(defaultStateDir, (path) => host.read(path)),
   });

@@ -13,6 +13,7 @@ import type { FileContent, Host, LocalMember, LocalNode } from '../../system/hos
 import { writeOwnFiles } from '../../system/ownFiles.ts';
 import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
+import { withSafeRouteMode } from './encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import type { DownRequest, UpRequest } from './request.ts';
 import { fullStepText, type Plan, type RunOptions, runPlan } from './runner.ts';
@@ -102,7 +103,10 @@ export class FakeHost implements Host {
     keepsDurable: async () => this.state.keepsDurable,
     containers: async () => this.state.containers,
     foundCluster: async (pools) => this.admit('found', pools, 0),
-    join: async () => this.admit('join', ['default=10.50.0.0/16'], 2),
+    join: async (_token, { needsEncryption }) =>
+      needsEncryption && !this.state.doOthersEncrypt
+        ? refuse('clear-text', 'Not encrypted.')
+        : this.admit('join', ['default=10.50.0.0/16'], 2),
     reconnect: async () => undefined,
     checkLeave: async () => this.ask(true),
     leave: async () => {
@@ -244,7 +248,8 @@ export async function upPlan(
   skip: readonly string[] = [],
 ): Promise<Result<Plan>> {
   const facts = must(await gatherUpFacts(host, skip));
-  return planUp({ waitMs: 0, pools: [], flags: {}, env: {}, ...request }, facts);
+  const safe = withSafeRouteMode({ waitMs: 0, pools: [], flags: {}, env: {}, ...request }, facts);
+  return safe.ok ? planUp(safe.value, facts) : safe;
 }
 
 /** Gathers the facts, and plans `down`. */

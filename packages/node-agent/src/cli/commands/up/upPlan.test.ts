@@ -243,7 +243,6 @@ describe('the networks that up creates', () => {
     expect(host.read(conflist)).toBe('edited');
     expect(host.err).toEqual([
       expect.stringContaining('names are off'),
-      expect.stringContaining('will not be encrypted'),
       expect.stringContaining(`cannot check ${userFile}`),
       expect.stringContaining(`kept ${conflist}`),
     ]);

@@ -7,7 +7,7 @@ import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
 import { startAgentStep } from './agentStep.ts';
 import { planDns } from './dns.ts';
-import { encryptionNotices, withEncryptionIfRequired } from './encryption.ts';
+import { clearTextSteps, encryptionNotices, withEncryptionIfRequired } from './encryption.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
 import { planMembership, stillMemberText } from './membership.ts';
@@ -46,11 +46,12 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
       ...membership.value.notices,
       ...setupWarnings(facts),
       ...dns.notices,
-      ...encryptionNotices(request, facts),
+      ...encryptionNotices(request),
     ],
     steps: [
       ...membership.value.steps,
       ...settingsSteps(dns.settings, facts.settings),
+      ...clearTextSteps(dns.settings, request, facts),
       withEncryptionIfRequired(startStep, dns.settings, request, facts),
       ...dns.steps,
       ...networkSteps(usableRuntimes, usedRanges, dns.isOn),

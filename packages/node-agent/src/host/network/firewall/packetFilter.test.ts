@@ -119,6 +119,7 @@ test('a failure of nft that no rule caused, such as a lack of memory, leaves the
       ? { status: 1, stdout: '', stderr: 'Error: Could not process rule: Cannot allocate memory' }
       : run(program, args, input);
   const outcome = await applyState(stateWith({ isGone: () => true }), kernel);
-  expect(outcome).toMatchObject({ lacksTunnelFilter: true, hasEarlierFilter: true });
+  expect(outcome).toMatchObject({ lacksTunnelFilter: true });
+  expect(outcome.isTunnelClosed).toBeUndefined();
   expect(kernel.tables).toEqual(before);
 });

@@ -10,7 +10,7 @@ export interface RouteProblem {
   /** Set if only one of the two nodes encrypts its traffic. The problem then stands for all of the owner's prefixes. */
   readonly isOtherMode?: true;
   /** Set if the tunnel's filter cannot be written, to what the tunnel does meanwhile. */
-  readonly unfiltered?: 'open' | 'closed' | 'outdated';
+  readonly unfiltered?: 'closed' | 'outdated';
 }
 
 /** Changes that are written together. */

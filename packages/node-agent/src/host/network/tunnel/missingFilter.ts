@@ -1,6 +1,6 @@
 /**
- * What a tunnel does while its filter cannot be written. An encrypted one is closed with routes alone, because only the
- * filter keeps pool traffic off the uplink where another program's route leads there.
+ * Closes a tunnel while its filter cannot be written. Only the filter keeps non-members out of an unencrypted one, and
+ * pool traffic off the uplink where another program's route leads there.
  */
 import type { KernelAccess } from '../kernel/access.ts';
 import type { RouteProblem } from '../kernel/repair.ts';
@@ -13,9 +13,7 @@ import { tunnelDeviceName } from './device.ts';
 export interface FilterOutcome {
   /** Set if the packet filter has failed in a way that may leave the tunnel's port open. */
   lacksTunnelFilter?: true;
-  /** Set with `lacksTunnelFilter` if an earlier filter is still in force. */
-  hasEarlierFilter?: true;
-  /** Set if the encrypted tunnel was closed, because it has no filter. */
+  /** Set if the tunnel was closed, because no earlier filter is in force either. */
   isTunnelClosed?: true;
 }
 
@@ -25,22 +23,28 @@ export async function hasFilterInKernel(
   { network, tunnel }: KernelState,
 ): Promise<boolean> {
   const device = tunnelDeviceName(network);
-  // The filter of an unencrypted tunnel does not protect an encrypted one.
-  const match = tunnel?.device.key === undefined ? '' : `"${wireguardDeviceName(device)}" `;
+  if (tunnel === undefined) return false;
+  // The filter of another mode or port does not protect this tunnel.
+  const { key, port } = tunnel.device;
+  const match = key === undefined ? `udp dport ${port} .*` : `"${wireguardDeviceName(device)}" `;
+  const filterRule = new RegExp(`${match}jump tunnel_senders`);
   for (const table of [device, `${device}_dns`]) {
     const { stdout } = await kernel.run('nft', ['list', 'table', 'inet', table]);
-    if (stdout.includes(`${match}jump tunnel_senders`)) return true;
+    if (filterRule.test(stdout)) return true;
   }
   return false;
 }
 
-/** Returns the state in which the encrypted tunnel has no peers, and all traffic for the space of other members is dropped. */
-export function closedTunnelState(state: KernelState): KernelState {
-  const { tunnel, routes, unroutable, blackholes } = state;
+/**
+ * Returns the state in which all traffic for the space of other members is dropped. An encrypted tunnel has no peers in
+ * it. An unencrypted one has no device, which would accept packets from any sender.
+ */
+export function closedTunnelState({ tunnel, ...state }: KernelState): KernelState {
+  const { routes, unroutable, blackholes } = state;
   const forced = [...routes, ...unroutable].map(({ prefix }) => prefix);
   return {
     ...state,
-    ...(tunnel && { tunnel: { ...tunnel, peers: [] } }),
+    ...(tunnel?.device.key === undefined ? { routes: [] } : { tunnel: { ...tunnel, peers: [] } }),
     blackholes: { table: blackholeTable, prefixes: [], ...blackholes, forced },
   };
 }
@@ -50,9 +54,7 @@ export function missingFilterProblems(
   outcome: FilterOutcome,
   reason = '',
 ): readonly RouteProblem[] {
-  const { lacksTunnelFilter, hasEarlierFilter, isTunnelClosed } = outcome;
-  if (!lacksTunnelFilter) return [];
-  const problem = { prefix: '', reason, isRefused: true } as const;
-  if (hasEarlierFilter) return [{ ...problem, unfiltered: 'outdated' }];
-  return [{ ...problem, unfiltered: isTunnelClosed ? 'closed' : 'open' }];
+  if (!outcome.lacksTunnelFilter) return [];
+  const unfiltered = outcome.isTunnelClosed ? 'closed' : 'outdated';
+  return [{ prefix: '', reason, isRefused: true, unfiltered }];
 }
