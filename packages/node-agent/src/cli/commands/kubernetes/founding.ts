@@ -171,25 +171,15 @@ async function checkNoPods(
   client: KubernetesClient,
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { checkBeforeInit, earlierClusterId, ignoresLiveAddresses } = await import(
-    '../../earlierCluster.ts'
-  );
+  const { checkBeforeInit, ignoresLiveAddresses } = await import('../../earlierCluster.ts');
   const localCheck = checkBeforeInit(context, pools);
   if (!localCheck.ok || ignoresLiveAddresses(context.command)) return localCheck;
   const pods = await readPodAddresses(client);
-  if (!pods.ok) {
-    const listFailure = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
-    // Only warn on a first installation. It must work with earlier manifests, which do not permit listing pods.
-    if (earlierClusterId(context.config.run) === undefined) {
-      context.io.err(`warning: ${listFailure}`);
-      return ok(undefined);
-    }
+  if (!pods.ok)
     return refuse(
       'live-addresses',
-      `${listFailure} An earlier cluster ran on this node, and its pods may still run on others. Apply the current ` +
-        'manifests, or check the pods yourself and add --ignore-live-addresses. Nothing was changed.',
+      `Cannot list the pods to check that none has an address of the pools: ${pods.error.message} If that is forbidden, apply the current manifests. Nothing was changed.`,
     );
-  }
   return checkNoPodInPools(pods.value, pools);
 }
 
