@@ -8,6 +8,7 @@ pool:
 
 # vxlan works on any network, unencrypted, on UDP port 4710. host-gw needs one link that carries the pods' addresses. With export or none,
 # you provide the routes. "installed" is vxlan, except in a cluster that began with host-gw or with the manifests of 0.5.0 or earlier.
+# It admits no new node with a public address: set wireguard, which encrypts the tunnel.
 routes: none
 
 # Health probes and metrics.

@@ -41,6 +41,10 @@ spec:
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
           args: [join, --if-needed, --wait, 15s, --token-file, /etc/hedgerow-join/token]
+          # A node with a public address joins only if the configuration names a route mode.
+          env:
+            - name: HEDGEROW_NODE_ADDRESS
+              valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
