@@ -119,6 +119,15 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     }
   });
 
+  it('creates no cluster if it cannot list the pods', async () => {
+    const host = await lan.addHost('api3', '192.0.2.102');
+    const withoutRights = manifests.filter(({ kind }) => kind !== 'ClusterRoleBinding');
+    const site = await startFakeApi(cleanup, join(home, 'without-rights'), host, withoutRights);
+    const { stderr } = await bootstrap(await add('hazel', 12, site));
+    expect(stderr).toContain('Cannot list the pods');
+    expect(site.value('hedgerow-join', 'token')).toBeUndefined();
+  });
+
   it('creates no cluster while pods on other nodes have addresses of its pool', async () => {
     const pod = (name: string, ip: string, phase = 'Running') => ({
       metadata: { namespace: 'shop', name },
