@@ -75,7 +75,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'runbooks/host-setup.md': ['hedgerow doctor'],
   'runbooks/lost-quorum.md#names-of-durable-pools': ['durable=only'],
   'how-to/host-networking.md#saved-rulesets': ['nft list ruleset', '`doctor`'],
-  'how-to/host-networking.md#vxlan': ['`nft`', '`doctor` prints the rule'],
+  'how-to/host-networking.md#vxlan': ['`nft`', 'addresses with `nft`'],
   'how-to/monitoring.md#metrics-and-alerts': ['`server-down`', '--http'],
   'how-to/names.md#one-service-on-several-hosts': ['`dns-copies`', 'hedgerow.replicas'],
   'how-to/docker.md#compose': ['compose.override.yaml'],

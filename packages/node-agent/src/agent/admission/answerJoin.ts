@@ -102,7 +102,7 @@ function isClusterEncrypted({ options, env }: JoinContext): boolean {
 function clearTextAnswer({ options: { routes = 'none' } }: JoinContext): JoinAnswer {
   return refusalAnswer({
     code: 'clear-text',
-    message: `The cluster sends container traffic in clear text. Run "hedgerow up --routes wireguard" on each of its hosts, then repeat this command. To accept clear text instead, add --routes ${routes}.`,
+    message: `The cluster sends container traffic in clear text, in the route mode ${routes}.`,
   });
 }
 

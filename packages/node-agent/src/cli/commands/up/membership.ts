@@ -139,7 +139,7 @@ async function joinWithToken(
   if (joined.error.code === 'clear-text')
     return refuse(
       'clear-text',
-      `${joined.error.message}\nThis host needs encryption because ${publicAddress} is a public address. If the hosts share a private network, pass this host's address in it with --advertise.`,
+      `${joined.error.message} This host has the public address ${publicAddress}, so it did not join. Run "hedgerow up --routes wireguard" on each host of the cluster, then repeat this command.\nIf the hosts share a private network, pass this host's address in it with --advertise instead. To accept clear text, name the cluster's mode, as in --routes vxlan.`,
     );
   if (!staleTokenCodes.includes(joined.error.code)) return joined;
   return refuse(
