@@ -38,8 +38,9 @@ export function createReplicas(cleanup: Cleanup, home: string): Replicas {
       stateDir: join(home, name),
       listen: [`/ip4/127.0.0.1/tcp/${await freePort()}`],
       pools: ['vpn=10.8.0.0/15'],
-      ...(sponsor ? { join: await sponsor.call('invite') } : { create: true }),
+      ...(sponsor && { join: await sponsor.call('invite') }),
     };
+    let create = sponsor === undefined;
     let remote: Remote<Host>;
     const member: Replica = {
       call: (method, ...args) => remote.call(method, ...args),
@@ -55,7 +56,8 @@ export function createReplicas(cleanup: Cleanup, home: string): Replicas {
         running.add(remote);
         await remote.call('load');
         await record('importing the module', remote);
-        await remote.call('open', options);
+        await remote.call('open', { ...options, create });
+        create = false;
       },
       kill() {
         running.delete(remote);

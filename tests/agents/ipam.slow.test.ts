@@ -69,9 +69,8 @@ it('openIpam founds no second cluster if `create` is left in the options', async
     refused('cannot-join'),
   );
 
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  expect((await open('a', { create: true })).id).toBe(a.id);
-  expect(warn.mock.calls.map(([, how]) => how)).toEqual([{ code: 'HEDGEROW_CREATE' }]);
+  expect(await tryOpen('a', { create: true })).toMatchObject(refused('bad-option'));
+  expect((await open('a', { create: true, join: invitation })).id).toBe(a.id);
 });
 
 it('openIpam refuses a truncated or foreign invitation, and gets the authority key only with an invitation', async () => {

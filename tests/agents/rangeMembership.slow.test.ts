@@ -91,14 +91,17 @@ it('a repeated remove() spares the replacement, and a peer that closed after its
   expect(own(await open('new', { name: 'c' }))).toEqual(ranges);
 });
 
-it('openIpam refuses the name of a removed replica, also on its replacement, and warns of a rewritten name', async () => {
+it('openIpam refuses the name of a removed replica, also on its replacement, and a first start with a name that would change', async () => {
   async function openReplica(folder: string, more: object) {
     const ipam = must(await openIpam({ stateDir: join(home, folder), listen: at(0), ...more }));
     cleanup.add(folder, ipam.close);
     return ipam;
   }
-  const a = await openReplica('a', { name: 'my host', create: true, pools: ['vpn=10.8.0.0/24'] });
-  expect(warnings).toEqual([expect.stringMatching(/^HEDGEROW_NAME openIpam.*"my-host"/)]);
+  const founding = { create: true, pools: ['vpn=10.8.0.0/24'] };
+  expect(await openIpam({ stateDir: join(home, 'a'), name: 'my host', ...founding })).toMatchObject(
+    refused('bad-option', '"my-host"'),
+  );
+  const a = await openReplica('a', { name: 'a', ...founding });
   const options = { name: 'c', join: must(await a.invite()) };
   const old = await openReplica('old', options);
   must(await a.remove('c'));
@@ -111,9 +114,14 @@ it('openIpam refuses the name of a removed replica, also on its replacement, and
   must(await replacement.allocate('laptop'));
 });
 
-it('a peer warns of a rewritten name, and remove() gives the ids of the peers that it may mean', async () => {
+it('only a later start accepts a name that changes, and remove() gives the ids of the peers that it may mean', async () => {
   const a = await open('a', { create: true, pools });
-  const tokyo = await add('東京', a);
+  expect(await tryOpen('東京', { join: must(await a.invite()) })).toMatchObject(
+    refused('bad-option', '"--"'),
+  );
+  await stop(await add('東京', a, { name: 'tokyo' }), a);
+  const tokyo = await open('東京');
+  await until('a knows its name', () => must(a.agent.aboutForget(tokyo.id)).name === '--');
   expect(warnings).toEqual([expect.stringMatching(/^HEDGEROW_NAME openRanges.*"--".*"東京"/)]);
   await stop(tokyo, a);
   expect(await a.remove('大阪', { force: true })).toMatchObject(

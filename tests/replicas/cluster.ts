@@ -62,8 +62,9 @@ export async function createCluster(
       stateDir: join(home, name),
       listen: [`/ip4/${host.address}/tcp/7400`],
       pools: [pool],
-      ...(sponsor ? { join: await sponsor.remote().call('invite') } : { create: true }),
+      ...(sponsor && { join: await sponsor.remote().call('invite') }),
     };
+    let create = sponsor === undefined;
     const disk = await mountLossyDisk(cleanup, options.stateDir);
     const slowDisk = await createSlowDisk(home);
     const command = [
@@ -81,7 +82,8 @@ export async function createCluster(
       remote: () => remote,
       async start() {
         remote = startRemote(command, join(home, `${name}.log`));
-        await remote.call('open', options);
+        await remote.call('open', { ...options, create });
+        create = false;
         calls = callAtRandom(name, remote, recording, random);
       },
       async kill() {

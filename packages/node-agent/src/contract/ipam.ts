@@ -27,7 +27,7 @@ export interface IpamOptions
   > {
   /** The directory with this replica's keys and database. It must outlast the process, and must never be copied. */
   readonly stateDir: string;
-  /** The name by which `remove` and `status` know this replica. Default: its entry in `replicas`, or else the host name. */
+  /** The name by which `remove` and `status` know this replica: printable ASCII without spaces. Default: its entry in `replicas`, or else the host name. */
   readonly name?: string | undefined;
   /** The pools, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. A later start applies what you have edited since the last one, or refuses. */
   readonly pools?: readonly string[] | undefined;
@@ -40,7 +40,7 @@ export interface IpamOptions
   readonly secret?: string | undefined;
   /**
    * Founds a cluster if the state directory is empty, `join` is absent, and none of `peers` answers. Set it only for the first start
-   * of the first replica: a second cluster would allocate the same addresses. Default: false.
+   * of the first replica. Once the cluster has other members, a start with it and without `join` fails with `bad-option`. Default: false.
    */
   readonly create?: boolean | undefined;
   /** An invitation from `Ipam.invite`, or a join token. The replica joins with it if the state directory is empty, and otherwise looks for missing replicas at its addresses. */

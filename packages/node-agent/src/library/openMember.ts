@@ -1,5 +1,5 @@
 /** Founds, joins or reopens a replica of `openIpam` or a peer of `openRanges`, whichever its state directory needs. */
-import { type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { nodeName } from '../host/machine/announcement.ts';
@@ -17,6 +17,7 @@ import { waitForGuardians } from './untilGuarded.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartTimeoutMs = 60_000;
+const nameAdvice = 'Choose a `name` of at most 253 printable ASCII characters, without spaces.';
 
 /** Starts the member. A new replica waits until it is part of the quorum. A refusal leaves nothing running. */
 export async function openMember(
@@ -31,9 +32,16 @@ export async function openMember(
   const interfaces = checkCanListInterfaces();
   if (!interfaces.ok) return interfaces;
   if (options.signal?.aborted) return refuseAborted();
+  const nameCheck = checkNewName(settings);
+  if (!nameCheck.ok) return nameCheck;
   const running = await withStartLock(settings.agent.stateDir, () => start(settings, options));
   if (!running.ok) return running;
   const { agent, membership, ranges } = running.value;
+  const createCheck = checkCreateIsNeeded(agent, settings, options);
+  if (!createCheck.ok) {
+    await agent.stop();
+    return createCheck;
+  }
   if (ranges && !ranges.isNew) await catchUp(agent, ranges, options);
   if (options.signal?.aborted) {
     await agent.stop();
@@ -41,7 +49,6 @@ export async function openMember(
   }
   // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
   becomeOperator(agent, membership);
-  warnOfNeedlessCreate(agent, settings, options);
   warnOfRewrittenName(settings);
   return running;
 }
@@ -96,22 +103,36 @@ async function waitUntilVoting(
   );
 }
 
-function warnOfNeedlessCreate(
+/** Refuses a `create` that was left in a deployment, while the volume still shows that. With `join`, it never founds. */
+function checkCreateIsNeeded(
   agent: Agent,
   { role: { kind } }: Settings,
   { create, join }: IpamOptions,
-): void {
-  if (!create || join || agent.members().length < 2) return;
-  process.emitWarning(
-    `${openFunctions[kind]}: this ${kind} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
-    { code: 'HEDGEROW_CREATE' },
+): Result<void> {
+  const hasOthers = agent
+    .members()
+    .some(({ member, isGone }) => member !== agent.member && !isGone);
+  if (!create || join || !hasOthers) return ok(undefined);
+  return refuse(
+    'bad-option',
+    `Remove \`create\`: the cluster of this ${kind} has other members. If this volume were lost, \`create\` would found a second cluster, which would allocate the same addresses.`,
   );
 }
 
+/** Refuses a first start with a name that the others would see changed, because two such names can become one. */
+function checkNewName({ agent: { name, stateDir }, role: { kind } }: Settings): Result<void> {
+  if (!name || nodeName(name) === name || !checkStateDirUnused(stateDir).ok) return ok(undefined);
+  return refuse(
+    'bad-option',
+    `\`name\` is ${JSON.stringify(name)}, but the others would know this ${kind} as "${nodeName(name)}". ${nameAdvice}`,
+  );
+}
+
+/** A member that an earlier release started with such a name must still open. */
 function warnOfRewrittenName({ agent: { name }, role: { kind } }: Settings): void {
   if (!name || nodeName(name) === name) return;
   process.emitWarning(
-    `${openFunctions[kind]}: the others know this ${kind} as "${nodeName(name)}", not as ${JSON.stringify(name)}, and remove() does not find it by the latter. Choose a \`name\` of at most 253 printable ASCII characters, without spaces.`,
+    `${openFunctions[kind]}: the others know this ${kind} as "${nodeName(name)}", not as ${JSON.stringify(name)}, and remove() does not find it by the latter. ${nameAdvice}`,
     { code: 'HEDGEROW_NAME' },
   );
 }

@@ -9,7 +9,7 @@ import { joinInvited } from '../firstStart.ts';
 import { parseInvitation } from '../invitation.ts';
 import { pollService } from './answer.ts';
 import { chooseFoundOrJoin, clusterAnswers, type PeerFacts } from './decide.ts';
-import { addressOf } from './list.ts';
+import { addressOf, isOnLoopback } from './list.ts';
 import type { PollResults } from './messages.ts';
 import { pollReplicas } from './poll.ts';
 import { startOnOwnPort } from './ports.ts';
@@ -19,7 +19,9 @@ import { retryUntilDone } from './waiting.ts';
 type ReleasePort = () => Promise<void>;
 
 /** A peer of `openRanges` listens for this many milliseconds before it founds, so that unlisted peers can object. */
-const foundingDelayMs = 5_000;
+const foundingDelayMs = 15_000;
+/** The same for a list on loopback, where a connection ends with its process, and no packet is lost. */
+const loopbackFoundingDelayMs = 5_000;
 /** An entry that does not resolve may be this peer's own. It waits this many milliseconds before it joins as unlisted. */
 const ownEntryTimeoutMs = 10_000;
 
@@ -67,7 +69,11 @@ function discardInterruptedAttempt({ notes, options }: LocalReplica): Result<voi
 }
 
 /** The list of `openIpam` names every replica, so only a peer of `openRanges` has such facts. */
-function peerFacts({ role, offer }: LocalReplica, poll: PollResults, sinceMs: number): PeerFacts {
+function peerFacts(
+  { role, offer, entries }: LocalReplica,
+  poll: PollResults,
+  sinceMs: number,
+): PeerFacts {
   if (role.kind !== 'peer') return {};
   const waitedMs = performance.now() - sinceMs;
   const doAllResolve = [...poll.values()].every(
@@ -75,7 +81,8 @@ function peerFacts({ role, offer }: LocalReplica, poll: PollResults, sinceMs: nu
   );
   return {
     mayBeUnlisted: doAllResolve || waitedMs >= ownEntryTimeoutMs,
-    awaitsOffers: waitedMs < foundingDelayMs,
+    awaitsOffers:
+      waitedMs < (entries.every(isOnLoopback) ? loopbackFoundingDelayMs : foundingDelayMs),
     offer,
   };
 }

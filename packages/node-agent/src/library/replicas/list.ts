@@ -69,6 +69,12 @@ export function splitEntry(entry: string): { readonly host: string; readonly por
   return { host: hostname.replace(/^\[|\]$/g, ''), port };
 }
 
+/** True if only this machine can reach the entry. */
+export function isOnLoopback(entry: string): boolean {
+  const { host } = splitEntry(entry);
+  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
+}
+
 /** The multiaddr of an entry. */
 export function addressOf(entry: string): string {
   const { host, port } = splitEntry(entry);

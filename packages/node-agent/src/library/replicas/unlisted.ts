@@ -1,6 +1,6 @@
 /**
  * Keeps the listed peers of `openRanges` from founding a second cluster beside the unlisted ones. They cannot ask a peer
- * that the list lacks, so that peer polls them while it is connected to none.
+ * that the list lacks, so that peer polls them while none of them answers it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
@@ -14,9 +14,9 @@ import type { PollResults } from './messages.ts';
 import { pollReplicas } from './poll.ts';
 import type { LocalReplica } from './self.ts';
 
-/** The pause between rounds, in milliseconds. It must be well below `foundingDelayMs`. */
+/** The pause between rounds, in milliseconds. It must be well below the founding delay. */
 const roundIntervalMs = 1_500;
-/** Ends a poll of a host that drops packets, whose retransmissions would soon be rarer than `foundingDelayMs`. */
+/** Ends a poll of a host that drops packets, whose retransmissions would soon be rarer than the founding delay. */
 const pollTimeoutMs = 5_000;
 /** In a large cluster, a peer need not be connected to a listed one that runs. It then polls only this often. */
 const recheckIntervalMs = 30_000;
@@ -41,8 +41,14 @@ async function offerLoop(
   const isConnectedToList = (): boolean =>
     listedMembers.some((member) => shell.state.peers.get(member)?.connected);
 
+  /** After a power cut, a connection seems open for far longer than the founding delay, so only an answer counts. */
+  async function doesListAnswer(): Promise<boolean> {
+    const member = listedMembers.find((each) => shell.state.peers.get(each)?.connected);
+    return member !== undefined && (await agent.askRoutes(member)) !== undefined;
+  }
+
   async function round(): Promise<void> {
-    if (isConnectedToList() || performance.now() < recheckAtMs) return;
+    if (performance.now() < recheckAtMs || (await doesListAnswer())) return;
     if (self.notes.value.isFounding || isLeavingOrRemoved(agent)) return;
     const timeout = AbortSignal.timeout(pollTimeoutMs);
     const poll = await pollReplicas(self, AbortSignal.any([signal, timeout]), { offer: {} });
