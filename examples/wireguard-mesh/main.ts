@@ -19,7 +19,7 @@ const value = { key, port: Number(PORT) };
 const options = { name: hostname(), stateDir: 'state', secret, replicas: HOSTS?.split(',') };
 const ranges = must(await openRanges<typeof value>({ ...options, pools, value }));
 if (SET_POOL) must(await ranges.setPool(SET_POOL));
-if (REMOVE) must(await ranges.remove(REMOVE));
+if (REMOVE) must(await ranges.remove(REMOVE, { now: true }));
 
 /** Gives WireGuard the key, the endpoint and the ranges of every other host, and drops all other keys. */
 function configurePeers(): void {

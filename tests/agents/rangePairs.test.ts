@@ -49,7 +49,7 @@ it('a stopped peer keeps its range until remove() declares it destroyed, which n
   });
   expect(await a.remove('b')).toMatchObject(refused('not-ready'));
   expect(listed(a)).toEqual(all);
-  must(await a.remove('b', { force: true }));
+  must(await a.remove('b', { force: true, now: true }));
   expect(listed(a)).toEqual(own(a));
   must(await a.requestRange(patiently));
   expect(own(a)).toEqual(all);

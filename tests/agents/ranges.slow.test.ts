@@ -1,5 +1,7 @@
 // Tests `openRanges` with real peers on loopback.
+
 import { cpSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createAgent, joinCluster, must, openIpam } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
@@ -103,7 +105,7 @@ it('a watcher gets existing, new, changed and ended ranges, until its peer close
   expect(await last).toMatchObject({ done: true });
 });
 
-it("a stopped peer's ranges go to another peer only after remove() declares it destroyed", async () => {
+it("a stopped peer's ranges go to another peer only after remove() with `now`", async () => {
   const a = await found('pods=10.244.0.0/22,block=24');
   const [b, c] = [await add('b', a), await add('c', a)];
   must(await b.requestRange(patiently));
@@ -115,6 +117,13 @@ it("a stopped peer's ranges go to another peer only after remove() declares it d
   expect(await a.requestRange({ waitMs: 1_000 })).toMatchObject(refused('not-ready'));
 
   must(await b.remove('c'));
+  await until('a knows of the removal', () => must(a.agent.aboutForget(c.id)).isGone);
+  const message = expect.stringMatching(`${ofC[0]}.*remove\\('${c.id}', { now: true }\\)`);
+  expect(await a.requestRange(patiently)).toMatchObject({ error: { code: 'no-space', message } });
+  expect(await b.requestRange({ cidr: ofC[0] })).toMatchObject({
+    error: { code: 'taken', message },
+  });
+  must(await a.remove('c', { now: true }));
   expect(must(await a.requestRange(patiently)).map(({ cidr }) => cidr)).toEqual(ofC);
   expect(await tryOpen('c')).toMatchObject(refused('left'));
 });
@@ -125,6 +134,8 @@ it('remove() needs `force` to remove one of two peers', async () => {
   await stop(a, b);
   expect(await b.remove('a')).toMatchObject(refused('not-ready'));
   must(await b.remove('a', { force: true }));
+  expect(await b.requestRange(patiently)).toMatchObject(refused('no-space'));
+  must(await b.remove('a', { now: true }));
   must(await b.requestRange(patiently));
   expect(listed(b)).toEqual(['10.244.0.0/24', '10.244.1.0/24']);
   expect(await b.leave()).toMatchObject(refused('cannot-remove'));
@@ -143,7 +154,7 @@ it('peers found a cluster from a replica list, and do not reuse the range of a p
   await expect.poll(() => listed(a)).toEqual(all);
 });
 
-it('a listed peer that was forgotten warns of its old range as it joins anew, and remove() ends the hold-down', async () => {
+it('a listed peer that was forgotten warns of its old range as it joins anew, and remove() with `now` frees it', async () => {
   const ports = [await freePort(), await freePort(), await freePort()];
   const replicas = ports.map((port) => `127.0.0.1:${port}`);
   const options = { pools: [pods], replicas, secret: 's'.repeat(32), listen: undefined };
@@ -158,15 +169,14 @@ it('a listed peer that was forgotten warns of its old range as it joins anew, an
   expect(own(await open('c', options))).not.toContain(cidr);
   expect(warned('HEDGEROW_REMOVED')).toEqual([expect.stringContaining(cidr)]);
 
-  // At most one of them is the heir.
-  const message = expect.stringMatching(`hold-down.*remove\\('${c.id}'\\)`);
+  // A host's successor would end the former pins within 2 s.
+  await sleep(3_000);
+  const message = expect.stringContaining(`remove('${c.id}', { now: true })`);
   for (const peer of [a, b])
-    await expect
-      .poll(() => peer.requestRange({ cidr, waitMs: 500 }), { timeout: 60_000 })
-      .toMatchObject({ error: { code: 'not-ready', message } });
-  must(await b.remove(c.id));
+    expect(await peer.requestRange({ cidr })).toMatchObject({ error: { code: 'taken', message } });
+  must(await a.remove(c.id, { now: true }));
   expect(await a.requestRange({ ...patiently, cidr })).toMatchObject({ value: [{ cidr }] });
-  must(await b.remove(c.id));
+  must(await b.remove(c.id, { now: true }));
 });
 
 it("openRanges fails on a copy of a running peer's state directory, and the original keeps its ranges", async () => {

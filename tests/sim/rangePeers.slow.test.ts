@@ -20,6 +20,17 @@ it('a restored peer opens without the range that it has returned since', () => {
   expect(rangeSituations.restoredAfterReturn(testing)).toBe(undefined);
 });
 
+it('the range of a removed peer stays unused beyond the hold-down, until a removal with `now`', () => {
+  expect(rangeSituations.removedWhileStopped(testing)).toBe(undefined);
+});
+
+it.each(['poolSetAtOnce', 'poolSetInPartition'] as const)(
+  'no successful setPool is lost: %s',
+  (name) => {
+    expect(rangeSituations[name](testing)).toBe(undefined);
+  },
+);
+
 it('a script chooses a /64, returns it, and replaces a host, with public exports alone', () => {
   const { action, simulate } = testing;
   const actions = [

@@ -188,7 +188,96 @@ function restoredAfterReturn(sim: Simulator): string | undefined {
   );
 }
 
+/** A peer's program stops while its host keeps using the range. Another peer removes it without options, and uses up the pool. */
+function removedWhileStopped(sim: Simulator): string | undefined {
+  const { cluster, last } = setUp(sim, 7);
+  const caller = nodeAt(cluster, 0);
+  const [range = ''] = last.program?.ranges ?? [];
+  const remove = (options?: { now: boolean }): void => {
+    const removal = caller.program?.planRemoval(last.name, options);
+    if (removal !== undefined) sim.tellForget(caller, removal.member, removal.now);
+    // This is longer than the hold-down.
+    wait(cluster, 5 * minute);
+    while (request(caller));
+  };
+  sim.bury(last, 'die');
+  wait(cluster, minute);
+  cluster.tried.add('forget');
+  remove();
+  if (!caller.replica?.registers.isGone(last.member)) return 'the removal does not come about';
+  if (caller.program?.ranges.includes(range)) return `a plain removal gave away ${range}`;
+  remove({ now: true });
+  return caller.program?.ranges.includes(range)
+    ? findProblem(cluster)
+    : `\`now\` did not free ${range}`;
+}
+
+/** Peers make addresses static, and some of their calls succeed. Those addresses must be static everywhere in the end. */
+function checkStaticCalls(
+  sim: Simulator,
+  play: (cluster: Cluster, makeStatic: (peer: number, signMs?: number) => void) => void,
+  leastSuccesses: number,
+): string | undefined {
+  const { cluster } = setUp(sim, 7);
+  const calls: { address: string; call: { readonly outcome: string | undefined } | undefined }[] =
+    [];
+  play(cluster, (peer, signMs) => {
+    const address = `10.32.0.${100 + calls.length}`;
+    const call = nodeAt(cluster, peer).program?.setPool(pool.name, `static+=${address}`, signMs);
+    calls.push({ address, call });
+  });
+  cluster.links.mendAll();
+  wait(cluster, minute);
+  const succeeded = calls
+    .filter(({ call }) => call?.outcome === 'ok')
+    .map(({ address }) => address);
+  for (const { name, state } of cluster.nodes) {
+    const lost = succeeded.find((each) => !state?.pools.get(pool.name)?.static?.includes(each));
+    if (lost !== undefined) return `setPool made ${lost} static, but it is not on ${name}`;
+  }
+  return succeeded.length < leastSuccesses ? `only ${succeeded.length} calls succeeded` : undefined;
+}
+
+/** Two peers edit one list at almost the same moment, again and again. The later one takes longer to sign, and misses gossip at first. */
+function poolSetAtOnce(sim: Simulator): string | undefined {
+  const delaysMs = [0, 10, 30, 100, 150, 170, 200, 220, 230, 240];
+  return checkStaticCalls(
+    sim,
+    (cluster, makeStatic) => {
+      for (const delayMs of delaysMs) {
+        for (const node of cluster.nodes)
+          if (node.index !== 3) cluster.links.cut(node, nodeAt(cluster, 3));
+        makeStatic(0, 200);
+        wait(cluster, delayMs);
+        makeStatic(3, 500);
+        wait(cluster, 300);
+        cluster.links.mendAll();
+        wait(cluster, minute);
+      }
+    },
+    delaysMs.length + 1,
+  );
+}
+
+/** Both sides of a partition edit one list. The smaller side tries again at the moment when the partition ends. */
+function poolSetInPartition(sim: Simulator): string | undefined {
+  return checkStaticCalls(
+    sim,
+    (cluster, makeStatic) => {
+      cutOff(cluster, cluster.nodes.slice(3));
+      for (const peer of [0, 4]) makeStatic(peer);
+      wait(cluster, 20_000);
+      cluster.links.mendAll();
+      makeStatic(3);
+    },
+    1,
+  );
+}
+
 export const rangeSituations = {
+  removedWhileStopped,
+  poolSetAtOnce,
+  poolSetInPartition,
   restoredAfterReturn,
   requestedAfterReturn,
   chosenWhileCutOff,

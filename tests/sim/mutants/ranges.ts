@@ -4,6 +4,7 @@ import { type Mutant, mutant, withSituation } from './types.ts';
 
 const pinningFile = 'cluster/supply/pinning.ts';
 const keeperFile = 'ranges/keeper.ts';
+const pollsFile = 'membership/poolPolls.ts';
 
 const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
   withSituation(situation, mutant(...parts));
@@ -74,6 +75,38 @@ export const ranges: readonly Mutant[] = [
     'ranges/list.ts',
     '    .inForce()\n    .flatMap(',
     '    .inForce()\n    .slice(1)\n    .flatMap(',
+  ),
+  situationMutant(
+    'removedWhileStopped',
+    'plainRemoveFrees',
+    'a removal without `now` frees the ranges of a peer that is only stopped',
+    'ranges/removal.ts',
+    'return now === true;',
+    'return now !== false;',
+  ),
+  situationMutant(
+    'poolSetInPartition',
+    'poolSetWithoutMajority',
+    'a peer confirms its change of a pool without a majority',
+    pollsFile,
+    'agreeing.length >= proposer.majority()',
+    'agreeing.length >= 1',
+  ),
+  situationMutant(
+    'poolSetAtOnce',
+    'poolSetIgnoresPromise',
+    'a change of a pool is confirmed although a higher ballot has been promised',
+    pollsFile,
+    'state.sequence === ballot && isPromised(state, scope, ballot)',
+    'state.sequence === ballot',
+  ),
+  situationMutant(
+    'poolSetAtOnce',
+    'poolSetOnOutdatedList',
+    'a peer edits a list before it has the changes that its majority has',
+    pollsFile,
+    'isOurs(state) && isKnown(state)',
+    'isOurs(state)',
   ),
   situationMutant(
     'chosenWhileCutOff',

@@ -375,7 +375,7 @@ export const alarmsIn = (say: Terms): Catalogue<AlarmArguments> => ({
     steps: [
       `${say.Run('addr ls')} to find the containers.`,
       'Stop them. When restarted, they get addresses that this host owns.',
-      `Until then, do not ${say.either('run `hedgerow forget NAME --now`', 'call remove(id)')} for the previous owner.`,
+      `Until then, do not ${say.either('run `hedgerow forget NAME --now`', 'call remove() with `now`')} for the previous owner.`,
     ],
     risk: risks.forget,
     runbook: 'docs/runbooks/orphaned-allocations.md',

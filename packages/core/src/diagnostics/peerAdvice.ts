@@ -1,4 +1,4 @@
-/** The advice that differs on a peer of `openRanges`. It has ranges instead of containers, and remove() frees them at once. */
+/** The advice that differs on a peer of `openRanges`. It has ranges instead of containers. */
 import type { AlarmArguments } from './alarms.ts';
 import type { Advice } from './types.ts';
 import type { WaitingArguments } from './waiting.ts';
@@ -6,10 +6,10 @@ import type { WaitingArguments } from './waiting.ts';
 type PeerAdvice = Partial<Pick<Advice, 'impact' | 'risk' | 'steps'>>;
 
 /** The risk of every removal of a peer. */
-export const freedAtOnceRisk =
-  'Other peers can get the ranges at once. Destroy the machine, or stop all that uses them, first.';
+export const peerRemovalRisk =
+  'A removed peer can return only as a new one. Its ranges stay unused: pass `now: true` only once nothing on its host uses them.';
 
-const removalAdvice: PeerAdvice = { risk: freedAtOnceRisk };
+const removalAdvice: PeerAdvice = { risk: peerRemovalRisk };
 
 const adviceByCode: Partial<Record<keyof AlarmArguments | keyof WaitingArguments, PeerAdvice>> = {
   acknowledgement: removalAdvice,
@@ -19,7 +19,7 @@ const adviceByCode: Partial<Record<keyof AlarmArguments | keyof WaitingArguments
   checkpoint: {
     impact:
       'Without checkpoints, the replicated set keeps growing. A peer that is behind has an outdated list(), but keeps its ranges.',
-    risk: `Taking a checkpoint replaces what this peer knows about the others. A wrong one can duplicate ranges. After a removal: ${freedAtOnceRisk}`,
+    risk: `Taking a checkpoint replaces what this peer knows about the others. A wrong one can duplicate ranges. ${peerRemovalRisk}`,
   },
   connection: { ...removalAdvice, impact: 'An unreachable peer keeps its ranges.' },
   dispute: { impact: 'No peer gets a new range from the disputed addresses.' },
@@ -34,7 +34,7 @@ const adviceByCode: Partial<Record<keyof AlarmArguments | keyof WaitingArguments
     impact: 'requestRange() fails, and a new peer cannot open.',
     steps: [
       'Call list() to see which peers have the ranges.',
-      'Call returnRange() for a range that is unused, or remove() for a peer that is destroyed.',
+      'Call returnRange() for a range that is unused, or remove() with `now: true` for a peer that is destroyed.',
       'Widen the pool with setPool().',
     ],
   },

@@ -1,7 +1,7 @@
 /** The steps of a recovery plan: what an operator does, the exact commands, and what can go wrong. */
 
 import { durationText } from '../pool/index.ts';
-import { freedAtOnceRisk } from './peerAdvice.ts';
+import { peerRemovalRisk } from './peerAdvice.ts';
 import { getTokenAdvice, joinNames } from './phrases.ts';
 import type { LibraryKind, MemberKind } from './terms.ts';
 import { recoveryForUp, upWithTokenAdvice } from './upAdvice.ts';
@@ -230,7 +230,7 @@ const actionsByKind: Readonly<Record<MemberKind, typeof recoveryActions>> = {
   peer: libraryActions('peer', {
     owned: 'ranges',
     stop: 'Stop what uses the ranges of this peer, close it',
-    removalRisk: freedAtOnceRisk,
+    removalRisk: peerRemovalRisk,
   }),
 };
 

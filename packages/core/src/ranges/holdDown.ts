@@ -8,6 +8,7 @@ import { containing } from '../estate/index.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Replica } from '../replica/types.ts';
 import type { RangeKeeper } from './keeper.ts';
+import { freeingCall } from './removal.ts';
 
 /** Says how to end the hold-down of a block that this peer is requesting. Undefined if it knows of none. */
 export function describeHoldDown({ ports }: RangeKeeper, block: Piece): string | undefined {
@@ -21,8 +22,8 @@ export function describeHoldDown({ ports }: RangeKeeper, block: Piece): string |
   const advice =
     owner === undefined
       ? 'Request another range, or wait until the hold-down ends.'
-      : `If nothing uses that peer's ranges any more, call remove('${owner}') to end the hold-down.`;
-  return `${prefix} is in hold-down (24 h by default), because its peer was forgotten. ${advice}`;
+      : `If nothing uses that peer's ranges any more, call ${freeingCall(owner)} to end the hold-down.`;
+  return `${prefix} is in hold-down (24 h by default), because its peer was removed. ${advice}`;
 }
 
 /** The member whose removal ends the block's hold-down. Undefined if the replicated set no longer shows one. */

@@ -9,5 +9,6 @@ export {
 } from './announced.ts';
 export { RangeKeeper, type RangeRecord, type Settlement } from './keeper.ts';
 export { announcesRanges, type ListedRange, listRanges, publishedRanges } from './list.ts';
+export { freesRanges } from './removal.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
 export { wantOfPools, wantOfPrefixes } from './want.ts';

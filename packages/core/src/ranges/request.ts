@@ -15,6 +15,7 @@ import { ok, type Result, refuse } from '../result.ts';
 import { describeHoldDown } from './holdDown.ts';
 import type { RangeKeeper } from './keeper.ts';
 import { announcesRanges, findRangeHolder } from './list.ts';
+import { describeRemovedHolder, describeUnusedRanges, freeingCall } from './removal.ts';
 
 /** What a request is for: any range in each of `chains`, or exactly `blocks`. A chain is a pool followed by its fallbacks. */
 export type RangeWant =
@@ -106,6 +107,8 @@ export class RangeAttempt {
     for (const block of missing) {
       const holder = findRangeHolder(keeper, block);
       if (holder === undefined) continue;
+      if (env.replica.registers.isGone(holder))
+        return refuse('taken', describeRemovedHolder(env.replica, holder, [block.prefix]));
       const name = env.replica.members.get(holder)?.name || holder;
       if (announcesRanges(env.replica, holder))
         return refuse(
@@ -114,7 +117,7 @@ export class RangeAttempt {
         );
       return refuse(
         'taken',
-        `${block.prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or remove() that peer if it is destroyed.`,
+        `${block.prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or ${freeingCall(holder)} if its host is destroyed.`,
       );
     }
     if (this.#isAskDue()) for (const block of missing) keeper.requestBlock(block);
@@ -134,7 +137,7 @@ export class RangeAttempt {
   }
 
   #findInPools(wanted: readonly Pool[], skipsFull: boolean): Outcome {
-    const { state, dispatch } = this.#keeper.ports;
+    const { state, env, dispatch } = this.#keeper.ports;
     const pools = wanted.map((pool) => state.pools.get(pool.name) ?? pool);
     const blocks = pools.flatMap((pool) => findChoosableBlock(state, pool) ?? []);
     const missing = pools.filter(({ name }) => !blocks.some(({ pool }) => pool === name));
@@ -142,7 +145,10 @@ export class RangeAttempt {
     const hasSubstitute = (pool: Pool): boolean =>
       pools.some((other) => familyOf(other) === familyOf(pool) && !full.includes(other));
     const lacking = full.find((pool) => !(skipsFull && hasSubstitute(pool)));
-    if (lacking !== undefined) return refuseNoSpace(lacking);
+    if (lacking !== undefined) {
+      const triedPools = [...this.#passedPools, lacking.name];
+      return refuseNoSpace(lacking, describeUnusedRanges(env.replica, triedPools));
+    }
     if (missing.length === full.length) return ok(blocks);
     if (!this.#isAskDue()) return undefined;
     for (const pool of missing)
@@ -173,9 +179,13 @@ function familyOf({ prefix }: Pool): number {
   return prefixOf(prefix).family;
 }
 
-function refuseNoSpace({ name, prefix, blockLength }: Pool): Result<never> {
+function refuseNoSpace(
+  { name, prefix, blockLength }: Pool,
+  unused: string | undefined,
+): Result<never> {
+  const advice = unused === undefined ? 'Widen it' : `${unused} Otherwise widen the pool,`;
   return refuse(
     'no-space',
-    `Pool ${name} (${prefix}) has no free /${blockLength}. Widen it or add a pool with setPool() on a running peer.`,
+    `Pool ${name} (${prefix}) has no free /${blockLength}. ${advice} or add a pool with setPool() on a running peer.`,
   );
 }

@@ -84,6 +84,8 @@ export interface RangeScope {
 export interface RangeRemoval {
   /** Continues if the lost peers leave no quorum, as in a cluster of two. Name all lost peers in one list. Default: false. */
   readonly force?: boolean | undefined;
+  /** Confirms that nothing on the peer's host uses its ranges any more, so that other peers can get them at once. Default: false. */
+  readonly now?: boolean | undefined;
   /** Ends the wait with `unconfirmed`. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -133,8 +135,8 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
   /** Returns the secret with which new peers `join` for `ttlMs` (default: 24 hours). Each can then invite and remove peers. */
   invite(options?: { readonly ttlMs?: number | undefined }): Promise<IpamResult<string>>;
   /**
-   * Removes the destroyed peer with this name or id. **Other peers can get its ranges at once**, so its host must be off, and must
-   * never start with its state directory again. After `unconfirmed`, repeat the call. It refuses with `ambiguous` if a removed peer and
+   * Ends the membership of the unreachable peer with this name or id. Its ranges stay unused until a call with `now`, which may come
+   * later. After `unconfirmed`, repeat the call. It refuses with `ambiguous` if a removed peer and
    * a current one have the name, so a repeated call spares a replacement.
    */
   remove(peer: string | readonly string[], options?: RangeRemoval): Promise<IpamResult<void>>;

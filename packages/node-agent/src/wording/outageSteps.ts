@@ -148,7 +148,7 @@ function removalStep(
   };
 }
 
-/** The program of a peer removes others with remove(), which frees their ranges without a hold-down. */
+/** The program of a peer removes others with remove(), and no hold-down ever frees their ranges. */
 function peerRemovalStep(
   { members, unreachable }: OutageMembers,
   action: 'forget' | 'force-forget',

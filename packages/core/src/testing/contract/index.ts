@@ -27,7 +27,7 @@ export type {
   ReplicaParts,
   RunOptions,
 } from './options.ts';
-export type { RangeProgram } from './rangeProgram.ts';
+export type { PoolCall, RangeProgram } from './rangeProgram.ts';
 export type { RunDir, RunDirParts, RunEvent } from './runDir.ts';
 export type { Action, Quiet, Script, Violation } from './script.ts';
 export { type BlockRange, liesIn, Space } from './space.ts';

@@ -1,6 +1,12 @@
 /** The program on a machine that uses `openRanges`. */
 import type { Cidr } from '../../address/types.ts';
 
+/** @internal A call of `setPool`. */
+export interface PoolCall {
+  /** Undefined while the call runs. */
+  readonly outcome: 'ok' | 'refused' | undefined;
+}
+
 /**
  * A program that uses its ranges on its host, also while its peer is down. A call returns false if it is refused at
  * once, as while the peer is down or suspended.
@@ -27,8 +33,13 @@ export interface RangeProgram {
   readonly own: readonly Cidr[] | undefined;
   /** @internal Ends all ranges before a leave. */
   returnAll(): boolean;
-  /** @internal The member that `remove` would forget for this name. Undefined if it refuses. */
-  memberToRemove(name: string): string | undefined;
+  /** @internal What `remove` would order for this name. Undefined if it refuses. */
+  planRemoval(
+    name: string,
+    options?: { readonly now?: boolean },
+  ): { readonly member: string; readonly now: boolean } | undefined;
+  /** @internal Applies one setting, such as `static+=CIDR`. Signing an attempt takes `signMs` milliseconds. */
+  setPool(pool: string, setting: string, signMs?: number): PoolCall;
   /** @internal Gives the peer another name, from its next start. */
   rename(name: string): void;
 }

@@ -296,7 +296,7 @@ export interface Replicas {
   /** The authority's entries that revoke a member, and readmit the members that it sponsored. */
   revoke(member: MemberId): readonly MembershipEntry[];
   /** The authority's entry that changes a pool's properties. It supersedes earlier ones. */
-  change(pool: string, properties: Properties): ClusterEntry;
+  change(pool: string, properties: Properties, sequence?: number): ClusterEntry;
   /** The authority's request to add a pool, or to grow the pool whose current prefix is `grows`. */
   want(pool: Pool, grows?: string): ClusterEntry;
   /** The authority's entry that resolves a dispute. */

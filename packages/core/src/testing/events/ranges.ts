@@ -172,12 +172,13 @@ const replacePeer = defineEvent(
 function remove(caller: Machine, lost: string, name: string): void {
   const { cluster, program, replica } = caller;
   if (replica === undefined || isRetired(replica, lost)) return;
-  const member = program?.memberToRemove(name);
-  if (member === undefined || cluster.healedAtMs !== undefined) return;
+  const removal = program?.planRemoval(name, { now: true });
+  if (removal === undefined || cluster.healedAtMs !== undefined) return;
+  const { member, now } = removal;
   cluster.injected('removePeer');
   cluster.tried.add('forget');
   cluster.say(() => `— ${caller.name} removes "${name}", which is ${member}`);
-  tellForget(caller, member, true);
+  tellForget(caller, member, now);
 }
 
 /** The ordinary calls of a program. */

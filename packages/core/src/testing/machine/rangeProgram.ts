@@ -5,6 +5,7 @@ import { isReachable } from '../../cluster/members/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
 import { lostMemberNamed, resolveMemberName } from '../../membership/memberNames.ts';
 import {
+  freesRanges,
   type ListedRange,
   listRanges,
   RangeAttempt,
@@ -14,7 +15,8 @@ import {
   wantOfPrefixes,
 } from '../../ranges/index.ts';
 import { ok, type Result, refuse } from '../../result.ts';
-import type { Machine, RangeProgram } from '../contract/index.ts';
+import type { Machine, PoolCall, RangeProgram } from '../contract/index.ts';
+import { beginPoolCall } from './poolChanges.ts';
 
 /** The `waitMs` of each request. */
 const requestWaitMs = 10_000;
@@ -130,7 +132,14 @@ export class SimRangeProgram implements RangeProgram {
     return true;
   }
 
-  memberToRemove(name: string): string | undefined {
+  setPool(pool: string, setting: string, signMs: number = 0): PoolCall {
+    return beginPoolCall(this.#node, pool, setting, signMs);
+  }
+
+  planRemoval(
+    name: string,
+    options: { readonly now?: boolean } = {},
+  ): ReturnType<RangeProgram['planRemoval']> {
     const { state, env } = this.#callableKeeper?.ports ?? {};
     if (state === undefined || env === undefined) return undefined;
     const { members, registers } = env.replica;
@@ -144,7 +153,9 @@ export class SimRangeProgram implements RangeProgram {
     const meaning = resolveMemberName(name, known);
     const member =
       meaning.kind === 'unique' ? meaning.member : lostMemberNamed(name, known, isUnreachable);
-    return member !== undefined && isUnreachable(member) ? member : undefined;
+    return member !== undefined && isUnreachable(member)
+      ? { member, now: freesRanges(options) }
+      : undefined;
   }
 
   /** The program stops using the ranges before the call, and resumes only if it hears a refusal. */

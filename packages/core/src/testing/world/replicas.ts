@@ -175,9 +175,13 @@ export class SimReplicas implements Replicas {
     return this.admissions.revoke(member);
   }
 
-  change(pool: string, properties: Properties): ClusterEntry {
-    this.poolSequence += 1;
-    const body = { network: this.network, pool, sequence: this.poolSequence, properties };
+  change(
+    pool: string,
+    properties: Properties,
+    sequence: number = this.poolSequence + 1,
+  ): ClusterEntry {
+    this.poolSequence = Math.max(this.poolSequence, sequence);
+    const body = { network: this.network, pool, sequence, properties };
     return signProperties(fakeSigner(authorityName), body);
   }
 

@@ -14,7 +14,9 @@ import { intervalTask } from './schedule.ts';
 const intervalMs = 2_000;
 
 /** Creates the task. Start it after the reducer. */
-export function releaseFormerMemberPins({ env, shell, options }: Parts): Task {
+export function releaseFormerMemberPins({ env, shell, options, ranges }: Parts): Task {
+  // A listed peer joins anew by itself, and nothing has checked that its host has stopped using the earlier ranges.
+  if (ranges !== undefined) return {};
   const formerKey = loadKey(keyPath(formerStatePath(options.stateDir)));
   if (!formerKey.ok) return {};
   const signer = signerOf(formerKey.value);

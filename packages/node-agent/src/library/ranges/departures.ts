@@ -1,7 +1,8 @@
-/** Ends a membership: this peer leaves, or it removes others that were destroyed. */
+/** Ends a membership: this peer leaves, or it removes others that are unreachable. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { minMembersForGuardians } from '@hedgerow/core/internal/cluster';
+import { freesRanges } from '@hedgerow/core/internal/ranges';
 import type { Agent } from '../../contract/agent.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { MemberReport } from '../../contract/members.ts';
@@ -17,21 +18,24 @@ import { checkActiveMember, checkPeerOpen, type Peer } from './peer.ts';
 export async function removePeers(
   peer: Peer,
   names: readonly string[],
-  { force = false, signal }: RangeRemoval,
+  options: RangeRemoval,
 ): Promise<Result<void>> {
+  const { force = false, signal } = options;
+  const now = freesRanges(options);
   const { agent, membership } = peer;
   if (signal?.aborted) return refuseAborted();
   const members = await findPeers(agent, names, signal);
   if (!members.ok) return members;
   const operator = becomeOperator(agent, membership);
   if (!operator.ok) return operator;
-  const forget = createForgetter(peer, { now: true });
+  const forget = createForgetter(peer, { now });
   const freeRanges = createRangeFreer(agent, members.value);
   return waitUntilRemoved(names.join(', '), signal, async () => {
     const precheck = await checkRemovable(agent, members.value, force);
     if (!precheck.ok || precheck.value !== undefined) return precheck;
     const forgetProgress = forget(members.value);
-    return forgetProgress.ok && forgetProgress.value === undefined ? freeRanges() : forgetProgress;
+    if (!forgetProgress.ok || forgetProgress.value !== undefined) return forgetProgress;
+    return now ? freeRanges() : ok(undefined);
   });
 }
 

@@ -32,7 +32,11 @@ const scopeOptionKinds = {
   ranges: 'a list of texts?',
   address: 'a text?',
 } as const;
-const removalOptionKinds = { ...signalOptionKind, force: 'true or false?' } as const;
+const removalOptionKinds = {
+  ...signalOptionKind,
+  force: 'true or false?',
+  now: 'true or false?',
+} as const;
 
 /** Creates the object that `openRanges` returns. */
 export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {

@@ -118,7 +118,7 @@ function warnOfLostRanges(stateDir: string): void {
   if (stored.ok && stored.value.length === 0) return;
   const prefixes = stored.ok ? ` (${stored.value.map(({ prefix }) => prefix).join(', ')})` : '';
   process.emitWarning(
-    `openRanges: this peer was removed, and joins as a new one without its allocations. Other peers may have its earlier ranges${prefixes}. Stop what uses them, and use only those of own().`,
+    `openRanges: this peer was removed, and joins as a new one without its allocations. Its earlier ranges${prefixes} have ended. Stop what uses them, and use only those of own().`,
     { code: 'HEDGEROW_REMOVED' },
   );
 }
