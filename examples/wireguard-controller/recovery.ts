@@ -24,7 +24,7 @@ export function recoveryRoutesOf(ipam: Ipam): Routes {
 
 async function restore(ipam: Ipam, backup: string): Promise<unknown> {
   // A backup may lack the latest peers, so only /resume confirms that the list is complete.
-  const options = { adopt: true, complete: false };
+  const options = { adopt: true };
   const first = await ipam.import(backup, options);
   if (first.ok || first.error.pools === undefined) return must(first);
   // The new cluster has the pools of main.ts, without the changes that were made later.

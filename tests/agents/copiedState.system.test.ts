@@ -118,7 +118,11 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     );
     await Promise.all(moved.map((each) => each.close()));
     await open('a');
-    expect(await allocated(await open('b'), 'laptop')).toEqual(laptop);
+    const b = await open('b');
+    expect(await allocated(b, 'laptop')).toEqual(laptop);
+    expect(await b.allocate('phone')).toMatchObject({ error: { code: 'unverified' } });
+    must(await b.import('[]', { complete: true }));
+    await allocated(b, 'phone');
   });
 
   it('forms no quorum from a replica restored from a backup and one that was off during an allocation', async () => {
@@ -174,16 +178,11 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     expect(causes(await open('twin', { adopt: true }))).toContain('disowned');
   });
 
-  it("warns once when a sole replica's state was copied, and not after a rename or new permissions", async () => {
+  it("needs no confirmation after a rename of a sole replica's state directory, or new permissions", async () => {
     await (await open('a', { create: true })).close();
-    move('a');
-    const moved = await open('a');
-    await allocated(moved, 'laptop');
-    expect(causes(moved)).toContain('no-peers');
-    await moved.close();
     renameSync(join(home, 'a'), join(home, 'renamed'));
     applyFsGroup(join(home, 'renamed'));
-    expect(causes(await open('renamed'))).not.toContain('no-peers');
+    expect(await serves(await open('renamed'))).toBe(true);
   });
 
   it('lets a moved replica remove its lost peers by force', async () => {

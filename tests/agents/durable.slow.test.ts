@@ -307,7 +307,7 @@ test('a restored sole member recovers later durable allocations from its run dir
   await sole.stop();
   rmSync(options.stateDir, { recursive: true });
   cpSync(`${home}/sole/snapshot`, options.stateDir, { recursive: true });
-  sole = await start(cleanup, options);
+  sole = await start(cleanup, { ...options, alone: true });
   expect(new Set(must(await sole.listDurable()))).toEqual(new Set(kept));
   await expect
     .poll(() => losses(sole), { timeout: waitMs })

@@ -52,8 +52,12 @@ describe.each([
       expect(must(await restored.importDurable(sheet, { dryRun }))).toEqual({
         added: 6,
         unchanged: 0,
+        unverified: property === '' ? undefined : true,
       });
-    expect(must(await restored.importDurable(json))).toEqual({ added: 0, unchanged: 6 });
+    expect(must(await restored.importDurable(json, { complete: true }))).toEqual({
+      added: 0,
+      unchanged: 6,
+    });
     expect(new Set(must(await restored.listDurable()))).toEqual(
       new Set(must(await agent.listDurable())),
     );
@@ -181,53 +185,49 @@ describe('durable names in pools that also serve containers', () => {
   });
 });
 
-test.each(['export', 'confirmation'])(
-  'after a majority is lost, allocation resumes only once the %s shows that an import is complete',
-  async (proof) => {
-    const optionsOf = (name: string) => ({
-      ...quickOptions(`${home}/${proof}`, name),
-      tuning: { ...fastTuning, heartbeatMs: 1_000 },
+test('after a majority is lost, allocation resumes only once the caller confirms that an import is complete', async () => {
+  const optionsOf = (name: string) => ({
+    ...quickOptions(`${home}/lost`, name),
+    tuning: { ...fastTuning, heartbeatMs: 1_000 },
+  });
+  const { stateDir, runDir } = optionsOf('oak');
+  const pools = ['vpn=10.79.0.0/24,durable=only'];
+  const [oak, ...others] = await embedCluster(cleanup, ['oak', 'ash', 'yew'], pools, (name) =>
+    name === 'oak' ? { ...optionsOf(name), api: true } : optionsOf(name),
+  );
+  await until('all three vote', () => oak.status().sharedNames?.voters.length === 3);
+  const fixed = csv('printer,10.79.0.200');
+  must(await oak.importDurable(fixed));
+  await add(oak, { name: 'laptop', pools: ['vpn'] });
+  const backup = must(await oak.exportDurable());
+  await Promise.all(others.map((each) => each.stop()));
+  expect(must(await oak.exportDurable({ allowStale: true }))).toBe(backup);
+  const forget = [
+    'forget',
+    'ash',
+    'yew',
+    '--unsafe',
+    '--yes',
+    '--authority-key',
+    `${stateDir}/authority.key`,
+  ];
+  await until('the others are forgotten', async () => {
+    const { code, err } = await runCommand(forget, {
+      HEDGEROW_STATE: stateDir,
+      HEDGEROW_RUN: runDir,
     });
-    const { stateDir, runDir } = optionsOf('oak');
-    const pools = ['vpn=10.79.0.0/24,durable=only'];
-    const [oak, ...others] = await embedCluster(cleanup, ['oak', 'ash', 'yew'], pools, (name) =>
-      name === 'oak' ? { ...optionsOf(name), api: true } : optionsOf(name),
-    );
-    await until('all three vote', () => oak.status().sharedNames?.voters.length === 3);
-    const fixed = csv('printer,10.79.0.200');
-    must(await oak.importDurable(fixed));
-    await add(oak, { name: 'laptop', pools: ['vpn'] });
-    const backup = must(await oak.exportDurable());
-    await Promise.all(others.map((each) => each.stop()));
-    expect(must(await oak.exportDurable({ allowStale: true }))).toBe(backup);
-    const forget = [
-      'forget',
-      'ash',
-      'yew',
-      '--unsafe',
-      '--yes',
-      '--authority-key',
-      `${stateDir}/authority.key`,
-    ];
-    await until('the others are forgotten', async () => {
-      const { code, err } = await runCommand(forget, {
-        HEDGEROW_STATE: stateDir,
-        HEDGEROW_RUN: runDir,
-      });
-      if (code !== 0) throw new Error(err);
-      return true;
-    });
-    const allocate = () => oak.allocateDurable({ name: 'phone', pools: ['vpn'], waitMs });
-    expect(await allocate()).toMatchObject(refused('unverified'));
-    must(await oak.importDurable(backup, { dryRun: true }));
-    expect(await oak.importDurable(csv('laptop,10.79.0.99'))).toMatchObject(refused('conflict'));
-    for (const routine of [fixed, '[]', csv('printer,10.79.0.200', 'printer,10.79.0.200')])
-      expect(must(await oak.importDurable(routine)).unverified).toBe(true);
-    must(await oak.importDurable(backup, { complete: false }));
-    must(await oak.importDurable(fixed, { complete: true, dryRun: true }));
-    expect(await allocate()).toMatchObject(refused('unverified'));
-    if (proof === 'export') must(await oak.importDurable(backup));
-    else must(await oak.importDurable(fixed, { complete: true }));
-    expect(must(await allocate())).toHaveLength(1);
-  },
-);
+    if (code !== 0) throw new Error(err);
+    return true;
+  });
+  const allocate = () => oak.allocateDurable({ name: 'phone', pools: ['vpn'], waitMs });
+  expect(await allocate()).toMatchObject(refused('unverified'));
+  must(await oak.importDurable(backup, { dryRun: true }));
+  expect(await oak.importDurable(csv('laptop,10.79.0.99'))).toMatchObject(refused('conflict'));
+  for (const routine of [fixed, '[]', csv('printer,10.79.0.200', 'printer,10.79.0.200')])
+    expect(must(await oak.importDurable(routine)).unverified).toBe(true);
+  must(await oak.importDurable(backup));
+  must(await oak.importDurable(fixed, { complete: true, dryRun: true }));
+  expect(await allocate()).toMatchObject(refused('unverified'));
+  must(await oak.importDurable(fixed, { complete: true }));
+  expect(must(await allocate())).toHaveLength(1);
+});

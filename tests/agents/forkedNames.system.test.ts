@@ -41,8 +41,8 @@ test('after a fork of the name log, the majority keeps its names, and the alarm 
 
   rmSync(stateDir, { recursive: true });
   cpSync(`${home}/backup`, stateDir, { recursive: true });
-  // It listens on a new port, so the other members do not find it.
-  alder = await start(cleanup, replica('alder'));
+  // It listens on a new port, so the other members do not find it. With `alone`, the copy passes for a disk image.
+  alder = await start(cleanup, { ...replica('alder'), alone: true });
   for (let calls = 0; calls < 20; calls++) expect(await add(alder, 'phone')).toBe(address);
   await alder.stop();
   alder = await start(cleanup, { ...replica('alder'), listen });

@@ -13,7 +13,7 @@ import {
   withInternals,
 } from '../support/rangePeers.ts';
 
-const { dirOf, tryOpen, open, found, warned } = useRangePeers();
+const { dirOf, tryOpen, open, found } = useRangePeers();
 
 it.each([
   [{ create: false }, 'state-missing'],
@@ -103,7 +103,6 @@ it('allocations, releases and the order of addresses survive a restart', async (
   expect(addresses).toEqual(['10.244.0.4', '10.244.0.5', '10.244.0.6', '10.244.0.3']);
   expect(await again.allocate('more')).toMatchObject(refused('no-space'));
   expect(must(again.allocations())).toHaveLength(10);
-  expect(warned('HEDGEROW_RESTORED')).toEqual([]);
 });
 
 it('a range is returned only while it has no allocations, and allocate uses only the ranges that it is given', async () => {

@@ -123,9 +123,7 @@ it('a restored peer has the range that it got after the backup, and not the one 
   const restored = await open('b');
   expect(own(restored)).toEqual([kept, later?.cidr]);
   expect(must(restored.allocations())).toEqual(web);
-  await expect
-    .poll(() => warned('HEDGEROW_RESTORED'))
-    .toEqual([expect.stringMatching(`lacked ${later?.cidr},.*listed ${returned},`)]);
+  expect(await restored.allocate('new')).toMatchObject(refused('unverified'));
   const join = must(await a.invite());
   expect(await tryOpen('c', { join, ranges: [later?.cidr ?? ''] })).toMatchObject(refused('taken'));
 });

@@ -4,9 +4,17 @@ import { DatabaseSync } from 'node:sqlite';
 import { must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
-import { backUp, listed, own, patiently, stop, useRangePeers } from '../support/rangePeers.ts';
+import {
+  backUp,
+  listed,
+  own,
+  patiently,
+  refused,
+  stop,
+  useRangePeers,
+} from '../support/rangePeers.ts';
 
-const { dirOf, open, found, add, warned } = useRangePeers();
+const { dirOf, open, found, add } = useRangePeers();
 const eightRanges = 'pods=10.244.0.0/21,block=24';
 
 async function takeAll(peer: Ranges) {
@@ -40,9 +48,7 @@ it.each([
     const restored = await open('b');
     expect(own(restored)).toEqual(later);
     expect(must(restored.allocations())).toEqual([]);
-    await expect
-      .poll(() => warned('HEDGEROW_RESTORED'))
-      .toEqual([expect.stringMatching(`lacked ${later}.*listed ${returned}`)]);
+    expect(await restored.allocate('new')).toMatchObject(refused('unverified'));
     await takeAll(a);
     expect(own(a)).toContain(returned);
     expect(own(a)).not.toContain(later[0]);
@@ -50,6 +56,16 @@ it.each([
     expect(own(await open('b'))).toEqual(later);
   },
 );
+
+it('a peer whose disk was reverted within one run chooses no address once its peers show a later range', async () => {
+  const a = await found(eightRanges);
+  const [b] = [await add('b', a), await add('c', a)];
+  const restore = backUp.snapshot(dirOf('b'));
+  must(await b.requestRange(patiently));
+  await b.close();
+  restore();
+  expect(await (await open('b')).allocate('new')).toMatchObject(refused('unverified'));
+});
 
 it('ranges that were returned just before a stop, or while the peer was alone, stay returned, also in a database of 0.6.0', async () => {
   const fixed = { listen: [`/ip4/127.0.0.1/tcp/${await freePort()}`] };
@@ -71,7 +87,7 @@ it('ranges that were returned just before a stop, or while the peer was alone, s
   const [again] = await Promise.all([open('b'), open('a', fixed), open('c')]);
   must(await again.requestRange({ ...patiently, cidr: kept }));
   expect(own(again)).toEqual([kept]);
-  expect(warned('HEDGEROW_RESTORED')).toEqual([]);
+  must(await again.allocate('web'));
 });
 
 it('a peer that is destroyed right after the restore of another can be removed, and a new one then joins', async () => {

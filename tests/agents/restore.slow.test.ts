@@ -69,14 +69,14 @@ test('every export can be imported in full into a new cluster, and a dry run pre
         const backup = must(await old.export({ format }));
         const options = { adopt: true, columns };
         const predicted = await fresh.import(backup, { ...options, dryRun: true });
-        expect(must(predicted)).toEqual({ added: rows, unchanged: 0 });
+        expect(must(predicted)).toEqual({ added: rows, unchanged: 0, unverified: true });
         expect(await fresh.import(backup, options)).toEqual(predicted);
         expect(await rowsOf(fresh)).toEqual(await rowsOf(old));
         expect(must(await fresh.lookup('peer-2'))).toMatchObject([
           { value: 'a,"b"' },
           { value: 'a,"b"' },
         ]);
-        expect(must(await fresh.import(backup, { columns }))).toEqual({
+        expect(must(await fresh.import(backup, { columns, complete: true }))).toEqual({
           added: 0,
           unchanged: rows,
         });
@@ -116,7 +116,7 @@ test.each([
     expect(await rowsOf(fresh)).toEqual([]);
     const repairs = outcome.ok ? [] : (outcome.error.pools ?? []);
     for (const repair of repairs) must(await fresh.setPool(repair));
-    must(await fresh.import(backup, { adopt: true }));
+    must(await fresh.import(backup, { adopt: true, complete: true }));
     expect(must(await fresh.export({ format }))).toBe(backup);
     expect(new Set(await fill(fresh))).toEqual(new Set(await fill(old)));
   },

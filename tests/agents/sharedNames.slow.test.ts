@@ -273,7 +273,7 @@ test('the survivor of three replicas recovers by an import, and can then leave a
   must(await ash.importDurable(partial));
   must(await ash.importDurable('[]', { pools: ['vpn'] }));
   expect(await request(ash, 'new')).toMatchObject(refused('unverified'));
-  must(await ash.importDurable(backup));
+  must(await ash.importDurable(backup, { complete: true }));
   expect(await add(ash, 'new')).not.toEqual(phone);
   const ivy = await joinAndStart(cleanup, replica('ivy'), must(ash.createToken()));
   await ivy.untilReady();

@@ -268,7 +268,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       onTestFinished(() => own.run());
       await holdRecordedAddresses(own);
       const allRanges = rangePeers.flatMap((each) => each.own).sort();
-      // They start together, because each confirms the other's moved state directory.
+      // They start together, because each confirms the other's register.
       const checks = rangePeers.map(async ({ name, listen, value, state, ...recorded }) => {
         const stateDir = createHome(cleanup);
         unpackTree(state, stateDir);

@@ -10,7 +10,8 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
 /**
@@ -56,4 +57,13 @@ export function unpackTree(
     else writeFileSync(fullPath, gunzipSync(Buffer.from(content, 'base64')));
     chmodSync(fullPath, Number.parseInt(mode, 8));
   }
+  const marker = Object.keys(tree).find((path) => /(^|\/)marker\.[0-9a-f]{16}$/.test(path));
+  if (marker !== undefined) eraseMarkerNote(dirname(join(root, marker)));
+}
+
+/** A recording stands for an upgrade in place, so the agent must not take its files for a restored copy. */
+function eraseMarkerNote(stateDir: string): void {
+  const database = new DatabaseSync(join(stateDir, 'hedgerow.db'));
+  database.exec("DELETE FROM notes WHERE name = 'marker'");
+  database.close();
 }

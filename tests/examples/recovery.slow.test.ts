@@ -61,4 +61,5 @@ test('the controller recovers a lost majority, and restores a backup with its po
   const fresh = await open(0, { replicas: entries.slice(0, 1) });
   await type(fresh, readme.after('Then restore the backup:'));
   expect(must(await fresh.export())).toBe(backup);
+  expect(await fresh.allocate('phone')).toMatchObject({ error: { code: 'unverified' } });
 });

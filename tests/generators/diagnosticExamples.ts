@@ -110,6 +110,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'guardians-lost': [{ members, quorum: 3, guardians: 4 }],
     doubted: [{ members: [member] }],
     copied: [{ members: ['birch'] }],
+    restored: [{}],
     confirmation: [{ members: [member] }],
     'no-hello': [{}],
     behind: [{}],

@@ -126,7 +126,7 @@ export const warningExamples: Examples<WarningArguments> = {
     unreachable: [copies],
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
-  'state-copied': { unconfirmed: [{ members: ['birch'] }], 'no-peers': [{}] },
+  'state-copied': { unconfirmed: [{ members: ['birch'] }] },
   'peer-unconfirmed': { 'machine-changed': [{ members: ['birch'] }] },
   'few-keys': { one: [{}], two: [{}] },
 };

@@ -110,7 +110,7 @@ describe.skipIf(blocked)('an agent with the privileges that it ships with', () =
     remove(a, '*');
     rmSync(stateDir, { recursive: true });
     await copyState(`${stateDir}.old`, stateDir);
-    await a.start();
+    await a.start('--alone');
     expect((await a.request('10.93.0.51')).ok).toBe(true);
     expect((await a.request('10.93.0.50')).answer).toMatchObject({ code: 103 });
 

@@ -23,7 +23,7 @@ export interface ShippedHost {
   readonly node: TestNode;
   /** Of its last start. */
   agent: AgentProcess;
-  start(): Promise<void>;
+  start(...args: readonly string[]): Promise<void>;
   /** Runs a shell script on the host. */
   sh(script: string): Promise<unknown>;
   /** Makes a network namespace without a process, which has these addresses. */
@@ -88,8 +88,8 @@ function toShippedHost(host: PrivateHost, node: TestNode): ShippedHost {
     host,
     node,
     agent: undefined as never,
-    async start() {
-      shippedHost.agent = node.start();
+    async start(...args) {
+      shippedHost.agent = node.start(...args);
       await shippedHost.agent.untilReady();
     },
     sh,

@@ -39,7 +39,7 @@ export function leaseService(ipam: () => Ipam<Lease>) {
       const checked = await ipam().import(backup, { adopt: true, dryRun: true });
       if (!checked.ok)
         for (const spec of checked.error.pools ?? []) must(await ipam().setPool(spec));
-      must(await ipam().import(backup, { adopt: true }));
+      must(await ipam().import(backup, { adopt: true, complete: true }));
     },
   };
 }

@@ -8,6 +8,26 @@ const copiedFile = 'cluster/register/copied.ts';
 /** Each shows in a situation of `copying.ts` or `edgeSites.ts`. */
 export const copyMutants: readonly Mutant[] = [
   withSituation(
+    'founderRestoredAlone',
+    mutant(
+      'copyNeedsNoVoucher',
+      'a restored founder that knows no other member boots',
+      copiedFile,
+      'copied.needsVoucher && !isPeer',
+      'false',
+    ),
+  ),
+  withSituation(
+    'bothMoved',
+    mutant(
+      'copyVouches',
+      'a copy vouches for another',
+      copiedFile,
+      '!isCopied && !awaitsOperator',
+      '!awaitsOperator',
+    ),
+  ),
+  withSituation(
     'cloneOfTwo',
     mutant(
       'cloneUnreported',

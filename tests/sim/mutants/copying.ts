@@ -103,7 +103,7 @@ function falselyDisowned(sim: Simulator): string | undefined {
   return firstProblem(cluster, !isServing(victim) && 'an unsigned statement stops a node');
 }
 
-/** Some members move to other disks at once, and the others write their registers meanwhile. */
+/** Some members move to other disks at once, and the others write their registers meanwhile. If all move, an operator confirms one. */
 function disksMoved(size: number, count: number): Situation {
   return (sim) => {
     const cluster = startCluster(sim, 7, size);
@@ -118,6 +118,13 @@ function disksMoved(size: number, count: number): Situation {
     wait(cluster, 5_000);
     for (const node of movers) node.start();
     wait(cluster, 5_000);
+    if (count === size) {
+      if (movers.some(isServing)) return 'copies vouch for each other';
+      const confirmed = nodeAt(cluster, 0);
+      confirmed.crash('crash', false);
+      confirmed.start({ isAlone: true });
+      wait(cluster, minute);
+    }
     const isLate = cluster.nodes.some((node) => !isServing(node) || node.disk.isCopied);
     return firstProblem(
       cluster,
@@ -155,6 +162,27 @@ function restoredOfThree(witnessState: 'off' | 'late'): Situation {
     wait(cluster, minute);
     return firstProblem(cluster, !isServing(restored) && 'a restored node does not catch up');
   };
+}
+
+/** The founder is restored from before the other member joined, and does not find it. */
+function founderRestoredAlone(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 7, 1);
+  const founder = nodeAt(cluster, 0);
+  const backup = founder.disk.history.length;
+  const later = cluster.addNode(founder);
+  later.start();
+  wait(cluster, minute);
+  if (!allocates(later)) return 'the second member gets no space';
+  cluster.tried.add('restore');
+  cutOff(cluster, founder);
+  founder.crash('restore', false);
+  founder.containers.reboot();
+  founder.disk.rollBack(founder.disk.history.length - backup);
+  founder.memory.forget();
+  founder.disk.isCopied = true;
+  restart(founder);
+  restart(founder);
+  return firstProblem(cluster, allocates(founder) && 'a copy allocates without a voucher');
 }
 
 /** A copy with offline blocks reaches no member, until the operator overrides the check. */
@@ -249,6 +277,7 @@ export const copySituations = {
   allSixMoved: disksMoved(6, 6),
   restoredWithoutWitness: restoredOfThree('off'),
   restoredWithLateWitness: restoredOfThree('late'),
+  founderRestoredAlone,
   copyIsCutOff,
   twoNewMachineIds,
   newMachineIdsUnnoticed,

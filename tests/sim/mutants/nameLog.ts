@@ -291,6 +291,22 @@ export const nameLog: readonly Mutant[] = [
     'storage.update({ accepted })',
     '',
   ),
+  killedByRestore(
+    'restores of files',
+    'logCopiesAllocate',
+    'a majority of copies allocates as if it were current',
+    'nameLog/confirmation.ts',
+    '!isVouchedFor(replica)',
+    'false',
+  ),
+  killedByRestore(
+    'restores of files',
+    'logCallOvertakesSuspension',
+    'a call is executed before the suspension that a copy has announced',
+    'nameLog/execute.ts',
+    ' || isSuspensionDue',
+    '',
+  ),
   killedBySituation(
     'while two are off',
     'logLeaveBlocked',

@@ -10,6 +10,8 @@ export class Checker {
   /** Whether a majority of the voters may have been destroyed. Only then may a replica report a loss. */
   isLossPossible = false;
   hasReportedLoss = false;
+  /** Moved disks may suspend allocation, but lose nothing, so all checks go on. */
+  hasMovedDisks = false;
   answered = 0;
   readonly #histories = new Map<string, Set<Operation>>();
   readonly #tables = new Map<number, string>();
@@ -42,7 +44,9 @@ export class Checker {
       throw new Violation(`${member} refused an entry: ${status.invalidEntry.detail}`);
     if (status.rivals.length > 0 && !this.isLossPossible)
       throw new Violation(`${member} reports a fork with ${status.rivals}`);
-    if (status.isUnverified && !this.hasReportedLoss) this.#restartAfterLoss();
+    const isExplainedByMove = this.hasMovedDisks && !this.isLossPossible;
+    if (status.isUnverified && !this.hasReportedLoss && !isExplainedByMove)
+      this.#restartAfterLoss();
     if (changes.length === 0 && this.#indexes.get(log) === status.index) return;
     this.#indexes.set(log, status.index);
     const bindings = new Map(log.table.list('vpn').map(({ address, name }) => [address, name]));

@@ -86,9 +86,13 @@ export const faults: Readonly<Record<string, Fault>> = {
     world.after(world.random.scaled(20, 8000), () => victim.restore(backup, 'files'));
     return true;
   },
-  moveDisks({ world }, victim) {
+  moveDisks({ world, checker }, victim) {
+    checker.hasMovedDisks = true;
     for (const machine of world.random.chance(0.5) ? world.machines : [victim])
       machine.restore(machine.disk, 'files');
+    world.after(5000, () => {
+      if (!checker.isLossPossible) victim.call({ type: 'resume' }, 2000, () => {});
+    });
     return true;
   },
   forceForget({ world, checker, casualty }) {

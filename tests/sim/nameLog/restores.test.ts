@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { decodeMessage } from '../../../packages/core/src/nameLog/wire.ts';
 import { cluster } from './cluster.ts';
+import { simulateFileRestores } from './fileRestores.ts';
 import { simulateForks } from './forks.ts';
 import type { Machine } from './machine.ts';
 import type { World } from './world.ts';
@@ -101,11 +102,15 @@ describe('a voter whose disk was rolled back', () => {
 
 describe('a replica whose database was copied or moved', () => {
   it.each([1, 2, 3, 6])(
-    'serves again after the databases of all %i members were moved',
+    'chooses no address after the databases of all %i members were moved, until a caller resumes',
     (members) => {
       const { world, a, allocate } = cluster(members);
       allocate(a, 'x');
       for (const machine of world.machines) machine.restore(machine.disk, 'files');
+      expect([allocate(a, 'y'), allocate(a, 'x')]).toEqual(['unverified', '10.0.0.2']);
+      expect(allocate(a, 'z', { address: '10.0.0.9' })).toBe('10.0.0.9');
+      world.ask(a, { type: 'resume' });
+      world.run(3000);
       expect(allocate(a, 'y')).toBe('10.0.0.3');
       expect(world.machines.filter(({ isCopied }) => isCopied)).toEqual([]);
     },
@@ -195,6 +200,11 @@ describe('a revision from a lost update is refused as ifRevision', () => {
     update(world, b, '"new"');
     expect(update(world, b, '"stale"', lost)).toMatchObject(refused);
   });
+});
+
+it('no call gets a used address after random restores of files, and only a restored majority suspends allocation', () => {
+  const outcomes = Array.from({ length: 30 }, (_, seed) => simulateFileRestores(seed));
+  expect(new Set(outcomes)).toEqual(new Set([true, false]));
 });
 
 it('the members agree on one history again after random restores from backups have forked the name log', {

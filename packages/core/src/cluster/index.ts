@@ -80,6 +80,7 @@ export {
   hasConfirmedQuorum,
   isIsolated,
   isUnconfirmedCopy,
+  lacksVoucher,
   membersAwaitedToConfirmCopy,
   minMembersForGuardians,
   storesRegisterAlone,

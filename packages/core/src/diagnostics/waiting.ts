@@ -70,6 +70,7 @@ export interface WaitingArguments {
     doubted: Members;
     confirmation: Members & WithRemovalAdvice;
     copied: Members;
+    restored: NoArguments;
     'no-hello': NoArguments;
     behind: NoArguments;
     suspended: NoArguments;
@@ -342,7 +343,7 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       'Make sure that no other machine runs with a copy of this state directory.',
     ],
     risk: risks.alone,
-    riskyCauses: ['doubted', 'confirmation', 'copied', 'no-hello', 'suspended'],
+    riskyCauses: ['doubted', 'confirmation', 'copied', 'restored', 'no-hello', 'suspended'],
     next: 'hedgerow status --wait ready',
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
@@ -362,6 +363,8 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
         `the agent cannot finish starting until another host confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${joinNames(members) || 'another host'} or repair the network. ${removal}`,
       copied: ({ members }) =>
         `the state directory was copied, moved or restored, so this host neither votes nor opens blocks until other hosts confirm it. Start ${joinNames(members)} or repair the network. ${startAloneAdvice(say)}`,
+      restored: () =>
+        `the state directory was copied, moved or restored, and no other host can vouch for it, so this host opens no blocks. Hosts that joined after the copy was made may use its space: if there are any, ${say.joinAsNew}. Only if there are none and this is the latest and only copy, ${say.startOnceWith} \`alone\``,
       behind: () =>
         "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once hosts that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>

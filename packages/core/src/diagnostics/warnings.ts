@@ -84,7 +84,7 @@ export interface WarningArguments {
     'event-loop': { readonly longestMs: number };
   };
   'state-removed': { database: { readonly path: string } };
-  'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': NoArguments };
+  'state-copied': { unconfirmed: { readonly members: readonly string[] } };
   'peer-unconfirmed': { 'machine-changed': { readonly members: readonly string[] } };
   'forgotten-host': {
     /** `containers` lists the first of `count`. `duplicated` has the addresses that a member has allocated again. */
@@ -429,7 +429,7 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     title: 'The state directory was copied, moved or restored',
     severity: 'warning',
     impact:
-      'The host may have forgotten votes and allocations. It withholds votes until the other hosts confirm it, if there are any.',
+      'The host may have forgotten votes and allocations. It withholds votes until the other hosts confirm it.',
     steps: applyRemedySteps,
     risk: risks.alone,
     runbook: 'docs/runbooks/restored-disk.md#the-node-waits-for-its-peers',
@@ -438,11 +438,6 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         message:
           'the state directory was copied, moved or restored, so this host withholds votes until other hosts confirm it',
         remedy: `Start or upgrade ${joinNames(members)}, or repair the network. ${startAloneAdvice(say)}`,
-      }),
-      'no-peers': () => ({
-        message:
-          'the state directory was copied, moved or restored, and no other host can confirm that it is current. An old copy allocates addresses again that were allocated after it was made',
-        remedy: `Compare ${say.either('"hedgerow addr ls"', say.name('addr ls'))} with the addresses in use. The next start clears this warning`,
       }),
     },
   },

@@ -3,6 +3,7 @@
  * renews it, which shows that the callers still wait. Batches behind it then leave its names alone, so a slow member
  * cannot starve.
  */
+import { isSuspensionDue } from './confirmation.ts';
 import { Draft } from './draft.ts';
 import { execute } from './execute.ts';
 import { conflictKeysOf } from './lateCalls.ts';
@@ -28,7 +29,13 @@ export function executeBatches(replica: Replica, { batches, recentKeys }: Leader
   const index = replica.storage.head.at.index + 1;
   const draft = new Draft(replica.storage.table, index);
   const { pools, allReadValues } = replica.view;
-  const workspace = { draft, pools, allReadValues, limit: replica.sizes.names };
+  const workspace = {
+    draft,
+    pools,
+    allReadValues,
+    limit: replica.sizes.names,
+    isSuspensionDue: isSuspensionDue(replica),
+  };
   const sessionRows: Row[] = [];
   const reservedKeys = new Set<string>();
   let size = 0;

@@ -128,7 +128,7 @@ function bind(
 }
 
 function findFreeAddress(
-  { draft, limit }: CommandWorkspace,
+  { draft, limit, isSuspensionDue }: CommandWorkspace,
   pool: BookPool,
   { address: requested, isAdopted }: NameRequest,
   excluded: readonly Prefix[],
@@ -140,10 +140,10 @@ function findFreeAddress(
       `pool ${pool.name} has reached its limit of ${limit} names; release some, or add another pool`,
     );
   if (requested !== undefined) return checkUnbound(draft, pool.name, requested);
-  if (draft.isUnverified)
+  if (draft.isUnverified || isSuspensionDue)
     return refuse(
       'unverified',
-      `pool ${pool.name} may have lost its latest allocations, so devices may use addresses that seem free; compare \`hedgerow addr export\` with your devices, then run \`hedgerow addr import\` with the complete list of all durable=only pools`,
+      `pool ${pool.name} may lack its latest allocations after a restore or a lost majority, so devices may use addresses that seem free; list the devices that it lacks in a file, and run \`hedgerow addr import FILE --complete\``,
     );
   const address = chooseAddress(draft, pool, excluded);
   if (address !== undefined) return ok(address);

@@ -30,6 +30,8 @@ export interface MessageHeader {
   readonly marks?: readonly VoterProgress[] | undefined;
   /** True while the sender's store may be an outdated copy. */
   readonly isUnconfirmed?: boolean | undefined;
+  /** True from when the sender finds that changes may be lost until it has suspended automatic allocation. */
+  readonly mustSuspend?: boolean | undefined;
 }
 
 /** The content of a message. `docs/explanation/protocol/name-log.md` describes each type. */

@@ -226,7 +226,7 @@ export function stepDown(replica: Replica): void {
 }
 
 function headerOf(replica: Replica): MessageHeader {
-  const { term, at, marks = [] } = replica.storage.head;
+  const { term, at, marks = [], hasForked } = replica.storage.head;
   const hasLeader = leaderOf(replica) !== undefined;
   return {
     store: replica.self.store,
@@ -236,5 +236,6 @@ function headerOf(replica: Replica): MessageHeader {
     hasLeader,
     marks,
     ...(isStoreUnconfirmed(replica) && { isUnconfirmed: true }),
+    ...(hasForked && { mustSuspend: true }),
   };
 }

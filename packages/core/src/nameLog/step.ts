@@ -61,6 +61,7 @@ function updatePeer(replica: Replica, from: MemberId, message: Message): void {
     hasLeader,
     marks,
     isUnconfirmed: message.isUnconfirmed,
+    mustSuspend: message.mustSuspend,
     storedIndex,
     isRival,
     lastContactMs: nowMs,

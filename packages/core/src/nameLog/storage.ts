@@ -16,7 +16,7 @@ export interface Head {
   /** The replica's vote for the entry after `at`. */
   readonly accepted?: Accepted | undefined;
   readonly generation: number;
-  /** True from when the replica discards a conflicting history until it has suspended automatic allocation. */
+  /** True from when the replica discards a conflicting history, or finds no voter to vouch for its copy, until it has suspended automatic allocation. */
   readonly hasForked?: boolean;
   /** True from then until the table is verified again. */
   readonly hasLostFork?: boolean;

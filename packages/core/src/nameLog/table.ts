@@ -59,6 +59,11 @@ export class Table implements NameTableReader {
     return this.pools.get(pool)?.byAddress.get(address);
   }
 
+  hasEverBound(pool: string, address: AddressText): boolean {
+    const table = this.pools.get(pool);
+    return table !== undefined && (table.byAddress.has(address) || table.released.has(address));
+  }
+
   list(pool: string): readonly NameBinding[] {
     return [...(this.pools.get(pool)?.byAddress.values() ?? [])];
   }

@@ -147,6 +147,8 @@ export interface NameTableReader {
   readonly revision: number;
   byName(pool: string, name: string): NameBinding | undefined;
   byAddress(pool: string, address: AddressText): NameBinding | undefined;
+  /** True if a name has this address, or the table remembers its release. */
+  hasEverBound(pool: string, address: AddressText): boolean;
   /** The pool's bindings, in no particular order. */
   list(pool: string): readonly NameBinding[];
   count(pool: string): number;

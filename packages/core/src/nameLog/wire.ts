@@ -114,6 +114,7 @@ const header: z.ZodType<MessageHeader> = z.object({
     .max(maxVoters + 1)
     .optional(),
   isUnconfirmed: z.boolean().optional(),
+  mustSuspend: z.boolean().optional(),
 });
 
 const body: z.ZodType<Body> = z.discriminatedUnion('type', [

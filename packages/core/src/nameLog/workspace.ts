@@ -13,6 +13,8 @@ export interface CommandWorkspace {
   /** The most names in one pool. */
   readonly limit: number;
   readonly allReadValues?: NameLogView['allReadValues'];
+  /** True if a replica is about to suspend automatic allocation. No call may overtake that. */
+  readonly isSuspensionDue?: boolean;
 }
 
 /** The refusal of a new address in a disabled pool. */

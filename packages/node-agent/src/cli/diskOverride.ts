@@ -6,6 +6,7 @@ import type { Status } from '../contract/status.ts';
 /** The causes of the waiting code `start` for which the node needs its peers to confirm its disk. */
 const peerConfirmationCauses: ReadonlySet<string> = new Set([
   'copied',
+  'restored',
   'confirmation',
   'doubted',
   'suspended',

@@ -26,9 +26,8 @@ export interface DurableImportOptions {
   /** Checks the file and changes nothing. */
   readonly dryRun?: boolean | undefined;
   /**
-   * Whether the import ends the state `unverified`, which follows a lost majority. `true` confirms that no other name is
-   * missing. Pass `false` in an import that runs at every start. Default: true if the file has every allocation that the
-   * `durable=only` pools still have, as a completed export does.
+   * Confirms that no other name is missing, and ends the state `unverified`. That state follows a lost majority, a restore of
+   * the replicas' files, and the import of another cluster's export. Default: false.
    */
   readonly complete?: boolean | undefined;
   /** The CSV columns or JSON fields to read, as in `{ name: 'DNS name' }`. An empty title ignores `pool`, `value` or `poolDefinitions`. */
@@ -52,7 +51,7 @@ export interface DurableImportReport {
   readonly added: number;
   /** How many addresses of the file were already allocated to the same names. */
   readonly unchanged: number;
-  /** True if automatic allocation stays suspended, because the file was not `complete`. */
+  /** True if automatic allocation is suspended until an import with `complete`. */
   readonly unverified?: boolean;
 }
 

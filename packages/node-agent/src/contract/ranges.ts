@@ -124,6 +124,11 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
   /** Lists the addresses that `allocate` has allocated on this peer. */
   allocations(): IpamResult<readonly RangeAllocation[]>;
   /**
+   * Confirms that `allocations` and `own` lack nothing that is in use. After the state directory was copied, moved or restored,
+   * `allocate` chooses no address until then, and fails with `unverified`. So does `requestRange`, if no other peer can vouch.
+   */
+  confirmRestore(): Promise<IpamResult<void>>;
+  /**
    * Adds the pool that `spec` defines, such as `more=10.246.0.0/16,block=24`. If it exists, the call widens it to that prefix, or
    * sets the properties that `spec` lists. It succeeds only once the change holds, which for properties needs a majority of all peers.
    * After `unconfirmed`, repeat the call.

@@ -22,7 +22,7 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   conflict: [],
   'no-space': [],
   limit: [],
-  unverified: [],
+  unverified: ['restored'],
   'not-ready': ['leaving', 'no-majority', 'version-unknown'],
   aborted: [],
   unconfirmed: [],
@@ -50,7 +50,7 @@ function messageOfCode(code: string, kind: LibraryKind): string | undefined {
     'not-allowed': noKey,
     'not-authority': noKey,
     unverified:
-      'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.',
+      'The pools may lack their latest allocations after a restore or a lost majority, so devices may use addresses that seem free. Pass the devices that list() lacks to import(data, { complete: true }). If it lacks none, `data` is "[]".',
     self: `A ${kind} cannot remove itself by force. Nothing was changed. Instead ${run('leave')}.`,
     'token-expired': `Cannot join: the invitation has expired. If that is unexpected, correct the clocks of the ${kind}s. ${invite}`,
     'token-issuer': `Cannot join: the member that created the invitation may no longer admit others. ${invite}`,

@@ -8,7 +8,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { statfsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { createDurably, removeDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
@@ -39,17 +39,24 @@ const unstableFsTypes: ReadonlySet<number> = new Set([
   0xfe534d42, // SMB2
 ]);
 
-/** True if the file system keeps inodes and birth times. Where Node has no birth time, it reports 0 or the change time. */
+/** True if the file system keeps inodes and birth times. */
 function hasStableInodes(directory: string): boolean {
   try {
     if (unstableFsTypes.has(statfsSync(directory).type >>> 0)) return false;
-    return [directory, databasePath(directory)].some((path) => {
-      const { birthtimeNs, ctimeNs } = statSync(path, { bigint: true });
-      return birthtimeNs > 0n && birthtimeNs !== ctimeNs;
-    });
+    return showsBirthTime(databasePath(directory), statSync(directory, { bigint: true }).dev);
   } catch {
     return false;
   }
+}
+
+/**
+ * True if this path or a directory above it on the same device has a birth time. Without one, Node reports 0 or the change
+ * time. Both times are also equal in files that were copied within one tick of the clock, so the directories count too.
+ */
+function showsBirthTime(path: string, device: bigint): boolean {
+  const { birthtimeNs, ctimeNs, dev } = statSync(path, { bigint: true });
+  if (dev === device && birthtimeNs > 0n && birthtimeNs !== ctimeNs) return true;
+  return dirname(path) !== path && showsBirthTime(dirname(path), device);
 }
 
 /** The names of the marker files in a directory. */

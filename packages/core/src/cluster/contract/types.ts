@@ -172,6 +172,8 @@ export type Input =
   | { readonly type: 'namedRanges'; readonly ranges: readonly Cidr[] }
   /** Replaces the `chosenBlocks` of the start. */
   | { readonly type: 'chosen'; readonly blocks: readonly Piece[] }
+  /** The program of a peer confirms that its copied state directory lacks nothing. */
+  | { readonly type: 'restoreConfirmed' }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }
   /**

@@ -31,10 +31,12 @@ import {
 } from '../members/index.ts';
 import { formerOwnersOfHoldDowns, guardiansInContact } from '../recovery/index.ts';
 import {
+  awaitsHellos,
   guardiansOf,
   hasOwnQuorum,
   isIsolated,
   isStartConfirmed,
+  lacksVoucher,
   membersAwaitedToConfirmCopy,
   missingGuardians,
 } from '../register/index.ts';
@@ -145,6 +147,8 @@ export function waitingOf(
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
     const members = isSetOutdated(state) ? [] : membersAwaitedToConfirmCopy({ state, env });
     if (members.length > 0) waitingCodes.push(waiting('start', 'copied', { members }));
+    else if (lacksVoucher(state) && awaitsHellos(state))
+      waitingCodes.push(waiting('start', 'restored', {}));
     else waitingCodes.push(waitingForStart(state, currentMembers({ state, env })));
   }
   if (state.register.doubt !== undefined && !isIsolated(state))

@@ -68,6 +68,7 @@ import {
 } from '../recovery/index.ts';
 import {
   hasOwnQuorum,
+  markCopyVouchedFor,
   onHeartbeatReply,
   onIsolated,
   onOwnRegisterAnswer,
@@ -165,7 +166,7 @@ export function routeInput(turn: Turn, input: Input): void {
   }
 }
 
-/** Routes the inputs that report what the agent observes in its run directory and on its networks. */
+/** Routes the inputs that report what the agent observes in its run directory and on its networks, and what its user confirms. */
 function onHostInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'usage':
@@ -192,6 +193,8 @@ function onHostInput(turn: Turn, input: Input): void {
       return orderDrains(turn, input);
     case 'lossAccepted':
       return clearWipedAlarm(turn);
+    case 'restoreConfirmed':
+      return markCopyVouchedFor(turn);
   }
 }
 

@@ -4,6 +4,9 @@
  * Guarantees: the node neither boots nor votes until enough peers have sent `hello`. Four or more guardians then outvote
  * what it forgot. Three do not, so in such a register it makes no promise until it has accepted a new ballot, whose value
  * the other two have supplied. If one of those is a copy too, it answers the owner, or no quorum could form.
+ *
+ * Copies cannot vouch for each other, because none knows the members that joined after the backup. Without a voucher, a host
+ * does not boot. A peer does, so that its program keeps its ranges, but it stays unconfirmed.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
@@ -27,6 +30,17 @@ export function isUnconfirmedCopy(state: NodeState): boolean {
 /** True while too few peers have sent `hello` to a copied state directory. */
 export function awaitsHellos(state: NodeState): boolean {
   return state.copied?.hasEnoughHellos === false;
+}
+
+/** True while neither an operator nor a member that is no copy has vouched for this node's copied files. */
+export function lacksVoucher(state: NodeState): boolean {
+  return state.copied?.needsVoucher === true;
+}
+
+/** Records that a member vouches for the copied files, or that the program of a peer does. */
+export function markCopyVouchedFor({ state }: Turn): void {
+  const { copied } = sliceOf(state, 'register');
+  if (copied !== undefined) copied.needsVoucher = false;
 }
 
 function hasDeparted({ state, env }: NodeContext, member: MemberId): boolean {
@@ -99,11 +113,14 @@ export function withholdsVote(turn: Turn, from: MemberId, request: Ask<Estate, C
 export function recordHelloForCopyCheck(
   turn: Turn,
   from: MemberId,
-  { isCopied }: Extract<Message, { type: 'hello' }>,
+  { isCopied, awaitsOperator }: Extract<Message, { type: 'hello' }>,
 ): void {
   const { state } = turn;
   const slice = sliceOf(state, 'register');
   slice.copied?.isCopyBySender.set(from, isCopied === true);
+  // Before the boot, a `hello` that contradicts the register stops the start. A peer may already have booted.
+  const isContradicted = state.booted && state.needsConfirmation;
+  if (!isCopied && !awaitsOperator && !isContradicted) markCopyVouchedFor(turn);
   if (isCopied && guardiansOf(state).members.includes(from)) slice.wantsRewrite = true;
 }
 
@@ -119,9 +136,11 @@ export function confirmCopiedStateDirectory(turn: Turn): boolean {
   if (copied === undefined || copied.needsOperator || membersAwaitedToConfirmCopy(turn).length > 0)
     return false;
   if (copied.hasEnoughHellos) {
-    if (slice.booted) markCopyConfirmed(turn);
+    if (slice.booted && !copied.needsVoucher) markCopyConfirmed(turn);
     return false;
   }
+  const isPeer = turn.state.offline?.chosen !== undefined;
+  if (copied.needsVoucher && !isPeer) return false;
   copied.hasEnoughHellos = true;
   return true;
 }

@@ -15,8 +15,11 @@ export {
   passesCloneCheck,
 } from './clones.ts';
 export {
+  awaitsHellos,
   confirmCopiedStateDirectory,
   isUnconfirmedCopy,
+  lacksVoucher,
+  markCopyVouchedFor,
   membersAwaitedToConfirmCopy,
   recordHelloForCopyCheck,
   rewriteRegisterIfRequested,

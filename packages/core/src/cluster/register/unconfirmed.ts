@@ -18,23 +18,35 @@ export function checkForCopiedState(turn: Turn, input: Extract<Input, { type: 's
   else if (input.suspicion !== undefined)
     awaitOperator(turn, alarm('clone', 'machine-changed', { detail: input.suspicion }));
   else if (input.isAlone) markCopyConfirmed(turn);
-  else if (input.isCopied || isUnconfirmed) withholdVotes(turn, false);
+  else if (input.isCopied || isUnconfirmed)
+    withholdVotes(turn, {
+      needsOperator: false,
+      needsVoucher: input.isCopied === true && hasBlocks(turn.state),
+    });
 }
 
 /** Stops this node until an operator confirms its state directory. If a later start lacks the evidence, peers confirm it. */
 export function awaitOperator(turn: Turn, evidence: Alarm): void {
   const { record } = turn.state.clones;
   if (!record.isUnconfirmed) storeCloneRecord(turn, { ...record, isUnconfirmed: true });
-  withholdVotes(turn, true);
+  withholdVotes(turn, { needsOperator: true, needsVoucher: false });
   quarantine(turn, '', evidence);
 }
 
-function withholdVotes({ state }: Turn, needsOperator: boolean): void {
+/** False if all pools have `durable=only`. The name log has a check of its own. */
+function hasBlocks({ pools }: NodeState): boolean {
+  return [...pools.values()].some(({ durable }) => !durable);
+}
+
+function withholdVotes(
+  { state }: Turn,
+  needs: { needsOperator: boolean; needsVoucher: boolean },
+): void {
   const ballots = new Map(
     [...state.acceptors].map(([key, { record }]) => [key, record.accepted?.ballot ?? seedBallot]),
   );
   sliceOf(state, 'register').copied = {
-    needsOperator,
+    ...needs,
     isCopyBySender: new Map(),
     hasEnoughHellos: false,
     ballots,

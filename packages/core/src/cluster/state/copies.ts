@@ -22,6 +22,8 @@ export interface CloneDetection {
 export interface UnconfirmedCopy {
   /** True if the original may still run. Peers cannot rule that out, so only an operator can confirm the directory. */
   readonly needsOperator: boolean;
+  /** True until a member that is no copy, or an operator, vouches for the space that these copied files list. */
+  needsVoucher: boolean;
   /** The members that have sent `hello`, and whether each said that its state directory is a copy too. */
   readonly isCopyBySender: Map<MemberId, boolean>;
   /** True once enough members have sent `hello`. */

@@ -14,6 +14,7 @@ import {
   hasRecentCloneReport,
   isIsolated,
   isUnconfirmedCopy,
+  lacksVoucher,
   storesRegisterAlone,
 } from '../register/index.ts';
 import {
@@ -93,7 +94,9 @@ export function pinnedBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): rea
   const { pins, stored } = state.offline ?? {};
   const { pinned } = stored ?? {};
   if (!pins || pinned === undefined) return [];
-  if (state.isInDoubt || isIsolated(state) || isUnconfirmedCopy(state)) return [];
+  // A peer that waits only for a voucher has heard from the members that it knows, and its program keeps its ranges.
+  const awaitsPeers = isUnconfirmedCopy(state) && !(state.booted && lacksVoucher(state));
+  if (state.isInDoubt || isIsolated(state) || awaitsPeers) return [];
   return offlineBlocksOf(state, env).filter((block) => listsBlock(pinned, block));
 }
 

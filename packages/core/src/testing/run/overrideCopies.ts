@@ -1,11 +1,11 @@
-/** The operator's step for a copied state directory whose peers are permanently off: one start with `--alone`. */
-import { membersAwaitedToConfirmCopy } from '../../cluster/register/index.ts';
+/** The operator's step for a copied state directory that no peer can confirm: one start with `--alone`. */
+import { lacksVoucher, membersAwaitedToConfirmCopy } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
 
 /** How long the operator lets a copy wait for its peers, in milliseconds. */
 const peerTimeoutMs = 120_000;
 
-/** Restarts each copy that waits for a machine which will not return. Repeats while any copy is unconfirmed. */
+/** Restarts each copy that waits for a machine which will not return, or for a voucher. Repeats while any copy is unconfirmed. */
 export function startStuckCopiesAlone(cluster: World): void {
   if (!cluster.nodes.some(isUnconfirmedCopy)) return;
   cluster.after(peerTimeoutMs, () => {
@@ -27,5 +27,7 @@ function waitsForLostPeer({ cluster, state, replica, member, isGone }: Machine):
   const countMachines = (each: string): number =>
     cluster.nodesOf(each).filter((node) => !node.isGone).length;
   const awaitedMembers = membersAwaitedToConfirmCopy({ state, env: { replica } });
-  return countMachines(member) === 1 && awaitedMembers.some((each) => countMachines(each) === 0);
+  if (countMachines(member) !== 1) return false;
+  if (awaitedMembers.length === 0) return lacksVoucher(state);
+  return awaitedMembers.some((each) => countMachines(each) === 0);
 }

@@ -25,7 +25,7 @@ function afterJoins(count: number): string {
   const entrance = {
     state: { store, key: sponsor },
     env: { replica: { admissions, members: new Map(), levels: { needed: 0 } } },
-    shell: { dispatch: () => {} },
+    shell: { state: {}, dispatch: () => {} },
     log: { info: () => {} },
   } as unknown as JoinContext;
   const proof = signBearerProof(signerOf(bearer), newcomer.member);

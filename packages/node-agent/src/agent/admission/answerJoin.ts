@@ -7,7 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Input } from '@hedgerow/core/internal/cluster';
+import { type Input, lacksVoucher, type NodeState } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/internal/entries';
 import type { Pool } from '@hedgerow/core/internal/pool';
@@ -30,7 +30,7 @@ import { checkJoinerKind, type KindSources } from './mixedKinds.ts';
 export interface JoinContext extends KindSources {
   readonly options: { readonly stateDir: string; readonly routes?: string | undefined };
   readonly state: OpenedState;
-  readonly shell: { dispatch(input: Input): void };
+  readonly shell: { readonly state: NodeState; dispatch(input: Input): void };
   readonly log: Log;
   readonly pools?: readonly Pool[];
 }
@@ -46,6 +46,12 @@ const maxMembersInMessage = 8;
 
 /** A joining node is redirected to at most this many addresses of sponsors. */
 const maxRedirectAddresses = 32;
+
+const unconfirmedRestore: Refusal = {
+  code: 'sponsor-restored',
+  message:
+    'The member that answered runs on a copied or restored state directory, and admits no member until that is confirmed. Run "hedgerow status" there, or call confirmRestore() on a peer of openRanges. Then join again.',
+};
 
 /** Admits, redirects or refuses `peer`. `remoteAddress` is the IP address that it connected from. */
 export function answerJoin(
@@ -82,6 +88,8 @@ export function answerJoin(
   const mayAdmit = admissions.mayAdmit(context.state.key.member, invitation.role);
   if (counter !== context.state.key.member || !mayAdmit)
     return redirectToSponsors(context, invitation);
+  // A new member would vouch for the copy, and get space that others may have.
+  if (lacksVoucher(context.shell.state)) return refusalAnswer(unconfirmedRestore);
   const voucherResult = voucher ? redeemVoucher(context, invitation, voucher) : ok({});
   if (!voucherResult.ok) return refusalAnswer(voucherResult.error);
   const recordUseResult = recordTokenUse(context, peer, signed, invitation);

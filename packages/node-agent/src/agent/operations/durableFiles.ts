@@ -23,7 +23,12 @@ import type { MethodContext } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
 import { type ExistingAllocations, type ImportAddition, planImport } from './importPlan.ts';
 import { checkPoolDefinitions } from './importPools.ts';
-import { type ImportContent, type ImportResult, withNameLogRecovery } from './importRecovery.ts';
+import {
+  type BeforeAdding,
+  type ImportContent,
+  type ImportResult,
+  withNameLogRecovery,
+} from './importRecovery.ts';
 import { submitCommand } from './sharedNames.ts';
 
 type AgentMethods = DurableMethods & ClusterQueries;
@@ -89,7 +94,9 @@ async function importFile(context: ImportContext, data: string | Uint8Array): Im
   const content = { rows: rows.value, pools: pools.value };
   const definitionsCheck = checkPoolDefinitions(parts, content);
   if (!definitionsCheck.ok) return definitionsCheck;
-  return withNameLogRecovery(parts, content, options, () => importRows(context, content));
+  return withNameLogRecovery(parts, content, options, (beforeAdding) =>
+    importRows(context, content, beforeAdding),
+  );
 }
 
 /** The most addresses that an export of these pools can have. */
@@ -98,7 +105,11 @@ function capacityOf(pools: readonly Pool[]): number {
   return durableOnlyCount * maxNames + (durableOnlyCount < pools.length ? maxDurableAddresses : 0);
 }
 
-async function importRows(context: ImportContext, { rows, pools }: ImportContent): ImportResult {
+async function importRows(
+  context: ImportContext,
+  { rows, pools }: ImportContent,
+  beforeAdding?: BeforeAdding,
+): ImportResult {
   const existing = await readExistingAllocations(context, pools);
   if (!existing.ok) return existing;
   const { additions, unchanged, conflicts } = await planImport(rows, pools, existing.value);
@@ -106,6 +117,8 @@ async function importRows(context: ImportContext, { rows, pools }: ImportContent
   if (!obstacles.ok) return obstacles;
   const all = [...conflicts, ...obstacles.value];
   if (all.length > 0) return refuseConflicts(all);
+  const prepared = await beforeAdding?.(additions);
+  if (prepared?.ok === false) return prepared;
   const result = context.options.dryRun ? ok(undefined) : await allocateAll(context, additions);
   return result.ok ? ok({ added: additions.length, unchanged }) : result;
 }

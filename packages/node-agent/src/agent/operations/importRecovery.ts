@@ -1,17 +1,15 @@
 /**
- * Decides what an import means for a name log that has lost a majority. Such a log may lack names whose devices still use their
- * addresses, so only the complete list lets it allocate automatically again.
+ * Decides what an import means for a name log that may lack names whose devices still use their addresses. That is so after a
+ * lost majority, and after the import of a backup. Only the caller can say that no name is missing.
  */
-import { ok, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
-import { parseRequested } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { DurableFileMethods, DurableImportOptions } from '../../contract/durableFiles.ts';
 import type { NumberedRow } from '../../support/durableFile/rows.ts';
-import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { locateRow } from './importPlan.ts';
+import { type ImportAddition, locateRow } from './importPlan.ts';
 
 export type ImportResult = ReturnType<DurableFileMethods['importDurable']>;
 
@@ -21,14 +19,18 @@ export interface ImportContent {
   readonly pools: readonly Pool[];
 }
 
-/** Lets a name log that has lost its voters recover, runs the import, and resumes allocation if the file is complete. */
+/** An import calls this after its checks, and before its first change. */
+export type BeforeAdding = (additions: readonly ImportAddition[]) => Promise<Result<unknown>>;
+
+/** Lets a name log that has lost its voters recover, and runs the import. A backup suspends allocation, and `complete` resumes it. */
 export async function withNameLogRecovery(
   parts: Parts,
   content: ImportContent,
-  { complete, dryRun, signal }: DurableImportOptions,
-  work: () => ImportResult,
+  options: DurableImportOptions,
+  work: (beforeAdding?: BeforeAdding) => ImportResult,
 ): ImportResult {
   const { sharedNames } = parts;
+  const { complete, dryRun, signal } = options;
   const durableOnlyPools = durablePools(parts);
   // Allocation resumes in all of these pools at once, so an import into some of them is not enough.
   const omittedPool = durableOnlyPools.find(
@@ -45,14 +47,18 @@ export async function withNameLogRecovery(
   if (!nameLogResult.ok) return nameLogResult;
   // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported
   // names, and must not resume allocation.
-  const wasSuspended = sharedNames.status()?.isUnverified;
-  const report = await work();
+  let isSuspended = sharedNames.status()?.isUnverified;
+  const report = await work(async (additions) => {
+    if (isSuspended || !isExport(content, options) || !hasForeignAddress(parts, additions))
+      return ok(undefined);
+    isSuspended = true;
+    return dryRun ? ok(undefined) : sharedNames.call({ type: 'suspend' }, { signal });
+  });
   if (!report.ok) return report;
   const dismissResult = complete && !dryRun ? parts.reports.archived?.dismiss() : undefined;
   if (dismissResult?.ok === false) return dismissResult;
-  if (!wasSuspended) return report;
-  const isComplete = complete ?? (!omittedPool && (await fileHasEveryName(parts, content)));
-  if (!isComplete) return ok({ ...report.value, unverified: true });
+  if (!isSuspended) return report;
+  if (!complete) return ok({ ...report.value, unverified: true });
   if (dryRun) return report;
   const resumeResult = await sharedNames.call({ type: 'resume' }, { signal });
   return resumeResult.ok ? report : resumeResult;
@@ -64,14 +70,15 @@ function affectsDurableOnlyPool({ rows, pools }: ImportContent): boolean {
   return shared.length > 0 && (rows.length === 0 || rows.some((row) => locateRow(row, shared).ok));
 }
 
-/** True if the file lacks no allocation of the table. It has no conflict, so equal addresses have equal names. */
-async function fileHasEveryName(parts: Parts, { rows }: ImportContent): Promise<boolean> {
-  const addressesInFile = new Set<string>();
-  await eachInTurns(rows, ({ address }) => {
-    const parsed = parseRequested(address.trim());
-    if (parsed.ok) addressesInFile.add(formatAddress(parsed.value));
-  });
-  return durablePools(parts).every(({ name }) =>
-    parts.sharedNames.table.list(name).every(({ address }) => addressesInFile.has(address)),
+/** True if Hedgerow wrote the file. Only an export has pool definitions, which the caller may have chosen to ignore. */
+function isExport({ rows }: ImportContent, { columns }: DurableImportOptions): boolean {
+  return columns?.poolDefinitions === '' || rows.some((row) => row.poolDefinitions !== undefined);
+}
+
+/** True if the table has never had one of these addresses. Their export is then from another history, which may have gone on. */
+function hasForeignAddress({ sharedNames }: Parts, additions: readonly ImportAddition[]): boolean {
+  return additions.some(
+    ({ pool, parsed }) =>
+      pool.durable && !sharedNames.table.hasEverBound(pool.name, formatAddress(parsed)),
   );
 }

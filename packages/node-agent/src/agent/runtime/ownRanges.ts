@@ -95,9 +95,18 @@ export class OwnRanges extends RangeKeeper {
     const record = loadRecord(store, node.env.replica.pins.of(key.member)?.sequence ?? 0);
     if (!record.ok) return record;
     const allocations = Allocations.open(store);
-    return allocations.ok
-      ? ok(new OwnRanges(node, value, allocations.value, record.value))
-      : allocations;
+    if (!allocations.ok) return allocations;
+    // No other peer knows these names. Store that now, because no start recognizes the copy once its marker is renewed.
+    const suspended = node.isCopied ? allocations.value.suspend() : ok(undefined);
+    if (!suspended.ok) return suspended;
+    return ok(new OwnRanges(node, value, allocations.value, record.value));
+  }
+
+  /** Lets the peer choose addresses and ranges again after a restore. Codes: `storage-...`. */
+  confirmRestore(): Result<void> {
+    const resumed = this.allocations.resume();
+    if (resumed.ok) this.node.shell.dispatch({ type: 'restoreConfirmed' });
+    return resumed;
   }
 
   /** Call it when the reducer has processed its inputs. The work waits until the shell accepts inputs again. */

@@ -32,6 +32,9 @@ const addressNotePrefix = 'range address ';
 /** With a pool's name appended, this names the note of the address that was allocated last. */
 const cursorNotePrefix = 'range cursor ';
 
+/** This note exists from a restore until the program confirms that it has recorded the missing allocations. */
+const unverifiedNoteName = 'range unverified';
+
 const allocationShape = z.object({
   name: z.string(),
   address: z.string(),
@@ -45,6 +48,7 @@ const allocationShape = z.object({
 export class Allocations {
   readonly #notes: Notes;
   readonly #byAddress = new Map<string, RangeAllocation>();
+  #isUnverified = false;
 
   private constructor(notes: Notes) {
     this.#notes = notes;
@@ -54,7 +58,10 @@ export class Allocations {
   static open(notes: Notes): Result<Allocations> {
     const stored = notes.notes(addressNotePrefix);
     if (!stored.ok) return stored;
+    const unverifiedNote = notes.note(unverifiedNoteName);
+    if (!unverifiedNote.ok) return unverifiedNote;
     const allocations = new Allocations(notes);
+    allocations.#isUnverified = unverifiedNote.value !== undefined;
     try {
       for (const text of stored.value.values()) {
         const parsed = allocationShape.parse(JSON.parse(text));
@@ -69,6 +76,19 @@ export class Allocations {
     return ok(allocations);
   }
 
+  /** Stops choosing addresses until `resume`, also across restarts. Codes: `storage-...`. */
+  suspend(): Result<void> {
+    this.#isUnverified = true;
+    return this.#notes.putNotes({ [unverifiedNoteName]: 'true' });
+  }
+
+  /** Ends `suspend`. Codes: `storage-...`. */
+  resume(): Result<void> {
+    const stored = this.#notes.putNotes({ [unverifiedNoteName]: undefined });
+    if (stored.ok) this.#isUnverified = false;
+    return stored;
+  }
+
   at(address: string): RangeAllocation | undefined {
     return this.#byAddress.get(address);
   }
@@ -79,7 +99,7 @@ export class Allocations {
 
   /**
    * Returns the name's address in each source, and allocates all that it lacks or none. `requested` is the address in one
-   * of them. Codes: `held`, `no-space`, `outside`, `reserved`, `taken`, `storage-...`.
+   * of them. Codes: `held`, `no-space`, `outside`, `reserved`, `restored`, `taken`, `storage-...`.
    */
   allocate(
     name: string,
@@ -99,6 +119,8 @@ export class Allocations {
         requested && source === requestedSource
           ? this.#chooseExactly(name, source.pool, requested)
           : this.#choose(name, source);
+      // Recording one address after a restore must not depend on a choice in another pool.
+      if (requested && !chosenAllocation.ok && chosenAllocation.error.code === 'restored') continue;
       if (!chosenAllocation.ok) return chosenAllocation;
       all.push(chosenAllocation.value);
     }
@@ -180,6 +202,11 @@ export class Allocations {
         `"${name}" has ${existing.address}, which is outside \`ranges\`. Call release() first.`,
       );
     }
+    if (this.#isUnverified)
+      return refuse(
+        'restored',
+        'The state directory was copied, moved or restored, so addresses that seem free may be in use. Record each one that allocations() lacks with allocate(name, { address }), then call confirmRestore().',
+      );
     const cursor = this.#notes.note(cursorNotePrefix + pool.name);
     if (!cursor.ok) return cursor;
     for (const address of addressesFromCursor(pool, ranges, cursor.value))

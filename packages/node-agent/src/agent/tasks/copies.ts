@@ -10,9 +10,10 @@ import {
   currentMembers,
   isClone,
   isUnconfirmedCopy,
+  lacksVoucher,
   membersAwaitedToConfirmCopy,
 } from '@hedgerow/core/internal/cluster';
-import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
+import { warning } from '@hedgerow/core/internal/diagnostics';
 import { renewMarker, storeClones, storeRecoveryFlags } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -44,15 +45,9 @@ class CloneAndCopyWatcher {
   }
 
   start(): void {
-    const { isCopied, shell, env, reports, log } = this.#parts;
+    const { isCopied, shell, log } = this.#parts;
     if (isUnconfirmedCopy(shell.state) && !shell.state.isInDoubt) this.#isConfirmed = false;
-    if (isCopied && currentMembers({ state: shell.state, env }).length === 1) {
-      const noPeersWarning = warning('state-copied', 'no-peers', {});
-      reports.copyWarnings = [noPeersWarning];
-      log.warn({}, warningText(noPeersWarning));
-      this.#isConfirmed = true;
-    } else if (isCopied)
-      log.info({}, 'the state directory is a copy, which other hosts must confirm');
+    if (isCopied) log.info({}, 'the state directory is a copy, which must be confirmed');
     this.#isRunning = true;
     this.#advance();
   }
@@ -103,7 +98,10 @@ class CloneAndCopyWatcher {
     const members = others.map((member) => withMemberNames(this.#parts, member));
     const isWaiting = state.booted && !state.isInDoubt && members.length > 0;
     reports.copyWarnings = isWaiting ? [warning('state-copied', 'unconfirmed', { members })] : [];
-    return !isUnconfirmedCopy(state) && awaitedMembers.size === 0;
+    if (awaitedMembers.size > 0 || lacksVoucher(state)) return false;
+    // A sole member need not wait for its boot. A program that confirms and closes at once would have to confirm again.
+    const isSole = !state.isInDoubt && currentMembers({ state, env }).length === 1;
+    return isSole || !isUnconfirmedCopy(state);
   }
 
   /** Logs the first failed write only, because the task retries several times a second. */

@@ -16,7 +16,8 @@ const confirmationPrompts: Readonly<Record<DiskConfirmation, string>> = {
   ].join('\n'),
   alone: [
     'Other hosts must confirm that this state directory is current, so start them if you can.',
-    'You confirm that they cannot, and that this is the latest and only copy. An older copy allocates addresses that are in use.',
+    'You confirm that they cannot, and that this is the latest and only copy. An older copy allocates addresses that are in use,',
+    'such as those of hosts that joined after it was made.',
   ].join('\n'),
 };
 

@@ -75,9 +75,9 @@ const addrImportCommand: CommandSpec = {
       .option('--adopt', 'confirm that the named devices already use these addresses')
       .option(
         '--complete',
-        'after a lost majority, confirm that no other name is missing, and resume allocation',
+        'after a restore or a lost majority, confirm that no other name is missing, and resume allocation',
       )
-      .option('--no-complete', 'never resume allocation, as for an import at every start')
+      .option('--no-complete', 'do not resume allocation (default)')
       .option(
         '--column <field=title>',
         'read the name, address, pool or value from this column, as in "name=DNS name"; repeatable',
@@ -109,7 +109,7 @@ const addrImportCommand: CommandSpec = {
 };
 
 const stillUnverifiedNote =
-  '\nAutomatic allocation stays suspended, because this file is not the complete list. If no other name is missing, repeat the import with --complete.';
+  '\nAutomatic allocation is suspended, because devices that this file lacks may use addresses that seem free. If no other name is missing, repeat the import with --complete.';
 
 function parseColumns(choices: readonly string[]): Result<Columns> {
   const columns: Record<string, string> = {};

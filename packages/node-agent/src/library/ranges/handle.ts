@@ -66,6 +66,8 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
     release: async (name, options = {}) =>
       callChecked(peer, options, {}, () => release(allocations, name)),
     allocations: (options = {}) => callChecked(peer, options, {}, () => ok(allocations.list())),
+    confirmRestore: async (options = {}) =>
+      callChecked(peer, options, {}, () => peer.ranges.confirmRestore()),
     ...clusterMethods(peer, allocations),
   };
 }

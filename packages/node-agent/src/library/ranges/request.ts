@@ -2,7 +2,7 @@
 
 import { type Result, refuse } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import type { Piece } from '@hedgerow/core/internal/cluster';
+import { lacksVoucher, type Piece } from '@hedgerow/core/internal/cluster';
 import {
   listRanges,
   RangeAttempt,
@@ -66,6 +66,11 @@ function parseWant(
   names: readonly string[] | undefined,
   cidrs: readonly string[] | undefined,
 ): Result<RangeWant> {
+  if (cidrs === undefined && !peer.ranges.isNew && lacksVoucher(peer.ranges.node.shell.state))
+    return refuse(
+      'restored',
+      'The state directory was copied, moved or restored, and no other peer can vouch for it, so ranges that seem free may be in use. If peers joined after the copy was made, join them with an empty `stateDir`. Otherwise request each range that own() lacks by its `cidr`, then call confirmRestore().',
+    );
   const pools = selectPools(peer, names);
   if (!pools.ok) return pools;
   const { zone = '' } = peer.ranges.node.options;

@@ -1,6 +1,6 @@
 /** What a peer does between the start of its agent and the return of `openRanges`. */
 import { ok, type Result } from '@hedgerow/core';
-import { lacksPeersToConfirm, type Piece } from '@hedgerow/core/internal/cluster';
+import { lacksPeersToConfirm } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { rangesLevel } from '@hedgerow/core/internal/membership';
 import type { RangesOptions } from '../../contract/ranges.ts';
@@ -23,7 +23,7 @@ export async function prepareRanges(
   const { agent, ranges } = peer;
   const wait = { waitMs: openTimeoutMs, signal };
   const isFirstStart = ranges.isNew;
-  if (!isFirstStart) afterSettlement(peer, () => reportRestore(peer));
+  if (!isFirstStart) afterSettlement(peer, () => checkForRevert(peer));
   const started = await waitUntilStarted(peer, wait);
   if (!started.ok) return started;
   const confirmed = await confirmLevel(peer, signal);
@@ -65,23 +65,14 @@ function afterSettlement({ ranges }: Peer, action: () => void): void {
   });
 }
 
-/** Drops the allocations in ranges that the peer no longer has, and warns if its state directory may lack others. */
-function reportRestore({ agent, ranges }: Peer): void {
-  ranges.allocations.keepWithin(ranges.stored);
-  const { gained = [], lost = [] } = ranges.settlement ?? {};
+/** Drops the allocations in ranges that the peer no longer has. Suspends allocation if the other peers prove a reverted disk. */
+function checkForRevert({ agent, ranges }: Peer): void {
+  const { allocations, settlement, node } = ranges;
+  allocations.keepWithin(ranges.stored);
   const hasMissedStart = agent.status().alarms.some(({ cause }) => cause === 'unknown-start');
-  if (!ranges.node.isCopied && !hasMissedStart && gained.length + lost.length === 0) return;
-  const prefixesOf = (blocks: readonly Piece[]): string =>
-    blocks.map(({ prefix }) => prefix).join(', ');
-  const sentences = [
-    "openRanges: this peer's state directory may be outdated, as after a restore from a backup.",
-    gained.length > 0 && `It lacked ${prefixesOf(gained)}, which the peer still has.`,
-    lost.length > 0 && `It listed ${prefixesOf(lost)}, which the peer no longer has.`,
-    'Only that directory knows the names of allocate(). Before you allocate, record those that allocations() lacks with allocate(name, { address }).',
-    hasMissedStart &&
-      'This peer counts towards no quorum for some minutes, so stop no other meanwhile.',
-  ];
-  process.emitWarning(sentences.filter(Boolean).join(' '), { code: 'HEDGEROW_RESTORED' });
+  // A gained range proves nothing, because a crash during a request leaves one too.
+  const hasLostRange = settlement !== undefined && settlement.lost.length > 0;
+  if (hasMissedStart || hasLostRange || node.env.replica.isFromPast) allocations.suspend();
 }
 
 /** Warns if the value must wait for other peers. Otherwise announces it, on a first start before the peer has a range. */

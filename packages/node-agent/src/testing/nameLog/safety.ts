@@ -25,7 +25,7 @@ export class NameLogSafetyChecker {
   readonly #tables = new Map<number, TableState>();
   /** The status of each machine's replica when it last changed. */
   readonly #statuses = new Map<Machine, NameLogStatus>();
-  /** The members whose disks have lost votes. */
+  /** The members whose disks have lost votes, or are copies that may have. */
   readonly #restoredMembers = new Set<string>();
   #highestIndex = 0;
   /** The highest entry for which an undetected copy or restore may have lost a vote. */
@@ -56,7 +56,7 @@ export class NameLogSafetyChecker {
     const { member, disk } = replica.node;
     const isRestored = earlier.rows.size > 0 && earlier.rows !== replica.rows;
     const wasUnconfirmed = Boolean(earlier.names.status()?.unconfirmedBy.length);
-    if (isRestored) this.#restoredMembers.add(member);
+    if (isRestored || disk.isCopied) this.#restoredMembers.add(member);
     if ((isRestored || wasUnconfirmed) && !disk.isCopied)
       this.#lastUncertainIndex = this.#highestIndex + 1;
   }
