@@ -46,7 +46,7 @@ describe.skipIf(requires({ release: lastRelease }))(
       const refused = await alder.cli('pool', 'add', largePool);
       expect(refused.stderr).toMatch(/Too old: .*Nothing was changed/s);
       // The last release does not know the question about its containers, and goes on serving.
-      const added = await alder.cli('pool', 'add', 'more=10.46.0.0/16', '--yes');
+      const added = await alder.cli('pool', 'add', 'more=10.49.0.0/16', '--yes');
       expect([added.code, added.stderr]).toEqual([0, expect.stringMatching(/birch \(.*0\.7\.0/)]);
       await until('birch allocates', async () =>
         addressOf(await birch.cni('ADD', 'early', { pool: 'more' })),

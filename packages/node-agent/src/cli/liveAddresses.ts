@@ -90,7 +90,7 @@ function judge(
     if (used.length === 0) continue;
     return refuse(
       'live-addresses',
-      `Containers already have addresses that pool ${pool.name} would allocate again: ${liveAddressesText(used)}. ${advise(used)} Nothing was changed.`,
+      `Containers already have addresses that pool ${pool.name} (${pool.prefix}) would allocate again: ${liveAddressesText(used)}. ${advise(used)} Nothing was changed.`,
     );
   }
   if (unchecked.length === 0) return ok([]);

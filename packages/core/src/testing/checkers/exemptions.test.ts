@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../../address/index.ts';
 import { moveToGeneration } from '../../cluster/reducer/testSets.ts';
+import type { NodeState } from '../../cluster/state/index.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { PlainReplica } from '../../replica/plainReplica.ts';
 import type { Machine } from '../contract/index.ts';
@@ -14,7 +15,7 @@ import {
   isMisledByFastClock,
   OldAllocator,
 } from '../truth/index.ts';
-import type { Cluster } from '../world/index.ts';
+import { Cluster } from '../world/index.ts';
 import { noCheckpointFork } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';
 import { grantedByOwner } from './grantedByOwner.ts';
@@ -22,7 +23,9 @@ import { safeHandover } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { noFencedAllocation } from './notFenced.ts';
 import { blockTimeoutMs, noStarvedNode, recoveryGraceMs } from './notStarved.ts';
+import { mayOpenOfflineBlocks } from './offline.ts';
 import { oneOwnerPerBlock } from './ownerCounts.ts';
+import { rangeListsConverge } from './ranges.ts';
 import { ReclaimedBlocks } from './reclaimedBlocks.ts';
 import { spaceRequestsServed } from './served.ts';
 
@@ -377,5 +380,31 @@ describe('the starvation checker (L8), when a container waits and another member
       cluster.nowMs += 500;
     }
     expect(report).toEqual(isKept && isCooling ? undefined : expect.stringContaining('in reserve'));
+  });
+});
+
+describe('the exemptions of peers are counted', () => {
+  function stagePeer(): { cluster: Cluster; peer: SimNode; state: NodeState } {
+    const cluster = new Cluster(1, 3, { ranges: true, pools: ['pods=10.244.0.0/20,block=24'] });
+    cluster.runUntil(30_000);
+    const peer = cluster.nodes[2] as SimNode;
+    return { cluster, peer, state: peer.state as NodeState };
+  }
+
+  it('L18 skips a peer only while it is quarantined', () => {
+    const { cluster, state } = stagePeer();
+    expect([rangeListsConverge().settled?.(cluster), cluster.excused.size]).toEqual([undefined, 0]);
+    Object.assign(state, { quarantined: true });
+    expect(rangeListsConverge().settled?.(cluster)).toBeUndefined();
+    expect(cluster.excused.get('L18: a quarantined node')).toBe(1);
+  });
+
+  it('L7 skips a starting peer only if none of its pins is a range', () => {
+    const { cluster, peer, state } = stagePeer();
+    const starting = { ...state, booted: false };
+    expect(mayOpenOfflineBlocks(peer, starting)).toBe(true);
+    Object.assign(peer.disk, { ranges: { ranges: [], sequence: 0 } });
+    expect(mayOpenOfflineBlocks(peer, starting)).toBe(false);
+    expect(cluster.excused.get('L7: a peer without a pinned range')).toBe(1);
   });
 });
