@@ -9,7 +9,6 @@ import { callPod } from '../support/namedPods.ts';
 import { createNodes, formCluster, untilGuarded } from '../support/processCluster.ts';
 import { networkConfig, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { warningsIn } from '../support/warnings.ts';
 
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
@@ -145,16 +144,44 @@ it('a live migration hands over both addresses of a VM across agent restarts, an
       '10.78.0.13',
     ]);
 
-  // In another pool, status warns until the remedy is applied.
-  addressesOf(await hosts.add(alder, 'virt-launcher-dns-x7k2p', 30_000, { pools: ['plain'] }));
-  await alder.json('pool', 'set', 'plain', 'cooldown=1s');
-  const remedy = async () => {
-    const warnings = warningsIn(await alder.ask<Status>('/v1/status'));
-    return /live migration.*"hedgerow (.*)"/.exec(warnings.join('\n'))?.[1];
-  };
-  await until('status warns', remedy);
-  await alder.json(...((await remedy()) ?? '').split(' '));
-  await until('the warning is gone', async () => (await remedy()) === undefined);
+  // In another pool, the second pod is refused until the remedy is applied.
+  const addPlain = (node: TestNode, pod: string) =>
+    hosts.add(node, pod, 30_000, { pools: ['plain'] });
+  const plain = addressesOf(await addPlain(alder, 'virt-launcher-dns-x7k2p'));
+  const { answer } = await addPlain(birch, 'virt-launcher-dns-9wz4q');
+  expect(answer).toMatchObject({ code: 11, msg: expect.stringContaining('runs on host alder') });
+  const remedy = /"hedgerow (.*)"/.exec(String(answer?.details))?.[1] ?? '';
+  await alder.json(...remedy.split(' '));
+  const retried = await until('the migration starts', async () => {
+    const added = await addPlain(birch, 'virt-launcher-dns-9wz4q');
+    return added.ok && added;
+  });
+  expect(addressesOf(retried)).toEqual(plain);
+});
+
+it('a VM whose address cannot follow it starts on another host only after it has stopped, except behind masquerade', {
+  timeout: 300_000,
+}, async () => {
+  const [alder, birch] = await createNodes(cleanup, ['alder', 'birch']);
+  const hosts = new Hosts(['plain']);
+  await formCluster([alder, birch], ['plain=10.79.0.0/24,block=28'], (node) => hosts.start(node));
+  const cut = `virt-launcher-${'a'.repeat(44)}`;
+  for (const pod of [first, `${cut}x7k2p`]) addressesOf(await hosts.add(alder, pod));
+  await hosts.untilRefused(birch, second, 'block=32,sticky=1d');
+  await hosts.untilRefused(birch, `${cut}9wz4q`, 'shorter name');
+  addressesOf(await hosts.add(birch, 'virt-launcher-db-2-x7k2p'));
+
+  const config = networkConfig(birch.place.runDir, { pool: 'plain', waitMs: 30_000 });
+  const args = `K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${second}`;
+  const plugin = thisBuild.hedgerowIpam;
+  addressesOf(
+    await callCni({ plugin, verb: 'ADD', containerId: second, ifname: 'eth0', args, config }),
+  );
+
+  await hosts.del(alder, first);
+  addressesOf(await hosts.add(birch, second));
+  await hosts.agents.get(alder)?.stop();
+  await hosts.untilRefused(alder, third, 'stopped or still starting');
 });
 
 it('a migrating VM gets no second address on a target that was off, or on a renamed network', {

@@ -88,26 +88,6 @@ export const warningExamples: Examples<WarningArguments> = {
         ],
       },
     ],
-    passed: [
-      {
-        names: ['db'],
-        example: 'db.blog',
-        projects: [
-          { project: 'shop', hosts: ['alder'], isRemoved: true },
-          { project: 'blog', hosts: ['birch'], isRemoved: false },
-        ],
-      },
-    ],
-    dependency: [
-      {
-        client: 'notes-app-1',
-        project: 'notes',
-        service: 'app',
-        dependency: 'db',
-        name: 'db',
-        other: 'shop-db-1',
-      },
-    ],
     hidden: [{ name: 'db', client: 'wiki-app-1', container: 'wiki-db-1' }],
     ambiguous: [
       {
@@ -115,8 +95,6 @@ export const warningExamples: Examples<WarningArguments> = {
         client: 'wiki-app-1',
         container: 'wiki-db-1',
         other: 'shop-db-1',
-        service: 'app',
-        link: 'db',
       },
     ],
   },

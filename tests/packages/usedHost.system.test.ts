@@ -111,6 +111,16 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
     }
   });
 
+  it('after the user creates an internal network while the agent is down', async () => {
+    const start = 'docker run --rm --network closed busybox true';
+    await host.sh(`systemctl stop hedgerow
+      docker network create --ipam-driver hedgerow --subnet 10.73.0.0/16 --internal closed`);
+    const refused = await host.try(start);
+    await host.sh('systemctl start hedgerow; hedgerow status --wait ready');
+    await host.sh(`${start}; docker network rm closed`);
+    expect(refused.stderr).toContain('would be open to the pools');
+  });
+
   it('after the user follows the advice of doctor for names on an internal network', async () => {
     await host.sh(`docker network create --ipam-driver hedgerow --subnet 10.73.0.0/16 --internal closed
       docker run -d --name db --network closed busybox sleep 999`);

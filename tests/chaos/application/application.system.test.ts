@@ -47,6 +47,10 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
       .join('\n');
   };
 
+  /** Looks up the plain name `db` in a container. */
+  const plainDb = (server: Server, container: string): Promise<string> =>
+    server.sh(`docker exec ${container} ping -c 1 -W 1 db 2>&1 || true`);
+
   const startClient = (project: Project, nginx: 'proxy' | 'plain', query = ''): Client =>
     new Client(
       site,
@@ -206,13 +210,14 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain, ...stock);
   });
 
-  it("get a warning if a container's short name db could resolve to another project", async () => {
+  it("reach their own db by its plain name, although another project's is on a network of theirs", async () => {
     await alder.sh(`cd blog; echo '{services: {job: {image: stack, command: httpd -f, networks: [default, hedgerow]}}}' |
       docker compose -f compose.yaml -f docker-compose.override.yml -f - up -d --no-deps job`);
-    await expect
-      .poll(() => warnings(alder))
-      .toContain('in blog-job-1, "db" may lead to blog-db-1 or to shop-db-1');
-    expect(await alder.sh('hedgerow status')).toContain('docker-compose.override.yml');
+    const own = await alder.sh('docker exec blog-db-1 hostname -i');
+    await expect.poll(() => plainDb(alder, 'blog-job-1')).toContain(`(${own})`);
+    await compose(alder, 'blog', 'stop db');
+    expect(await plainDb(alder, 'blog-job-1')).toContain('bad address');
+    await compose(alder, 'blog', 'start db');
   });
 
   it('split one project over both hosts, and move its database, as the Docker guide says', async () => {
@@ -246,16 +251,14 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     ]);
 
     // On birch, the wiki shares a db too.
-    await expect
-      .poll(() => warnings(birch))
-      .toContain('in notes-app-1, "db" leads to wiki-db-1, which belongs to another project');
-    const advice = /Write db\.notes\.hedgerow\.internal .* Compose command with "(.*)"/.exec(
-      await birch.sh('hedgerow status'),
-    );
-    await inNotes(birch, `sed -i.stock /depends_on/d compose.yaml; docker compose ${advice?.[1]}`);
+    await expect.poll(() => plainDb(birch, 'notes-app-1')).toContain('bad address');
+
+    // A stray, empty copy does not take the name from the running application.
+    await inNotes(birch, 'docker compose up -d --scale db=1');
+    await expect.poll(() => warnings(birch)).toMatch(/db\.notes.*get the copy on alder/);
     await expectDbOn(alder);
-    await expect.poll(() => warnings(birch)).not.toContain('notes-app-1');
-    await inNotes(birch, 'mv compose.yaml.stock compose.yaml');
+    await inNotes(birch, 'docker compose rm -sf db');
+    await expect.poll(() => warnings(birch)).not.toContain('db.notes');
 
     await alder.sh(
       `docker exec notes-db-1 sh -c 'echo kept >/data/row; chown 999:998 /data /data/row'`,

@@ -1,6 +1,6 @@
 /**
  * Asks the agent where the VM of a KubeVirt launcher pod runs. The plugin asks nothing for other containers, or for
- * pools whose sticky addresses do not move between nodes.
+ * a pod's primary interface unless its sticky address moves between nodes.
  */
 import {
   type AgentFile,
@@ -8,9 +8,11 @@ import {
   agentSocketPath,
   isRunning,
   isStickyAcrossNodes,
+  isVmLauncher,
   nameKey,
   namesChangedPath,
   type OpenPool,
+  primaryInterface,
   readVmReport,
   removeVmQuery,
   type VmLocation,
@@ -35,16 +37,18 @@ const maxPauseMs = 100;
  */
 export function locateVm(
   port: Port,
-  { place, attachment, isVm, pod, stickyName }: AttachContext,
+  { place, attachment, pod, stickyName }: AttachContext,
   agent: AgentFile | undefined,
   zonePools: readonly OpenPool[],
   skipped: readonly OpenPool[],
 ): VmLocation | undefined {
   const pools = [...zonePools, ...skipped];
-  if (!isVm || !pod || !stickyName || !pools.some(isStickyAcrossNodes)) return undefined;
+  const isSecondary = attachment.ifname !== primaryInterface;
+  const mayMove = stickyName && pools.some(isStickyAcrossNodes);
+  if (!pod || !isVmLauncher(pod) || !(isSecondary || mayMove)) return undefined;
   const { files } = port;
   const id = port.randomId();
-  const question = { id, key: nameKey(attachment, stickyName), vm: pod.slice(0, -5) };
+  const question = { id, key: nameKey(attachment, stickyName ?? pod), vm: pod.slice(0, -5) };
   const readReport = (): VmReport | undefined => {
     writeVmQuery(files, place, question);
     files.mkdir(namesChangedPath(place));
@@ -59,7 +63,7 @@ export function locateVm(
   if (report === undefined && isAlive())
     report = poll(port, readReport, busyAgentTimeoutMs - reportTimeoutMs);
   removeVmQuery(files, place, id);
-  return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };
+  return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped, isSecondary };
 }
 
 function poll<T>(port: Port, check: () => T | undefined, limitMs: number): T | undefined {

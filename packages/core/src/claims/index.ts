@@ -56,9 +56,15 @@ export {
   readLayoutVersion,
 } from './allocation/openRunDir.ts';
 export { type AttachRefusal, heldAlready, type Shortage } from './allocation/refused.ts';
+export { searchCandidateBatches } from './allocation/search.ts';
 export { announceName, announceTimeoutMs, namesChangedPath } from './allocation/stickyClaim.ts';
 export { keptLeft, nameKey } from './allocation/stickyLinks.ts';
-export { isVmLauncher, stickyNameOf, withoutTaskId } from './allocation/stickyNames.ts';
+export {
+  isVmLauncher,
+  primaryInterface,
+  stickyNameOf,
+  withoutTaskId,
+} from './allocation/stickyNames.ts';
 export { type Swept, sweep, sweepSteps } from './allocation/sweep.ts';
 export { detach, takeBack, undoClaim } from './allocation/undo.ts';
 export type { VmLocation } from './allocation/vmAddresses.ts';
@@ -122,6 +128,7 @@ export {
 } from './layout/list.ts';
 export {
   type Area,
+  addressName,
   addsPath,
   agentPath,
   areaPath,
@@ -155,6 +162,7 @@ export {
 } from './layout/poolFile.ts';
 export {
   formatReuseOrder,
+  hasPreviousHolder,
   previousAddressPath,
   probeNetwork,
   readPreviousAddress,
@@ -201,7 +209,7 @@ export { type OwnerHint, writeOwners } from './messages/owners.ts';
 export { startWaitMs, wasJustStarted } from './messages/starting.ts';
 export type { TicketName, WakeupTicket } from './messages/tickets.ts';
 export { BlockRequester, parseTicketName, wakeupTicketsPath } from './messages/tickets.ts';
-export type { VmReport } from './messages/vmLookups.ts';
+export type { VmQuestion, VmReport } from './messages/vmLookups.ts';
 export {
   readVmQueries,
   readVmReport,

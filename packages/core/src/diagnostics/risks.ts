@@ -16,6 +16,5 @@ export const risks = {
     "Taking a checkpoint replaces this host's ownership view. A wrong one can duplicate addresses.",
   leave: 'A host that has left can return only as a new member.',
   deleteBridge: 'Deleting a bridge disconnects the containers on it.',
-  recreate: 'Recreating a container discards the files that it wrote outside its volumes.',
   flushRoutes: 'If that cluster still has containers here, they lose their routes to other hosts.',
 } as const;

@@ -111,20 +111,12 @@ export interface WarningArguments {
   };
   'dns-conflict': {
     shared: NameConflict;
-    passed: NameConflict;
-    /** In `client`, a container of `service`, the plain `name` of the service `dependency` leads to `other`. */
-    dependency: Readonly<
-      Record<'client' | 'project' | 'service' | 'dependency' | 'name' | 'other', string>
-    >;
     hidden: { readonly name: string; readonly client: string; readonly container: string };
     ambiguous: {
       readonly name: string;
       readonly client: string;
       readonly container: string;
       readonly other: string;
-      /** The client's Compose service and the link that it needs, if `container` belongs to its project. */
-      readonly service?: string;
-      readonly link?: string;
     };
   };
   'dns-copies': {
@@ -184,7 +176,7 @@ function qualifiedServiceName({ example = 'SERVICE.PROJECT' }: NameConflict): st
 
 function claimExpiryText({ projects }: NameConflict): string {
   return projects.some(({ isRemoved }) => isRemoved)
-    ? '. The claim of a removed container ends after 15 minutes, or within 24 hours if its project has other containers'
+    ? '. A short name never passes to another project, and this warning ends two days after the removal'
     : '';
 }
 
@@ -565,32 +557,19 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
     severity: 'warning',
     impact: 'Clients that use the short name get no answer, or reach the wrong container.',
     steps: applyRemedySteps,
-    risk: risks.recreate,
-    riskyCauses: ['dependency'],
     runbook: 'docs/how-to/names.md#short-names',
     messages: {
       shared: (args) => ({
-        message: `Hedgerow does not resolve ${shortNamesText(args.names)}, claimed by ${args.projects.map(describeProject).join(' and ')}, and Docker may answer plain "${args.names[0]}" with the wrong project's container`,
+        message: `Hedgerow does not resolve ${shortNamesText(args.names)}, claimed by ${args.projects.map(describeProject).join(' and ')}`,
         remedy: `Use full names, such as ${qualifiedServiceName(args)}. "hedgerow names" lists them${claimExpiryText(args)}`,
-      }),
-      passed: (args) => ({
-        message: `${shortNamesText(args.names)} passed from ${args.projects.map(describeProject).join(' to ')}`,
-        remedy: `Stop any client of the former, and use full names, such as ${qualifiedServiceName(args)}. This warning ends within two days`,
-      }),
-      dependency: ({ client, project, service, dependency, name, other }) => ({
-        message: `in ${client}, "${name}" leads to ${other}, which belongs to another project, because the service ${dependency} of project ${project} is not on its networks on this host`,
-        remedy: `Write ${dependency}.${project}.hedgerow.internal in every setting of ${service} that has "${name}". To end this warning, then remove ${dependency} from its "depends_on" and "links" on this host, and run your Compose command with "up -d --force-recreate ${service}"`,
       }),
       hidden: ({ name, client, container }) => ({
         message: `in ${client}, "${name}" may lead to ${name}.hedgerow.internal, and not to ${container} on its own network`,
         remedy: `Remove hedgerow.internal from the DNS search list of ${client}, and use full names for containers on other hosts`,
       }),
-      ambiguous: ({ name, client, container, other, service, link }) => ({
+      ambiguous: ({ name, client, container, other }) => ({
         message: `in ${client}, "${name}" may lead to ${container} or to ${other}, which belongs to another project`,
-        remedy:
-          link === undefined
-            ? `Use full names in ${client}, or rename one of the two. "hedgerow names" lists the full names`
-            : `Add "links: [${link}]" to the service ${service} in the override file that the project already has, such as docker-compose.override.yml, and run "docker compose up -d". Create compose.override.yaml only if it has none, because Compose reads only one`,
+        remedy: `Use full names in ${client}, or rename one of the two. "hedgerow names" lists the full names`,
       }),
     },
   },

@@ -1,12 +1,16 @@
 /**
  * Keeps a pool's record of previous addresses (see core's `claims/layout/previous.ts`) across reboots, and limits its
  * size. It copies the run directory to the database in the background, so no ADD waits for the disk.
+ *
+ * That copy lags, so it also lists the addresses that ADDs will take next. After a power cut, those count as used.
  */
 import { type Cidr, enclosingPrefix, formatPrefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import {
   type Attachment,
+  addressName,
   type Files,
   formatReuseOrder,
+  hasPreviousHolder,
   holderAt,
   namesIn,
   onlyInterface,
@@ -14,8 +18,10 @@ import {
   previousAddressPath,
   type RunPlace,
   readLinkTarget,
+  readPool,
   readPreviousAddress,
   reuseOrderPath,
+  searchCandidateBatches,
   splitKeys,
   unnamedHolderKey,
 } from '@hedgerow/core/internal/claims';
@@ -51,6 +57,8 @@ interface PreviousAddressRow {
 const shutdownWindowMs = 300_000;
 /** The bounds on how many released addresses of a pool a node remembers. */
 const [minReleased, maxReleased] = [16, 256];
+/** The most addresses that ADDs are assumed to take between two updates. In a small pool, it is an eighth of the pool. */
+const maxUpcoming = 32;
 
 /**
  * How many released addresses of a pool a node remembers. It keeps blocks open for them, so all members together spend
@@ -85,6 +93,9 @@ export class PreviousAddresses {
   /** The notes that the database lacks. An undefined value removes one. */
   #unsaved: Record<string, string | undefined> = {};
   #orderText = '';
+  readonly #upcomingNote: string;
+  /** The file names of the addresses that ADDs will take next, with spaces between them. Empty after a clean stop. */
+  #upcomingText: string;
 
   constructor(context: PreviousAddressesContext, pool: string) {
     this.#context = context;
@@ -93,6 +104,9 @@ export class PreviousAddresses {
     const stored = context.notes.notes(this.#notePrefix);
     for (const [note, text] of stored.ok ? stored.value : [])
       this.#rows.set(note.slice(this.#notePrefix.length), JSON.parse(text));
+    this.#upcomingNote = `upcoming ${pool} addresses`;
+    const upcoming = context.notes.notes(this.#upcomingNote);
+    this.#upcomingText = (upcoming.ok && new Map(upcoming.value).get(this.#upcomingNote)) || '';
   }
 
   /** Creates the links of an earlier boot, unless the run directory has them. Call it before a block opens. */
@@ -111,14 +125,19 @@ export class PreviousAddresses {
     }
     // If no container ran during the last boot, the addresses of the boot before it keep their state.
     if (rows.some(([, { state }]) => state === 'used' || state === 'recent')) this.#endBoot();
+    this.#assumeUpcomingWereUsed();
     this.#orderText = '';
     this.#publishOrder();
   }
 
-  /** Brings the database and the order of reuse up to date. `claimed` has the allocated addresses of all pools. */
+  /**
+   * Brings the database and the order of reuse up to date. `claimed` has the allocated addresses of all pools.
+   * `upcoming` is the result of `listUpcoming` from before `claimed` was read, so that every new address is in one of them.
+   */
   *update(
     pool: Pick<Pool, 'prefix'>,
     claimed: ReadonlyMap<string, Omit<AddressInBlock, 'address'>>,
+    upcoming: readonly string[] = [],
   ): Steps<void> {
     const { files, place, notes, members } = this.#context;
     this.restore();
@@ -144,9 +163,25 @@ export class PreviousAddresses {
       yield;
     }
     this.#publishOrder();
+    this.#setUpcoming(upcoming);
     // After a failed write, as on a full disk, the next update tries again.
     if (Object.keys(this.#unsaved).length > 0 && notes.putNotes(this.#unsaved).ok)
       this.#unsaved = {};
+  }
+
+  /** Lists the file names of the addresses that the next ADDs will take. */
+  listUpcoming(): readonly string[] {
+    const { files, place } = this.#context;
+    const pool = readPool(files, place, this.#pool);
+    if (pool === undefined) return [];
+    const limit = Math.min(maxUpcoming, Number(sizeOf(pool.prefix) / 8n));
+    const names = new Set<string>();
+    for (const { candidates } of searchCandidateBatches({ files, place, pool, excluded: [] }))
+      for (const address of candidates) {
+        if (names.size >= limit) return [...names];
+        if (!hasPreviousHolder(files, place, this.#pool, address)) names.add(addressName(address));
+      }
+    return [...names];
   }
 
   /** Counts the addresses of each block that are remembered for a container's name, whether or not they are in use. */
@@ -161,6 +196,27 @@ export class PreviousAddresses {
       if (block) counts.set(block, (counts.get(block) ?? 0) + 1);
     }
     return counts;
+  }
+
+  #setUpcoming(names: readonly string[]): void {
+    const text = names.join(' ');
+    if (text !== this.#upcomingText) this.#unsaved[this.#upcomingNote] = text || undefined;
+    this.#upcomingText = text;
+  }
+
+  /** Of the addresses from before the boot, these are reused first, and the latest of them first of all. */
+  #assumeUpcomingWereUsed(): void {
+    const names = this.#upcomingText.split(' ').filter((name) => name && !this.#rows.has(name));
+    for (const [at, name] of names.entries()) {
+      this.#context.files.symlink(unnamedHolderKey, this.#path(name));
+      this.#set(name, {
+        state: 'boot',
+        keys: unnamedHolderKey,
+        container: '',
+        sinceMs: at,
+        releasedMs: 0,
+      });
+    }
   }
 
   #endBoot(): void {

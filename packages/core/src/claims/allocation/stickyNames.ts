@@ -25,6 +25,9 @@ function hasGeneratedName(pod: string): boolean {
   return /^[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(pod.slice(-5));
 }
 
+/** A pod's primary interface. A VM that can migrate is normally behind masquerade there, and does not use the pod's address. */
+export const primaryInterface = 'eth0';
+
 /** True for `namespace/pod` of a KubeVirt VM. */
 export function isVmLauncher(pod: string): boolean {
   return pod.includes('/virt-launcher-') && hasGeneratedName(pod);

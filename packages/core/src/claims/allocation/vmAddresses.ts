@@ -23,6 +23,8 @@ import { outsideZoneText } from './zones.ts';
 export interface VmLocation extends VmReport {
   /** The network's pools that do not serve this node. */
   readonly skipped: readonly OpenPool[];
+  /** True on a secondary network, where the guest uses the pod's address whatever its pool. */
+  readonly isSecondary?: boolean;
 }
 
 type UsedAddress = VmReport['addresses'][number];
@@ -46,17 +48,14 @@ export function requiredAddresses(
   requests: readonly PoolRequest[],
 ): Result<readonly Address[], AttachRefusal> {
   if (guest === undefined) return ok([]);
+  if (guest.refusal) return refuseVm(guest.refusal.message, guest.refusal.advice);
   const chains = requests.map(requestChain);
-  const plannedAddresses = chains
-    .filter(
-      (chain) =>
-        guest.skipped.some(isStickyAcrossNodes) ||
-        chain.some(({ pool }) => isStickyAcrossNodes(pool)),
-    )
-    .map(
-      (chain) =>
-        chain.find((request) => request.requested)?.requested ?? stickyAddressOf(context, chain),
-    );
+  const plannedAddresses = chains.flatMap((chain) => {
+    const requested = chain.find((request) => request.requested)?.requested;
+    if ([...guest.skipped, ...chain.map(({ pool }) => pool)].some(isStickyAcrossNodes))
+      return [requested ?? stickyAddressOf(context, chain)];
+    return guest.isSecondary ? [requested] : [];
+  });
   const knownAddresses = plannedAddresses.filter((address) => address !== undefined);
   const pools = [...chains.flat().map(({ pool }) => pool), ...guest.skipped];
   const inherited = inheritedAddresses(

@@ -30,6 +30,8 @@ export interface VmReport {
   /** Why the VM may have a pod that is not listed: the agent did not answer, or reached too few members. */
   readonly doubt?: 'no-agent' | 'no-majority';
   readonly addresses: readonly (VmAddress & { readonly node: string })[];
+  /** Present if the VM runs on another node with an address that cannot follow it. */
+  readonly refusal?: { readonly message: string; readonly advice: string };
 }
 
 /** The most addresses in one report. */

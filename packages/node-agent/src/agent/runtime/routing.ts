@@ -15,6 +15,7 @@ import {
   type AgentEnabledForwarding,
   applyState,
   awaitingDockerMessage,
+  type BridgeRestriction,
   defaultHops,
   desiredState,
   emptyState,
@@ -28,10 +29,12 @@ import {
   type KernelState,
   missingFilterProblems,
   type Outcome,
+  publishEnforcedRestrictions,
   publishState,
   type Route,
   type RouteProblem,
   readBridgeRestrictions,
+  readEnforcedRestrictions,
   readMasqueradedPools,
   realKernel,
   repairedParts,
@@ -101,6 +104,8 @@ class RouteManager implements Routes {
   readonly #sessions: WireguardSessions | undefined;
   readonly #masqueradedPools: readonly string[] | undefined;
   #probeRoutes: readonly Route[] = [];
+  /** The restrictions of Docker's networks in the current round. Undefined unless the agent manages forwarding. */
+  #closedBridges: readonly BridgeRestriction[] | undefined;
   #lacksTunnelAddress = false;
   #hasExpiredPeers = false;
   #lastRound: { readonly state: KernelState; readonly outcome: Outcome } | undefined;
@@ -181,6 +186,7 @@ class RouteManager implements Routes {
 
   remove(): Promise<void> {
     this.#removal = this.stop().then(async () => {
+      this.#closedBridges = undefined;
       const state = emptyState(this.#deps.network, this.#deps.pools());
       await this.#deps.ownForwarding.release(state).catch(({ message }: Error) => {
         this.#deps.log.warn({}, `cannot turn IP forwarding off again: ${message}`);
@@ -213,6 +219,7 @@ class RouteManager implements Routes {
     const deps = this.#deps;
     const { options, network, shell } = deps;
     const forwarding = await this.#forwardingInputs();
+    this.#closedBridges = forwarding.closedBridges;
     const networks = withDriverBridges(await hostNetworks(), options.stateDir);
     deps.onNetworks(networks);
     const otherRoutes = clusterKernelInputs(deps).takeovers.size > 0 ? await hostRoutes() : [];
@@ -285,7 +292,11 @@ class RouteManager implements Routes {
     if (parts.length > 0)
       log.info({ parts }, `repaired after a change by another program: ${parts.join(', ')}`);
     this.#lastRound = { state, outcome };
-    publishState(options.runDir ?? defaultRunDir, { state, failures });
+    const runDir = options.runDir ?? defaultRunDir;
+    publishState(runDir, { state, failures });
+    const hasOldRules = this.#closedBridges && failures['packet filter'] !== undefined;
+    const enforced = hasOldRules ? (readEnforcedRestrictions(runDir) ?? []) : this.#closedBridges;
+    publishEnforcedRestrictions(runDir, enforced);
   }
 }
 
@@ -321,6 +332,7 @@ export async function endRouting(
   node: Pick<HostParts, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
 ): Promise<number> {
   publishState(node.options.runDir ?? defaultRunDir, undefined);
+  publishEnforcedRestrictions(node.options.runDir ?? defaultRunDir, undefined);
   const { written, failures } = await applyState(
     unmanagedState(node.state.store.identity.network, node.pools),
   );

@@ -8,7 +8,7 @@ const single: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subn
 const sticky = { ...single, stickyMs: 60_000 };
 const launcher = 'lab/virt-launcher-db-x7k2p';
 
-function claim(pod: string, ifname = 'pod16477688c0e', network = 'lan'): ClaimWithNetns {
+function claim(pod: string, ifname = 'eth0', network = 'lan'): ClaimWithNetns {
   const attachment = { network, containerId: 'c1', ifname };
   return { attachment, claim: '', netns: '', pool: 'lan', createdAtMs: 0, pod };
 }
@@ -21,7 +21,7 @@ it.each([
 ])(
   'the warning about a VM that cannot migrate safely names the remedy (%#)',
   (pool, pod, remedy) => {
-    const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]).map(
+    const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'eth0', 'other')]).map(
       warningText,
     );
     expect(warning).toContain(`${pod} has an address of pool lan`);
@@ -38,6 +38,6 @@ it('there is no VM warning for a pool that supports handover, for the pod networ
   );
 });
 
-it('warns of a VM on a default Multus network', () => {
-  expect(vmWarnings([single], [claim(launcher, 'eth0')])).toHaveLength(1);
+it('there is no VM warning on a secondary network, where ADD refuses the migration', () => {
+  expect(vmWarnings([single], [claim(launcher, 'pod16477688c0e')])).toEqual([]);
 });

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { bitsOf, prefixOf } from '@hedgerow/core/address';
-import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/claims';
+import { isVmLauncher, primaryInterface, stickyNameOf } from '@hedgerow/core/internal/claims';
 import type { Waiting } from '@hedgerow/core/internal/cluster';
 import { awaitsOperator, hasSynchronized, isClusterSticky } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
@@ -85,35 +85,37 @@ export function foreignWarnings(
   ];
 }
 
-// Warns of KubeVirt VMs whose address would be duplicated by a live migration. On a Multus network the guest keeps the address of its
-// first pod, and without a handover the end of that pod releases it.
-
-/**
- * True for the pod network of Hedgerow's Kubernetes manifests, on which a VM that can migrate does not use its pod's
- * address. The network's name must match too, because a default Multus network also uses the interface `eth0`.
- */
-function isPodNetwork({ network, ifname }: ClaimWithNetns['attachment']): boolean {
-  return network === 'pods' && ifname === 'eth0';
+/** Says why the address of a VM's pod cannot follow a live migration. Undefined if it can. */
+export function vmMigrationWarning(pool: Pool, pod: string, others = 0): Condition | undefined {
+  const args = { pool: pool.name, pod, others };
+  if (stickyNameOf(pod) === undefined) return warning('vm-migration', 'long-name', args);
+  if (isClusterSticky(pool)) return undefined;
+  const bits = bitsOf(prefixOf(pool.prefix).family);
+  if (pool.blockLength === bits) return warning('vm-migration', 'not-sticky', args);
+  return warning('vm-migration', 'large-blocks', { ...args, bits });
 }
 
-/** Returns one warning for each pool with VMs whose addresses a live migration would duplicate. */
+/**
+ * True for a pod's primary network, unless it is that of Hedgerow's Kubernetes manifests. It may be a default Multus
+ * network, whose address the guest keeps, or a pod network with masquerade. So ADD cannot refuse a migration there.
+ */
+function isUnknownPrimaryNetwork({ network, ifname }: ClaimWithNetns['attachment']): boolean {
+  return network !== 'pods' && ifname === primaryInterface;
+}
+
+/** Returns one warning for each pool with VMs whose addresses a live migration could duplicate. */
 export function vmWarnings(
   pools: readonly Pool[],
   claims: readonly ClaimWithNetns[],
 ): readonly Condition[] {
   const vmLauncherClaims = claims.filter(
-    ({ pod = '', attachment }) => !isPodNetwork(attachment) && isVmLauncher(pod),
+    ({ pod = '', attachment }) => isUnknownPrimaryNetwork(attachment) && isVmLauncher(pod),
   );
   return pools.flatMap((pool) => {
     const pods = vmLauncherClaims
       .flatMap(({ pool: name, pod = '' }) => (name === pool.name ? [pod] : []))
-      .filter((pod) => !isClusterSticky(pool) || stickyNameOf(pod) === undefined);
+      .filter((pod) => vmMigrationWarning(pool, pod) !== undefined);
     const [first, ...others] = [...new Set(pods)].sort();
-    if (first === undefined) return [];
-    const args = { pool: pool.name, pod: first, others: others.length };
-    if (isClusterSticky(pool)) return [warning('vm-migration', 'long-name', args)];
-    const bits = bitsOf(prefixOf(pool.prefix).family);
-    if (pool.blockLength === bits) return [warning('vm-migration', 'not-sticky', args)];
-    return [warning('vm-migration', 'large-blocks', { ...args, bits })];
+    return (first && vmMigrationWarning(pool, first, others.length)) || [];
   });
 }

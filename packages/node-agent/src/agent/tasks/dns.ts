@@ -13,15 +13,21 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
 import type { NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
-import { copiesToSend, type MemberRecords, type ServiceCopies } from '../../host/dns/copies.ts';
-import { readCopies, removeCopies, writeCopies } from '../../host/dns/copiesFile.ts';
+import { copiesToSend, type ServiceCopies } from '../../host/dns/copies.ts';
+import {
+  readCopies,
+  readCopiesInUse,
+  removeCopies,
+  writeCopies,
+  writeCopiesInUse,
+} from '../../host/dns/copiesFile.ts';
 import {
   type DockerContainer,
   dockerNamesPath,
   isDockerEndpoint,
 } from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
-import { recordsOf } from '../../host/dns/names.ts';
+import { type MemberRecords, recordsOf } from '../../host/dns/names.ts';
 import { ownContainers } from '../../host/dns/ownContainers.ts';
 import {
   type AttachedContainer,
@@ -267,6 +273,7 @@ class DnsNameService {
       podmanClients: this.#podmanClients,
       self: state.member,
       copiesBefore: this.#copies(),
+      inUseBefore: this.#table?.inUse ?? readCopiesInUse(options.stateDir),
       servedBefore: this.#table?.served ?? this.#servedAtStart(),
       isInPool: (address) => ownerOf(this.#parts, address) !== undefined,
       nowMs: Date.now(),
@@ -278,6 +285,7 @@ class DnsNameService {
     if (this.#mayServe) writeHosts(runLocation(this.#parts).root, this.#table.served);
     writeClaims(options.stateDir, this.#table.claims);
     writeCopies(options.stateDir, this.#table.copies);
+    writeCopiesInUse(options.stateDir, this.#table.inUse);
     return warnings;
   }
 

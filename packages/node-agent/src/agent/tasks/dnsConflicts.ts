@@ -1,49 +1,52 @@
 /** Builds the warnings about DNS names that could lead to the wrong container. */
 /// <reference lib="es2024.collection" />
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import type { NameClaim, ResolvedClaims } from '../../host/dns/claims.ts';
+import type { NameClaim } from '../../host/dns/claims.ts';
 import type { ServiceCopies } from '../../host/dns/copies.ts';
-import type { MisdirectedDependency } from '../../host/dns/dependencies.ts';
-import { type NameRecord, noProject } from '../../host/dns/names.ts';
+import type { NameRecord } from '../../host/dns/names.ts';
 import type { NameAmbiguity } from '../../host/dns/plainNames.ts';
 import type { RiskyNameFallback } from '../../host/dns/podmanClients.ts';
 
 /** The most warnings of one kind. `hedgerow names` shows all withheld names. */
 const maxWarnings = 8;
+/** For this long, the claim of a removed container is worth a warning. */
+export const removedClaimWarningMs: number = 48 * 3_600_000;
 
 type ClaimsByName = ReadonlyMap<string, readonly NameClaim[]>;
 
+/** Selects the withheld names that deserve a warning. */
+export function conflictsToReport(withheld: ClaimsByName, nowMs: number): ClaimsByName {
+  const isRecent = ({ goneAt = nowMs }: NameClaim): boolean =>
+    nowMs - goneAt < removedClaimWarningMs;
+  return new Map(
+    [...withheld].filter(
+      ([, claims]) => claims.filter(isRecent).length > 1 && mayClientsNeedName(claims),
+    ),
+  );
+}
+
 /** Returns one warning for each set of projects that compete for names. `hostOf` returns a member's name. */
 export function conflictWarnings(
-  { withheld, reassigned }: Pick<ResolvedClaims, 'withheld' | 'reassigned'>,
+  conflicts: ClaimsByName,
   records: readonly NameRecord[],
   hostOf: (member: string) => string,
 ): readonly Condition[] {
-  const describe = (
-    claimsByName: ClaimsByName,
-    cause: 'shared' | 'passed',
-  ): readonly Condition[] => {
-    const groups = Map.groupBy(claimsByName.values(), (claims) => {
-      const projects = claims.map(({ project }) => project);
-      // The order matters only for a name that has passed from the first project to the second.
-      return JSON.stringify(cause === 'passed' ? projects : projects.sort());
+  const groups = Map.groupBy(conflicts.values(), (claims) =>
+    JSON.stringify(claims.map(({ project }) => project).sort()),
+  );
+  return [...groups.values()].slice(0, maxWarnings).map((group) => {
+    const claims = group.flat();
+    const byProject = Map.groupBy(claims, ({ project }) => project);
+    const fullNames = new Set(claims.map(({ name, project }) => `${name}.${project}`));
+    const [example] = records.find(([name]) => fullNames.has(name)) ?? [];
+    return warning('dns-conflict', 'shared', {
+      names: [...new Set(claims.map(({ name }) => name))],
+      projects: [...byProject].map(([project, projectClaims]) =>
+        describeClaimant(project, projectClaims, hostOf),
+      ),
+      ...(example && { example }),
     });
-    return [...groups.values()].slice(0, maxWarnings).map((group) => {
-      const claims = group.flat();
-      const byProject = Map.groupBy(claims, ({ project }) => project);
-      const fullNames = new Set(claims.map(({ name, project }) => `${name}.${project}`));
-      const [example] = records.find(([name]) => fullNames.has(name)) ?? [];
-      return warning('dns-conflict', cause, {
-        names: [...new Set(claims.map(({ name }) => name))],
-        projects: [...byProject].map(([project, projectClaims]) =>
-          describeClaimant(project, projectClaims, hostOf),
-        ),
-        ...(example && { example }),
-      });
-    });
-  };
-  const neededWithheldNames = [...withheld].filter(([, claims]) => mayClientsNeedName(claims));
-  return [...describe(new Map(neededWithheldNames), 'shared'), ...describe(reassigned, 'passed')];
+  });
 }
 
 /** True if clients may miss a withheld name. Projects with networks of their own find their services there. */
@@ -66,45 +69,26 @@ function describeClaimant(
 /** Warns of the plain names that mean two projects to a client, unless `conflictWarnings` already names both. */
 export function ambiguityWarnings(
   ambiguities: readonly NameAmbiguity[],
-  withheld: ClaimsByName,
+  conflicts: ClaimsByName,
 ): readonly Condition[] {
   const unreported = ambiguities.filter(({ name, intended, other }) => {
-    const claims = withheld.get(name) ?? [];
+    const claims = conflicts.get(name) ?? [];
     const isClaimant = ({ project }: { project: string }): boolean =>
       claims.some((claim) => claim.project === project);
-    return (
-      other === 'domain' || !mayClientsNeedName(claims) || ![intended, other].every(isClaimant)
-    );
+    return other === 'domain' || ![intended, other].every(isClaimant);
   });
-  // A client's own services come first, because it surely calls those by plain names. Of other names, one client suffices.
-  const others = new Map(
-    unreported.filter((each) => !isOwnService(each)).map((each) => [each.name, each]),
-  );
-  const reported = [...unreported.filter(isOwnService), ...others.values()];
+  // One client of each name suffices.
+  const reported = [...new Map(unreported.map((each) => [each.name, each])).values()];
   return reported.slice(0, maxWarnings).map(({ client, name, intended, other }) => {
     const args = { name, client: client.name, container: intended.name };
     if (other === 'domain') return warning('dns-conflict', 'hidden', args);
-    const link = name === intended.service ? name : `${intended.service}:${name}`;
-    return warning('dns-conflict', 'ambiguous', {
-      ...args,
-      other: other.name,
-      ...(isOwnService({ client, intended }) && { service: client.service, link }),
-    });
+    return warning('dns-conflict', 'ambiguous', { ...args, other: other.name });
   });
 }
 
-function isOwnService({ client, intended }: Pick<NameAmbiguity, 'client' | 'intended'>): boolean {
-  return client.project !== noProject && client.project === intended.project;
-}
-
-/** Warns of the plain names that lead a Podman container to another project while its own service is stopped. */
+/** Warns of the plain names that lead a Podman container outside Compose to our domain while its neighbour is stopped. */
 export function fallbackWarnings(fallbacks: readonly RiskyNameFallback[]): readonly Condition[] {
   return fallbacks.slice(0, maxWarnings).map((each) => warning('dns-conflict', 'hidden', each));
-}
-
-/** Warns of the services under `depends_on` whose plain names lead only to another project. */
-export function dependencyWarnings(all: readonly MisdirectedDependency[]): readonly Condition[] {
-  return all.slice(0, maxWarnings).map((each) => warning('dns-conflict', 'dependency', each));
 }
 
 /** Returns one warning for each stateful service that has a running copy other than the one that this host serves. */

@@ -73,6 +73,7 @@ class Host {
       self: this.name,
       servedBefore: this.#served,
       copiesBefore: this.#copies(),
+      inUseBefore: [],
       isInPool: () => true,
       nowMs,
       isReachable: (member) => all.find(({ name }) => name === member)?.link !== 'down',

@@ -1,19 +1,21 @@
-// A short name never mixes two projects, and never passes from one to the other unannounced.
+// A short name never mixes two projects, and never passes from one to the other.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { claimTtlMs, type MemberNames, type NameClaim } from '../../host/dns/claims.ts';
+import { type MemberNames, type NameClaim, unservedClaimMs } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
+import { readCopiesInUse, writeCopiesInUse } from '../../host/dns/copiesFile.ts';
+import { projectStartMs } from '../../host/dns/copiesInUse.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import type { Project } from '../../host/dns/names.ts';
 import { ownContainers } from '../../host/dns/ownContainers.ts';
 import { claimsToSend, receivedClaims, type SentClaim } from '../../host/dns/sentClaims.ts';
 import { isStateful } from '../../host/dns/stateful.ts';
+import { removedClaimWarningMs } from './dnsConflicts.ts';
 import { type NameTable, nameTable } from './dnsTable.ts';
 
 const none: MemberNames = { records: [], projects: [] };
-/** The last list of alder before it became unreachable. */
-const shutDown: MemberNames = { ...none };
+const yearMs = 365 * 24 * 3_600_000;
 const untold: MemberNames = { records: [], projects: undefined };
 
 function runs(project: string, address: string, service = 'db'): MemberNames {
@@ -60,14 +62,16 @@ function createHost(containers: readonly DockerContainer[] = [], startMs = 1, se
       self,
       servedBefore: previous?.served ?? new Map(),
       copiesBefore: previous?.copies ?? [],
+      inUseBefore: readCopiesInUse(stateDir),
       own: ownContainers([], []),
       isInPool: (address) => address.startsWith('10.'),
       nowMs,
-      isReachable: (member) => member !== 'alder' || ![shutDown, cutOff].includes(alder),
+      isReachable: (member) => member !== 'alder' || alder !== cutOff,
       hostOf: (member) => member,
     });
     previous = table;
     writeClaims(stateDir, table.claims);
+    writeCopiesInUse(stateDir, table.inUse);
     const records = [...table.served.values()].flat();
     return {
       sent: claimsToSend(table.claims, nowMs, 10_000),
@@ -109,96 +113,71 @@ it.each([
   const look = createHost();
   look(shop, none);
   look(alder, none);
-  expect(look(alder, blog, 10 * claimTtlMs.remembered).db).toEqual([]);
+  expect(look(alder, blog, yearMs).db).toEqual([]);
 });
 
 it.each([
-  ['was removed', none, claimTtlMs.least],
-  ['has only clients', runs('shop', '10.0.0.2', 'web'), claimTtlMs.withClients],
+  ['was removed', none],
+  ['has only clients', runs('shop', '10.0.0.2', 'web')],
 ])(
-  'DNS gives a name to another project after a delay, with a warning, if the first %s',
-  (_, alder, lastsMs) => {
+  'DNS never gives a name to another project if the first %s, and warns for two days',
+  (_, alder) => {
     const look = createHost();
     look(shop, none);
     expect(look(alder, blog)).toMatchObject({ db: [], said: expect.stringMatching(/shop.*blog/) });
-    expect(look(alder, blog, lastsMs - 1).db).toEqual([]);
-    expect(look(alder, blog, 1)).toMatchObject({
-      db: ['10.0.1.1'],
-      said: expect.stringMatching(/passed from project shop .* to project blog/),
-    });
-    expect(look(alder, blog, claimTtlMs.remembered).said).toBe('');
+    expect(look(alder, blog, removedClaimWarningMs)).toMatchObject({ db: [], said: '' });
+    const { db, sent } = look(alder, blog, yearMs);
+    expect([db, createHost()(alder, blog, 0, sent).db]).toEqual([[], []]);
+    expect(look(shop, none).db).toEqual(['10.0.0.1']);
   },
 );
 
-it.each([
-  ['came second', [shop, none], claimTtlMs.least],
-  ['had the name first', [none, blog], claimTtlMs.withClients],
-] as const)(
-  'a new host with another clock withholds a contested name as long as its peers, after removal of a project that %s',
-  (_, [alder, birch], lastsMs) => {
-    const [old, joined] = [createHost(), createHost([], 1e12)];
-    const clients = runs('blog', '10.0.1.2', 'web');
-    old(alder, birch);
-    old(shop, blog);
-    old(shop, clients);
-    const before = old(shop, clients, lastsMs - 1);
-    expect(before.remedies).toMatch(/such as db.shop.hedgerow.internal.*15 minutes/);
-    expect(joined(shop, clients, 0, before.sent)).toMatchObject({
-      db: [],
-      said: expect.stringContaining('blog (until recently on birch)'),
-    });
-    const { db, said } = old(shop, clients, 1);
-    expect(db).toEqual(['10.0.0.1']);
-    expect(joined(shop, clients, 1)).toMatchObject({ db, said });
-  },
-);
-
-it('DNS gives no other project a name whose host stopped its containers and shut down, until that host returns', () => {
-  const look = createHost();
-  look(shop, none);
-  look(none, blog);
-  look(shutDown, blog, 60_000);
-  expect(look(shutDown, blog, claimTtlMs.remembered).db).toEqual([]);
-  expect(look(none, blog).db).toEqual([]);
-  expect(look(none, blog, claimTtlMs.least).db).toEqual(['10.0.1.1']);
+it('a new host with another clock withholds a contested name as long as its peers, after removal of the service that came second', () => {
+  const [old, joined] = [createHost(), createHost([], 1e12)];
+  const clients = runs('blog', '10.0.1.2', 'web');
+  old(shop, none);
+  old(shop, blog);
+  old(shop, clients);
+  const before = old(shop, clients, unservedClaimMs - 1);
+  expect(before.remedies).toContain('such as db.shop.hedgerow.internal');
+  expect(joined(shop, clients, 0, before.sent)).toMatchObject({
+    db: [],
+    said: expect.stringContaining('blog (until recently on birch)'),
+  });
+  const { db, said } = old(shop, clients, 1);
+  expect(db).toEqual(['10.0.0.1']);
+  expect(joined(shop, clients, 1)).toMatchObject({ db, said });
 });
 
-it.each([
-  ['has already lost the name', [shop, none], claimTtlMs.least],
-  ['came second', [none, blog], 0],
-] as const)(
-  "a host's shutdown does not restore the name claim of a removed project that %s",
-  (_, [alder, birch], laterMs) => {
-    const look = createHost();
-    look(alder, birch);
-    look(shop, blog);
-    look(none, blog);
-    expect(look(shutDown, blog, laterMs).db).toEqual(['10.0.1.1']);
-  },
-);
+it('DNS serves the name of a project that came first, once the second is removed', () => {
+  const look = createHost();
+  look(none, blog);
+  look(shop, blog);
+  expect(look(none, blog).db).toEqual(['10.0.1.1']);
+});
 
 it('a new host learns from its peers the name claim of a project whose host is off', () => {
   const { sent } = createHost()(shop, none);
   const joined = createHost();
   joined(untold, blog, 0, sent);
-  expect(joined(untold, blog, 10 * claimTtlMs.remembered).db).toEqual([]);
+  expect(joined(untold, blog, yearMs).db).toEqual([]);
 });
 
-it('a name claim expires on time, although hosts keep sending it to each other with delays', () => {
+it('a name claim ages, although hosts keep sending it to each other with delays', () => {
   const [one, other] = [createHost(), createHost()];
   one(shop, none);
-  let { sent } = one(none, blog);
-  const stepMs = claimTtlMs.remembered / 8;
-  other(none, blog, 0, sent);
+  let seen = one(none, blog);
+  const stepMs = removedClaimWarningMs / 8;
+  other(none, blog, 0, seen.sent);
   for (let step = 0; step < 8; step++) {
     const answer = other(none, blog, stepMs).sent;
     const early = answer.map((each) =>
       each.goneMs ? { ...each, goneMs: each.goneMs - 5000 } : each,
     );
-    sent = one(none, blog, stepMs, early).sent;
-    other(none, blog, 0, sent);
+    seen = one(none, blog, stepMs, early);
+    other(none, blog, 0, seen.sent);
   }
-  expect(sent.map(({ project }) => project)).toEqual(['blog']);
+  expect(seen.said).toBe('');
 });
 
 it('a host sends contested name claims first, and none whose age is unknown', () => {
@@ -222,7 +201,7 @@ it('a host sends contested name claims first, and none whose age is unknown', ()
   ]);
 });
 
-it('two projects that share service names across hosts get one warning, which says that Docker may mix them up', () => {
+it('two projects that share service names across hosts get one warning', () => {
   const both = (one: MemberNames, other: MemberNames): MemberNames => ({
     records: [...one.records, ...other.records],
     projects: [...(one.projects ?? []), ...(other.projects ?? [])],
@@ -230,7 +209,7 @@ it('two projects that share service names across hosts get one warning, which sa
   const alder = both(shop, runs('blog', '10.0.0.2', 'web'));
   const birch = both(blog, runs('shop', '10.0.1.2', 'web'));
   expect(createHost()(alder, birch).said).toMatch(
-    /^[^\n]*"db", "web".*shop \(on alder, birch\).*Docker may answer plain "db" with the wrong project's container$/,
+    /^[^\n]*"db", "web".*shop \(on alder, birch\)[^\n]*$/,
   );
 });
 
@@ -281,16 +260,17 @@ it.each([
   ['runs', wikiDb],
   ['is stopped', container('wiki-db', { wiki: '' })],
 ])(
-  'a host warns that plain "db" may lead to another project while the client\'s own private db %s',
+  "a host withholds another project's short name from a client that searches the domain, while its own private db %s",
   (_, db) => {
     expect(createHost([shopDb, db, wikiApp])(shop, none)).toMatchObject({
-      said: expect.stringMatching(/^in wiki-app, "db" may lead to wiki-db or to shop-db[^\n]*$/),
-      remedies: expect.stringContaining('"links: [db]" to the service app'),
+      db: ['10.0.0.1'],
+      said: '',
     });
     const searching = { ...wikiApp, searchesDomain: true };
-    expect(createHost([db, searching])(shop, none).said).toMatch(
-      /wiki-app, "db" .* not to wiki-db/,
-    );
+    expect(createHost([db, searching])(shop, none)).toMatchObject({
+      rows: ['db alder conflict', 'db.shop alder served'],
+      said: '',
+    });
   },
 );
 
@@ -303,22 +283,12 @@ it('a host warns once if clients without a private network can reach two other p
 });
 
 it.each([
-  ['is linked', [shopDb, wikiDb, { ...wikiApp, links: ['db'] }]],
   ["is the client's own", [wikiApp, blogApp]],
   [
     "is not on the client's networks",
     [shopDb, wikiDb, container('wiki-app', { wiki: '172.18.0.3' })],
   ],
   ['leads to the same container in our domain', [shopDb, { ...wikiApp, searchesDomain: true }]],
-  [
-    'belongs to a service that depends on the client',
-    [
-      shopDb,
-      wikiApp,
-      container('wiki-db', { wiki: '172.18.0.2' }, { dependsOn: ['init'] }),
-      container('wiki-init', { wiki: '' }, { dependsOn: ['app'] }),
-    ],
-  ],
 ])('a host gives no ambiguity warning for a plain container name that %s', (_, containers) => {
   expect(createHost(containers)(shop, none).said).toBe('');
 });
@@ -397,62 +367,51 @@ it('serves at most 16,000 records, and warns of the rest', () => {
   expect(said).toMatch(/16002 .* only 16000/);
 });
 
-const notesDb = runs('notes', '10.0.1.1');
-const notesApp = container(
-  'notes-app',
-  { notes: '172.20.0.2', hedgerow: '10.0.0.5' },
-  { dependsOn: ['db'] },
-);
-
-function named(base: DockerContainer, ...names: string[]): DockerContainer {
-  return { ...base, networks: base.networks.map((network) => ({ ...network, names })) };
-}
-
-/** The warnings about containers' plain names. Both projects have networks of their own. */
-function splitWarnings(containers: readonly DockerContainer[], birch = notesDb) {
-  const own = { hasOwnNetwork: true } as const;
-  return createHost(containers)(having(shop, own), having(birch, own));
-}
-
-it.each([
-  ['service', shopDb],
-  ['alias', named(container('shop-postgres', { hedgerow: '10.0.0.1' }), 'postgres', 'DB')],
-  ['container outside Compose', { ...shopDb, project: '' }],
-])(
-  "a host warns once if the name of a split project's dependency is another project's %s",
-  (_, rival) => {
-    const replica = { ...notesApp, name: 'notes-app-2' };
-    expect(splitWarnings([rival, replica, notesApp])).toMatchObject({
-      said: expect.stringMatching(new RegExp(`^in notes-app, "db" leads to ${rival.name},.*$`)),
-      remedies: expect.stringContaining('Write db.notes.hedgerow.internal in every setting of app'),
-    });
-  },
-);
-
-it('a host warns if another project has an alias that the dependency has on its own host', () => {
-  const aliased: MemberNames = { ...notesDb, records: [...notesDb.records, ['sql', '10.0.1.1']] };
-  expect(splitWarnings([named(shopDb, 'sql'), notesApp], aliased).said).toMatch(
-    /^in notes-app, "sql" leads to shop-db/,
-  );
+it("a host withholds another project's short name from a client that depends on such a service, and searches the domain", () => {
+  const notesApp = container('notes-app', { hedgerow: '10.0.0.5' }, { dependsOn: ['db'] });
+  expect(createHost([notesApp])(shop, none).db).toEqual(['10.0.0.1']);
+  expect(createHost([{ ...notesApp, searchesDomain: true }])(shop, none).db).toEqual([]);
 });
 
-it("a host warns if the search list leads a dependency's name to another project", () => {
-  expect(splitWarnings([{ ...notesApp, searchesDomain: true }], none).said).toMatch(
-    /^in notes-app, "db" leads to db\.hedgerow\.internal/,
-  );
+const app = runs('shop', '10.0.1.2', 'app');
+const shopApp = container('shop-app', { hedgerow: '10.0.1.2' });
+const appAndCopy = { ...copy, records: [...app.records, ...copy.records] };
+
+it('a copy that starts beside a running client of its project does not take the name, until the first is removed', () => {
+  const look = createHost([shopApp], 1, 'birch');
+  look(original, app);
+  // Compose recreates the client before it starts the copy.
+  look(original, stopped('shop'));
+  expect(look(original, copy).db).toEqual(['10.0.0.1']);
+  expect(look(original, appAndCopy)).toMatchObject({
+    db: ['10.0.0.1'],
+    said: expect.stringContaining('the copy on alder'),
+  });
+  expect(look(cutOff, appAndCopy).db).toEqual(['10.0.0.1']);
+  expect(look(stopped('shop'), appAndCopy).db).toEqual([]);
+  expect(look(none, appAndCopy).db).toEqual(['10.0.1.1']);
+  expect(look(original, appAndCopy).db).toEqual(['10.0.1.1']);
 });
 
 it.each([
-  ['the advice was followed', [shopDb, { ...notesApp, dependsOn: [] }]],
-  ['no other project has the name here', [notesApp]],
-  ["the other project's service is private", [wikiDb, notesApp]],
-  ["the other project's service is stopped", [container('shop-db', { hedgerow: '' }), notesApp]],
-  ['the client is linked', [shopDb, { ...notesApp, links: ['db'] }]],
-  [
-    'the client is stopped',
-    [shopDb, container('notes-app', { hedgerow: '' }, { dependsOn: ['db'] })],
-  ],
-  ['the search list finds no service', [{ ...notesApp, searchesDomain: true }]],
-])('a split project gets no warning if %s', (_, containers) => {
-  expect(splitWarnings(containers).said).toBe('');
+  ['Docker', [shopApp, container('shop-db', { hedgerow: '' })]],
+  ['Podman', []],
+])('a second installation in %s keeps its own copy if it starts as a whole', (_, containers) => {
+  const after = (laterMs: number) => {
+    const look = createHost(containers, 1, 'birch');
+    look(original, app);
+    return look(original, appAndCopy, laterMs).db;
+  };
+  expect([after(projectStartMs - 1), after(projectStartMs)]).toEqual([['10.0.1.1'], ['10.0.0.1']]);
+});
+
+it.each([
+  ['stopped', stopped('shop')],
+  ['unreachable', cutOff],
+])('a copy that replaces one that is %s takes the name from running clients', (_, alder) => {
+  const look = createHost([shopApp], 1, 'birch');
+  look(original, app);
+  look(alder, app);
+  expect(look(alder, appAndCopy).db).toEqual(['10.0.1.1']);
+  expect(look(original, appAndCopy).db).toEqual(['10.0.1.1']);
 });

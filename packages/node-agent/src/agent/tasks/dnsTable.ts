@@ -4,16 +4,11 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
 import { type MemberNames, type NameClaim, resolveClaims } from '../../host/dns/claims.ts';
-import {
-  type CopyFacts,
-  chooseServiceCopies,
-  type MemberRecords,
-  type ServiceCopies,
-} from '../../host/dns/copies.ts';
-import { findMisdirectedDependencies } from '../../host/dns/dependencies.ts';
-import type { DockerContainer } from '../../host/dns/dockerFile.ts';
+import { type CopyFacts, chooseServiceCopies, type ServiceCopies } from '../../host/dns/copies.ts';
+import { type CopyInUse, updateCopiesInUse } from '../../host/dns/copiesInUse.ts';
 import {
   dnsLimits,
+  type MemberRecords,
   type NameRecord,
   noProject,
   projectsByAddress,
@@ -21,10 +16,11 @@ import {
 } from '../../host/dns/names.ts';
 import { type ClusterNameTarget, findAmbiguities } from '../../host/dns/plainNames.ts';
 import { findFallbackNames, type PodmanClient } from '../../host/dns/podmanClients.ts';
+import { findShadowedNames } from '../../host/dns/shadowedNames.ts';
 import {
   ambiguityWarnings,
+  conflictsToReport,
   conflictWarnings,
-  dependencyWarnings,
   duplicateServiceWarnings,
   fallbackWarnings,
 } from './dnsConflicts.ts';
@@ -34,8 +30,6 @@ interface NameTableInputs extends CopyFacts {
   readonly claims: readonly NameClaim[];
   /** The claims that other members have sent since then. */
   readonly received: readonly NameClaim[];
-  /** This host's Docker containers. */
-  readonly containers: readonly DockerContainer[];
   readonly podmanClients?: readonly PodmanClient[];
   isInPool(address: string): boolean;
   hostOf(member: MemberId): string;
@@ -46,6 +40,7 @@ export interface NameTable {
   readonly served: ReadonlyMap<MemberId, readonly NameRecord[]>;
   readonly claims: readonly NameClaim[];
   readonly copies: readonly ServiceCopies[];
+  readonly inUse: readonly CopyInUse[];
   readonly warnings: readonly Condition[];
   /** Lists all names, including those that this host does not serve. */
   rows(): readonly DnsName[];
@@ -71,74 +66,60 @@ function createNameLookup(
   };
 }
 
-/** Lists all names of the containers that have this name, whether or not this host serves them. */
-function aliasesOf(name: string, byMember: NameTableInputs['byMember']): readonly string[] {
-  return [...byMember.values()].flatMap(({ records }) => {
-    const addresses = records.filter(([each]) => each === name).map(([, address]) => address);
-    return records.filter(([, address]) => addresses.includes(address)).map(([each]) => each);
-  });
+function withoutNames(
+  byMember: MemberRecords,
+  isOmitted: (name: string, member: MemberId) => boolean,
+): MemberRecords {
+  return new Map(
+    [...byMember].map(([member, records]) => [
+      member,
+      records.filter(([name]) => !isOmitted(name, member)),
+    ]),
+  );
 }
 
 /** Warns of the plain names that may lead a container of this host to the wrong project. */
 function plainNameWarnings(
   inputs: NameTableInputs,
   served: MemberRecords,
-  withheld: ReadonlyMap<string, readonly NameClaim[]>,
+  conflicts: ReadonlyMap<string, readonly NameClaim[]>,
 ): readonly Condition[] {
-  const { byMember } = inputs;
-  const lookUpServedName = createNameLookup(served, byMember);
-  const context = {
-    isInPool: inputs.isInPool,
-    published: lookUpServedName,
-    aliasesOf: (name: string) => aliasesOf(name, byMember),
-  };
-  const podmanClients = inputs.podmanClients ?? [];
-  const misdirected = findMisdirectedDependencies(inputs.containers, podmanClients, context);
-  const ambiguities = findAmbiguities(inputs.containers, context).filter(
-    ({ client, name }) =>
-      !misdirected.some(
-        (each) =>
-          each.project === client.project && each.service === client.service && each.name === name,
-      ),
-  );
+  const { byMember, containers, podmanClients = [], isInPool } = inputs;
+  const published = createNameLookup(served, byMember);
   return [
-    ...dependencyWarnings(misdirected),
-    ...ambiguityWarnings(ambiguities, withheld),
-    ...fallbackWarnings(findFallbackNames(podmanClients, lookUpServedName)),
+    ...ambiguityWarnings(findAmbiguities(containers, { isInPool, published }), conflicts),
+    ...fallbackWarnings(findFallbackNames(podmanClients, published)),
   ];
 }
 
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: NameTableInputs): NameTable {
   const { byMember, hostOf } = inputs;
-  const { claims, withheld, reassigned } = resolveClaims(inputs.claims, inputs, inputs.received);
-  const unconflictedRecords = new Map(
-    [...byMember].map(([member, { records }]) => [
-      member,
-      records.filter(([name]) => !withheld.has(name)),
-    ]),
-  );
+  const { claims, withheld } = resolveClaims(inputs.claims, inputs, inputs.received);
+  const allRecords = new Map([...byMember].map(([member, { records }]) => [member, records]));
+  const published = createNameLookup(allRecords, byMember);
+  const shadowed = findShadowedNames(inputs.containers, inputs.podmanClients ?? [], published);
+  const isInConflict = (name: string): boolean => withheld.has(name) || shadowed.has(name);
+  const unconflictedRecords = withoutNames(allRecords, isInConflict);
+  const conflicts = conflictsToReport(withheld, inputs.nowMs);
   const copies = chooseServiceCopies(inputs);
   const unchosenCopies = new Set(
     copies.flatMap(({ name, chosen, copies: all }) =>
       all.flatMap(({ member }) => (member === chosen ? [] : `${member} ${name}`)),
     ),
   );
-  const chosenRecords = new Map(
-    [...unconflictedRecords].map(([member, records]) => [
-      member,
-      records.filter(([name]) => !unchosenCopies.has(`${member} ${name}`)),
-    ]),
+  const chosenRecords = withoutNames(unconflictedRecords, (name, member) =>
+    unchosenCopies.has(`${member} ${name}`),
   );
   const served = servedRecords(chosenRecords, inputs.isReachable);
   const records = [...unconflictedRecords.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
-    ...conflictWarnings({ withheld, reassigned }, records, hostOf),
-    ...plainNameWarnings(inputs, served, withheld),
+    ...conflictWarnings(conflicts, records, hostOf),
+    ...plainNameWarnings(inputs, served, conflicts),
     ...duplicateServiceWarnings(
-      copies.filter(({ name }) => !withheld.has(name)),
+      copies.filter(({ name }) => !isInConflict(name)),
       hostOf,
     ),
   ];
@@ -148,12 +129,16 @@ export function nameTable(inputs: NameTableInputs): NameTable {
     return own.records.map((record) => {
       const [name, address] = record;
       const project = projectOf.get(address);
-      const reason = withheld.has(name) ? 'conflict' : 'omitted';
+      const reason = isInConflict(name) ? 'conflict' : 'omitted';
       const state = ownServedRecords.has(record) ? 'served' : reason;
       return { name, address, member, host: hostOf(member), ...(project && { project }), state };
     });
   };
   const rows = (): readonly DnsName[] =>
     [...byMember].flatMap(rowsOf).sort((a, b) => a.name.localeCompare(b.name));
-  return { served, claims, copies, warnings, rows };
+  const ownCopies = copies.filter((each) =>
+    each.copies.some(({ member }) => member === inputs.self),
+  );
+  const inUse = updateCopiesInUse(inputs, served, ownCopies);
+  return { served, claims, copies, inUse, warnings, rows };
 }

@@ -1,5 +1,5 @@
 // Previous addresses beside a running agent: across reboots, and within their limit.
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
@@ -79,6 +79,25 @@ it("after a reboot, the agent opens more blocks for new containers rather than g
   await boot();
   const after = await startAll(unknown);
   expect(after.filter((address) => before.includes(address))).toEqual([]);
+});
+
+it('after a power cut, new containers do not get the addresses of those that started just before it', async () => {
+  await found('10.244.0.0/16');
+  const recorded = await start();
+  const log = () => readFileSync(join(home, 'state/hedgerow.db-wal'), 'latin1');
+  await expect
+    .poll(() => log().includes(`previous default ${recorded}`), { timeout: 30_000 })
+    .toBe(true);
+  const disk = join(home, 'disk');
+  cpSync(join(home, 'state'), disk, { recursive: true });
+  const unrecorded = await startAll(numbered('site', 10));
+  await agent?.stop();
+  // Overwrite the files in place, or the state directory would count as a copy.
+  for (const file of readdirSync(disk).filter((name) => name.startsWith('hedgerow.db')))
+    writeFileSync(join(home, 'state', file), readFileSync(join(disk, file)));
+  await boot();
+  const after = await startAll(numbered('other', 40));
+  expect(after.filter((address) => [recorded, ...unrecorded].includes(address))).toEqual([]);
 });
 
 it('new containers get addresses from before the reboot only when no others are free', async () => {

@@ -44,10 +44,13 @@ export function keepPreviousAddresses(parts: HostParts): Task {
     if (fingerprint === lastFingerprint && performance.now() - updatedMs < refreshIntervalMs)
       return;
     [lastFingerprint, updatedMs] = [fingerprint, performance.now()];
+    // After a clean stop, the record is complete.
+    const isStopping = stopController.signal.aborted;
+    const upcoming = pools.map(({ name }) => (isStopping ? [] : recordOf(name).listUpcoming()));
     const claimedBlocks = yield* blocksByClaimedAddress(files, place);
-    for (const pool of pools) {
+    for (const [at, pool] of pools.entries()) {
       const record = recordOf(pool.name);
-      yield* record.update(pool, claimedBlocks);
+      yield* record.update(pool, claimedBlocks, upcoming[at]);
       parts.runDirectory.setPrevious(pool.name, record.countByBlock(pool));
     }
     pauseSeconds = Math.floor(claimedBlocks.size / addressesPerSecond);

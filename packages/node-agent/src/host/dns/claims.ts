@@ -1,6 +1,6 @@
 /**
- * Decides which Compose project a DNS name leads to. A name that two projects claim leads to neither. A claim outlasts
- * its containers, so that a name does not pass to another project during a restart or a redeployment. It is pure.
+ * Decides which Compose project a DNS name leads to. A name that two projects claim leads to neither. Once a name has
+ * led to a project, that claim never ends, because no host can tell when its last client is gone. It is pure.
  */
 /// <reference lib="es2024.collection" />
 import { type NameRecord, noProject, type Project, projectsByAddress } from './names.ts';
@@ -36,21 +36,10 @@ export interface ResolvedClaims {
   readonly claims: readonly NameClaim[];
   /** The names that must not resolve, each with its competing claims. */
   readonly withheld: ReadonlyMap<string, readonly NameClaim[]>;
-  /** The names that now lead to another project than before, each with the former claim and the present one. */
-  readonly reassigned: ReadonlyMap<string, readonly NameClaim[]>;
 }
 
-const hourMs = 3_600_000;
-
-/** How long a claim lasts after the last container with the name was removed. */
-export const claimTtlMs: Readonly<Record<'least' | 'withClients' | 'remembered', number>> = {
-  /** This covers a redeployment. */
-  least: hourMs / 4,
-  /** This applies if the name led to the project, and the project still has containers, which may be its clients. */
-  withClients: 24 * hourMs,
-  /** Until then, the claim only serves to report that the name has passed to another project. */
-  remembered: 48 * hourMs,
-};
+/** How long a claim that was never served outlasts its containers, while the project has others. It covers a redeployment. */
+export const unservedClaimMs: number = 15 * 60_000;
 
 /** The most claims to remember. Those that have ended go first. */
 const maxClaims = 20_000;
@@ -74,7 +63,6 @@ interface MemberSnapshot {
   readonly projects: ReadonlySet<string>;
   /** The members whose projects are unknown. */
   readonly unreported: ReadonlySet<string>;
-  readonly unreachable: ReadonlySet<string>;
   readonly nowMs: number;
 }
 
@@ -93,22 +81,13 @@ export function resolveClaims(
     claimsByKey.set(keyOf(claim), mergeClaims(claimsByKey.get(keyOf(claim)), claim, snapshot));
   for (const [key, claim] of snapshot.running)
     if (!claimsByKey.has(key)) claimsByKey.set(key, claim);
-  const recentClaims = [...claimsByKey.values()].filter(
-    (each) => ageMs(each, snapshot) < claimTtlMs.remembered,
-  );
+  const activeClaims = [...claimsByKey.values()].filter((each) => isClaimActive(each, snapshot));
   const isRunning = (claim: NameClaim): boolean => snapshot.running.has(keyOf(claim));
   const claims: NameClaim[] = [];
   const withheldByName = new Map<string, readonly NameClaim[]>();
-  const reassignedByName = new Map<string, readonly NameClaim[]>();
-  for (const [name, nameClaims] of Map.groupBy(recentClaims, (claim) => claim.name)) {
-    const activeClaims = nameClaims.filter((claim) => isClaimActive(claim, snapshot));
-    if (activeClaims.length > 1) withheldByName.set(name, activeClaims);
-    const servedClaim = activeClaims.length === 1 ? activeClaims.find(isRunning) : undefined;
-    const formerlyServedClaim = nameClaims.findLast(
-      (claim) => claim !== servedClaim && claim.wasServed,
-    );
-    if (servedClaim && formerlyServedClaim)
-      reassignedByName.set(name, [formerlyServedClaim, servedClaim]);
+  for (const [name, nameClaims] of Map.groupBy(activeClaims, (claim) => claim.name)) {
+    if (nameClaims.length > 1) withheldByName.set(name, nameClaims);
+    const servedClaim = nameClaims.length === 1 ? nameClaims.find(isRunning) : undefined;
     for (const claim of nameClaims)
       if (nameClaims.length > 1 || mayCollideAcrossProjects(claim))
         claims.push(claim === servedClaim ? { ...claim, wasServed: true } : claim);
@@ -117,7 +96,6 @@ export function resolveClaims(
   return {
     claims: claims.slice(0, maxClaims),
     withheld: withheldByName,
-    reassigned: reassignedByName,
   };
 }
 
@@ -125,7 +103,7 @@ function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
   return `${name} ${project}`;
 }
 
-function takeSnapshot({ byMember, nowMs, isReachable }: MemberFacts): MemberSnapshot {
+function takeSnapshot({ byMember, nowMs }: MemberFacts): MemberSnapshot {
   const running = new Map<string, NameClaim>();
   const [stopped, projects, unreported] = [new Set<string>(), new Set<string>(), new Set<string>()];
   for (const [member, reported] of byMember) {
@@ -150,8 +128,7 @@ function takeSnapshot({ byMember, nowMs, isReachable }: MemberFacts): MemberSnap
       running.set(keyOf(claim), { ...claim, members: [...members], hasOwnNetwork });
     }
   }
-  const unreachable = new Set([...byMember.keys()].filter((member) => !isReachable(member)));
-  return { running, stopped, projects, unreported, unreachable, nowMs };
+  return { running, stopped, projects, unreported, nowMs };
 }
 
 /**
@@ -164,18 +141,8 @@ function renewClaim({ goneAt, ...claim }: NameClaim, snapshot: MemberSnapshot): 
     return { ...claim, members: running.members, hasOwnNetwork: running.hasOwnNetwork };
   const isRetained =
     snapshot.stopped.has(keyOf(claim)) ||
-    vanishedWithHost({ ...claim, goneAt }, snapshot) ||
     (goneAt === undefined && claim.members.some((member) => snapshot.unreported.has(member)));
   return isRetained ? claim : { ...claim, goneAt: goneAt ?? snapshot.nowMs };
-}
-
-/**
- * True if the name led to containers that disappeared shortly before their host became unreachable. They may return with
- * it: a host that shuts down stops its Podman containers first, which looks like their removal.
- */
-function vanishedWithHost(claim: NameClaim, snapshot: MemberSnapshot): boolean {
-  const isHostOff = claim.members.some((member) => snapshot.unreachable.has(member));
-  return isHostOff && claim.wasServed && ageMs(claim, snapshot) < claimTtlMs.least;
 }
 
 /** Combines this host's claim with another member's. The one that lasts longer wins, so that all hosts wait alike. */
@@ -203,11 +170,8 @@ function ageMs({ goneAt }: NameClaim, { nowMs }: MemberSnapshot): number {
 
 /** True if the claim keeps other projects from the name. Removing a project that came second frees the name at once. */
 function isClaimActive(claim: NameClaim, snapshot: MemberSnapshot): boolean {
-  if (claim.goneAt === undefined) return true;
-  const hasContainers = snapshot.projects.has(claim.project);
-  if (!claim.wasServed && !hasContainers) return false;
-  const ttlMs = claim.wasServed && hasContainers ? claimTtlMs.withClients : claimTtlMs.least;
-  return ageMs(claim, snapshot) < ttlMs;
+  if (claim.goneAt === undefined || claim.wasServed) return true;
+  return snapshot.projects.has(claim.project) && ageMs(claim, snapshot) < unservedClaimMs;
 }
 
 /**

@@ -5,13 +5,14 @@
  */
 /// <reference lib="es2024.collection" />
 import type { MemberFacts } from './claims.ts';
+import { boundMember, type CopyUseFacts } from './copiesInUse.ts';
 import {
   type CopyStateFacts,
   type Holder,
   type ServiceCopy,
   serviceCopyOnMember,
 } from './copyState.ts';
-import { type NameRecord, noProject, projectsByAddress } from './names.ts';
+import { type MemberRecords, noProject, projectsByAddress } from './names.ts';
 import { maxSentCopies, type SentServiceCopy, type Service } from './sentCopies.ts';
 
 /** The copies of one name of a project. */
@@ -21,11 +22,8 @@ export interface ServiceCopies extends Service {
   readonly chosen: string;
 }
 
-/** The records of each member. */
-export type MemberRecords = ReadonlyMap<string, readonly NameRecord[]>;
-
 /** What a host needs to choose among copies. */
-export interface CopyFacts extends CopyStateFacts {
+export interface CopyFacts extends CopyStateFacts, CopyUseFacts {
   /** The records that this host has served so far. */
   readonly servedBefore: MemberRecords;
   /** The result of the previous `chooseServiceCopies`. */
@@ -60,12 +58,12 @@ export function chooseServiceCopies(facts: CopyFacts): readonly ServiceCopies[] 
       facts,
     );
     if (copies.length < 2 && !copies.some(isStoppedButKeepsClients)) return [];
-    const chosen = chooseServingMember(
-      copies,
-      servedBy.get(name) ?? [],
-      previous?.chosen,
-      facts.self,
-    );
+    const bound = boundMember(facts, { name, project });
+    const keepsClients = (copy: ServiceCopy): boolean =>
+      copy.member === bound && (copy.state === 'running' || isStoppedButKeepsClients(copy));
+    const chosen =
+      copies.find(keepsClients)?.member ??
+      chooseServingMember(copies, servedBy.get(name) ?? [], previous?.chosen, facts.self);
     return chosen === undefined ? [] : [{ name, project, copies, chosen }];
   });
 }

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { removeDurably, writeDurably } from '../../support/disk.ts';
 import { textOrEmpty } from '../../support/files.ts';
 import type { ServiceCopies } from './copies.ts';
+import type { CopyInUse } from './copiesInUse.ts';
 
 const serviceCopySchema = z.object({
   member: z.string(),
@@ -22,14 +23,31 @@ const copiesSchema = z.array(
   }),
 );
 
+const inUseSchema = z.array(
+  z.object({ name: z.string(), project: z.string(), member: z.string(), bindsAtMs: z.number() }),
+);
+
+function inUsePath(stateDir: string): string {
+  return `${stateDir}/name-copies-in-use.json`;
+}
+
 function copiesPath(stateDir: string): string {
   return `${stateDir}/name-copies.json`;
 }
 
 /** Reads the stored choices. A missing or malformed file yields none, and the host then learns the copies from their members. */
 export function readCopies(stateDir: string): readonly ServiceCopies[] {
+  return readList(copiesPath(stateDir), copiesSchema);
+}
+
+/** Reads the stored copies in use. A missing or malformed file yields none. */
+export function readCopiesInUse(stateDir: string): readonly CopyInUse[] {
+  return readList(inUsePath(stateDir), inUseSchema);
+}
+
+function readList<T>(path: string, schema: z.ZodType<T[]>): readonly T[] {
   try {
-    return copiesSchema.parse(JSON.parse(textOrEmpty(copiesPath(stateDir))));
+    return schema.parse(JSON.parse(textOrEmpty(path)));
   } catch {
     return [];
   }
@@ -41,12 +59,21 @@ export function writeCopies(stateDir: string, all: readonly ServiceCopies[]): vo
     ...each,
     copies: each.copies.filter(({ firstSeenIn }) => firstSeenIn === undefined),
   }));
-  const text = JSON.stringify(confirmedCopies);
-  if (text !== (textOrEmpty(copiesPath(stateDir)) || '[]'))
-    writeDurably(copiesPath(stateDir), text, 0o600);
+  writeList(copiesPath(stateDir), confirmedCopies);
+}
+
+/** Stores the copies in use, if they have changed. It throws if the file cannot be written. */
+export function writeCopiesInUse(stateDir: string, all: readonly CopyInUse[]): void {
+  writeList(inUsePath(stateDir), all);
+}
+
+function writeList(path: string, list: readonly object[]): void {
+  const text = JSON.stringify(list);
+  if (text !== (textOrEmpty(path) || '[]')) writeDurably(path, text, 0o600);
 }
 
 /** Removes the stored choices, if there are any. */
 export function removeCopies(stateDir: string): void {
-  if (textOrEmpty(copiesPath(stateDir)) !== '') removeDurably(copiesPath(stateDir));
+  for (const path of [copiesPath(stateDir), inUsePath(stateDir)])
+    if (textOrEmpty(path) !== '') removeDurably(path);
 }

@@ -8,6 +8,9 @@ export type AddressesByName = ReadonlyMap<string, readonly string[]>;
 /** This pairs a name with one of its addresses. */
 export type NameRecord = readonly [name: string, address: string];
 
+/** The records of each member. */
+export type MemberRecords = ReadonlyMap<string, readonly NameRecord[]>;
+
 /** The containers of one Compose project on one member. */
 export interface Project {
   readonly name: string;

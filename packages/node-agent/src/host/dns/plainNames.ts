@@ -67,7 +67,7 @@ export function findAmbiguities(
           (each) => each.project !== intendedHolder.project && isRunning(each),
         );
         if (rivalHolder === undefined || client.links.includes(name)) return [];
-        return mayCallByPlainName(client, intendedHolder, containers, isInPool)
+        return mayCallByPlainName(client, intendedHolder, isInPool)
           ? [{ client, name, intended: intendedHolder, other: rivalHolder }]
           : [];
       },
@@ -96,33 +96,16 @@ function resolvesElsewhere(
 }
 
 /**
- * True if a client on one of our networks may call `intended` by a plain name. Within a project, a service does not call
- * those that depend on it. It calls other projects that way only if it has no network but ours.
+ * True if a client on one of our networks may call `intended` by a plain name that no link protects. The driver links a
+ * project's own services. A project calls others by plain names only if it has no network but ours.
  */
 function mayCallByPlainName(
   client: DockerContainer,
   intended: DockerContainer,
-  containers: readonly DockerContainer[],
   isInPool: ClusterDnsContext['isInPool'],
 ): boolean {
   const addresses = addressesOf(client);
   if (!addresses.some(isInPool)) return false;
-  if (intended.project === client.project)
-    return !dependenciesOf(intended, containers).has(client.service);
+  if (intended.project === client.project) return client.project === noProject;
   return client.project !== noProject && isRunning(intended) && addresses.every(isInPool);
-}
-
-/** Returns the services on which a container depends, directly or through others. */
-export function dependenciesOf(
-  { project, dependsOn }: DockerContainer,
-  containers: readonly DockerContainer[],
-): ReadonlySet<string> {
-  const found = new Set(dependsOn);
-  for (const service of found) {
-    const serviceContainer = containers.find(
-      (each) => each.project === project && each.service === service,
-    );
-    for (const dependency of serviceContainer?.dependsOn ?? []) found.add(dependency);
-  }
-  return found;
 }

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findMisdirectedDependencies } from './dependencies.ts';
 import { findFallbackNames, type PodmanClient, readPodmanClients } from './podmanClients.ts';
+import { findShadowedNames } from './shadowedNames.ts';
 
 const app = { id: 'a1', name: 'wiki_app', project: 'wiki', address: '10.0.0.3' };
 const shopDb = { project: 'shop', address: '10.0.1.1' };
@@ -51,20 +51,19 @@ describe.each([
     expect(look(db, [app, db])).toEqual([]);
   });
 
-  it("is reported as missing if its client depends on it, and the name leads to another project's", () => {
+  it("hides another project's short name from this host, also if its client only depends on it", () => {
     const attached = [{ ...app, compose: { service: 'app', dependsOn: ['db'] } }];
-    const misdirected = (project: string) =>
-      findMisdirectedDependencies([], readPodmanClients(attached, [], root), {
-        isInPool: () => true,
-        aliasesOf: () => [],
-        published: () => [{ ...shopDb, project }],
-      });
-    expect(misdirected('shop')).toEqual([]);
+    const shadowed = (project: string, all: Parameters<typeof readPodmanClients>[0] = attached) => [
+      ...findShadowedNames([], readPodmanClients(all, [], root), (name) =>
+        name === 'db' ? [{ ...shopDb, project }] : [],
+      ),
+    ];
+    expect(shadowed('shop', [app])).toEqual(['db']);
     write(path, '');
-    expect(misdirected('shop')).toMatchObject([{ name: 'db', other: 'db.hedgerow.internal' }]);
-    expect(misdirected('wiki')).toEqual([]);
+    expect(shadowed('shop')).toEqual(['db']);
+    expect(shadowed('wiki')).toEqual([]);
     write(resolvConf, 'search dns.podman\n');
-    expect(misdirected('shop')).toEqual([]);
+    expect(shadowed('shop')).toEqual([]);
   });
 
   it('is not reported for a client with its own search list, or on another network', () => {

@@ -1,7 +1,6 @@
 /** Decides which containers keep data, so that their copies on several hosts are not interchangeable. It is pure. */
 import type { Labels } from './compose.ts';
 import type { DockerContainer } from './dockerFile.ts';
-import { dependenciesOf } from './plainNames.ts';
 
 /** A mount, as Docker and Podman report it. */
 export interface Mount {
@@ -41,4 +40,19 @@ export function usesPrivateState(
   return containers
     .filter(({ project, service }) => project === client.project && dependencies.has(service))
     .some((each) => each.isStateful && !each.networks.some(({ name }) => ourNetworks.has(name)));
+}
+
+/** Returns the services on which a container depends, directly or through others. */
+function dependenciesOf(
+  { project, dependsOn }: DockerContainer,
+  containers: readonly DockerContainer[],
+): ReadonlySet<string> {
+  const found = new Set(dependsOn);
+  for (const service of found) {
+    const serviceContainer = containers.find(
+      (each) => each.project === project && each.service === service,
+    );
+    for (const dependency of serviceContainer?.dependsOn ?? []) found.add(dependency);
+  }
+  return found;
 }

@@ -1,5 +1,11 @@
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
-export { readBridgeRestrictions, watchBridgeRestrictions } from './firewall/closedBridges.ts';
+export {
+  type BridgeRestriction,
+  publishEnforcedRestrictions,
+  readBridgeRestrictions,
+  readEnforcedRestrictions,
+  watchBridgeRestrictions,
+} from './firewall/closedBridges.ts';
 export { dnsPort, dnsRules, unloadableDnsRulePattern } from './firewall/dnsRules.ts';
 export { AgentEnabledForwarding } from './firewall/ownForwarding.ts';
 export { readMasqueradedPools } from './firewall/podNetwork.ts';

@@ -22,6 +22,7 @@ import type {
 } from '../../allocator/index.ts';
 import { recordAddTiming } from '../../rundir/addTimings.ts';
 import { blockAvailability } from '../restart/retry.ts';
+import type { RestrictedNetworkWatcher } from './closedNetworks.ts';
 import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
@@ -34,6 +35,7 @@ export interface DriverState {
   readonly allocator: Allocator;
   readonly reservations: Reservations;
   readonly unnamedContainers: UnnamedContainers;
+  readonly closedNetworks: RestrictedNetworkWatcher;
   /** True if the last allocation failed because the agent was not started, or had not confirmed its blocks. */
   isAgentMissing: boolean;
   /** Called after each temporary refusal of an address. */
@@ -67,6 +69,8 @@ export async function requestAddress(
   }
   const address = text === '' ? undefined : parseAddress(text);
   if (address?.ok === false) return address;
+  if (mac !== '' && (await state.closedNetworks.isWronglyOpen(formatPrefix(id.prefix))))
+    return refuseTemporarily(state, 'open-network', openNetworkMessage);
   if (mac !== '') return allocateAddress(state, id, options, address?.value);
   return address === undefined
     ? refuse('no-mac', noMacMessage)
@@ -77,6 +81,8 @@ const lostBodyMessage =
   "The driver restarted during an address request, and Docker's retry does not identify the network: start the container again";
 const unknownNetworkMessage =
   'This network was not created by this version of the driver: remove the network and create it again';
+const openNetworkMessage =
+  'This network has --internal or enable_icc=false, but would be open to the pools, because the agent has not written its firewall rules: start the agent, or run `hedgerow doctor`';
 const noMacMessage =
   'Docker requested an address without stating its purpose. For a Swarm network, create a network ' +
   'with --config-only on each host, then the Swarm network with --config-from';
@@ -130,10 +136,9 @@ async function allocateAddress(
   const outsideIpRange = usesIpRange ? subtract(id.prefix, [id.range]) : [];
   const stickyName = stickyNameOf(id, name, mac);
   const startedAtMs = performance.now();
-  const stableMac = mac.startsWith(generatedMacPrefix) ? undefined : mac;
   const isAnonymousRequest = name === '' && requested === undefined;
   const previousName = isAnonymousRequest
-    ? await state.unnamedContainers.nameFor(id, stableMac)
+    ? await state.unnamedContainers.nameFor(id, mac, mac.startsWith(generatedMacPrefix))
     : withoutTaskId(name);
   const allocated = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),

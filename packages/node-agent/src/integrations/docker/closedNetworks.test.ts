@@ -36,7 +36,7 @@ test('the agent learns of internal and no-icc Docker networks once they exist, a
     rmSync(stateDir, { recursive: true });
   });
   const closed = new RestrictedNetworkWatcher(
-    { stateDir, engine, log: { warn: vi.fn() } },
+    { runDir: join(stateDir, 'run'), stateDir, engine, log: { warn: vi.fn() } },
     new AbortController().signal,
   );
 

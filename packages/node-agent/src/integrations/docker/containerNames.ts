@@ -50,6 +50,7 @@ interface Attachment {
   readonly names: readonly string[];
   readonly mac: string;
   readonly addresses: readonly string[];
+  readonly links: readonly string[];
   readonly settings: Omit<DockerContainer, 'name' | 'project' | 'networks'>;
 }
 
@@ -99,6 +100,11 @@ export class ContainerNames {
     for (const row of rows) await this.#read(row, signal);
     const file = buildNamesFile([...this.#attachments.values()].flat());
     return { file, isComplete: this.#unanswered.size === 0 };
+  }
+
+  /** Makes the next listing of a container inspect it, even if it does not run. */
+  invalidate(id: string): void {
+    this.#inspections.delete(id);
   }
 
   async #listRows(
@@ -167,6 +173,7 @@ function attachmentsOf(
       ...projectAndNamesOf(labels, [...ownNames, ...aliases]),
       mac: endpoint.MacAddress ?? '',
       addresses: [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap((each) => each || []),
+      links: linkedNames(inspectedEndpoint?.Links ?? []),
       settings: containerSettingsOf(row, inspected),
     };
   });
@@ -176,6 +183,10 @@ function attachmentsOf(
 function composeAliases(labels: Labels): readonly string[] {
   const service = labels['com.docker.compose.service'];
   return service && labels['com.docker.compose.oneoff'] === 'False' ? [service] : [];
+}
+
+function linkedNames(links: readonly string[]): readonly string[] {
+  return [...new Set(links.map((link) => link.replace(/.*[:/]/, '').toLowerCase()))];
 }
 
 function containerSettingsOf(
@@ -188,7 +199,7 @@ function containerSettingsOf(
   const domains = inspected?.HostConfig?.DnsSearch ?? [];
   return {
     ...serviceOf(labels),
-    links: [...new Set(links.map((link) => link.replace(/.*[:/]/, '').toLowerCase()))],
+    links: linkedNames(links),
     searchesDomain: domains.some((domain) => domain.replace(/\.$/, '') === dnsDomain),
     isStateful: isStateful(labels, row.Mounts ?? []),
     ...(declaresReplicas(labels) && { hasReplicas: true }),
@@ -210,13 +221,22 @@ function buildNamesFile(attachments: readonly Attachment[]): DockerNamesFile {
 
 function containersOf(attachments: readonly Attachment[]): readonly DockerContainer[] {
   const containers = new Map<string, DockerContainer>();
-  for (const { container: name, project, settings, network, names, addresses } of attachments) {
+  for (const {
+    container: name,
+    project,
+    settings,
+    network,
+    names,
+    addresses,
+    links,
+  } of attachments) {
+    const endpoint = { name: network, names, addresses, ...(links.length > 0 && { links }) };
     const earlier = containers.get(name);
     containers.set(name, {
       name,
       project: earlier?.project || project,
       ...settings,
-      networks: [...(earlier?.networks ?? []), { name: network, names, addresses }],
+      networks: [...(earlier?.networks ?? []), endpoint],
     });
   }
   return [...containers.values()];

@@ -70,12 +70,12 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     allocator: allocator.value,
     reservations: reservations.value,
     unnamedContainers: new UnnamedContainers(allocator.value, networkName, engine, shutdown.signal),
+    closedNetworks: new RestrictedNetworkWatcher(options, shutdown.signal),
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };
   const names = new NameWatcher(options);
   const subnets = new SubnetList(stateDir, log);
-  const restrictionWatcher = new RestrictedNetworkWatcher(options, shutdown.signal);
   const server = createCallServer(
     async (path, body) => {
       if (path === '/IpamDriver.RequestAddress') names.resume();
@@ -83,7 +83,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;
       subnets.add(String(answer.Pool));
-      void restrictionWatcher.awaitNetwork(String(answer.Pool));
+      void state.closedNetworks.awaitNetwork(String(answer.Pool));
       return answer;
     },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
@@ -95,7 +95,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const checkLeaks = createLeakCheck({
     ...state,
-    readDocker: () => pollNetworks(engine, subnets, restrictionWatcher),
+    readDocker: () => pollNetworks(engine, subnets, state.closedNetworks),
     log: (message) => log.info({}, message),
   });
   const leakCheckLoop = repeatUntilAborted(checkLeaks, checkIntervalMs, shutdown.signal);
@@ -104,8 +104,10 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   return ok({
     async close() {
       shutdown.abort();
+      // A container that is getting a link still needs an address from this driver.
+      await namesLoop;
       await new Promise((resolve) => server.close(resolve));
-      await Promise.all([leakCheckLoop, retryLoop, namesLoop]);
+      await Promise.all([leakCheckLoop, retryLoop]);
     },
   });
 }

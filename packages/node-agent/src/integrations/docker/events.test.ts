@@ -7,9 +7,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { type ChangedContainers, subscribeToEvents } from './events.ts';
 
 function lineOf(event: string): string {
-  const [Action, id] = event.split(' ');
+  const [Action, id, project] = event.split(' ');
   const Type = Action === 'connect' ? 'network' : 'container';
-  return `${JSON.stringify({ Type, Action, Actor: { ID: id, Attributes: { container: id } } })}\n`;
+  return `${JSON.stringify({ Type, Action, Actor: { ID: id, Attributes: { container: id, 'com.docker.compose.project': project } } })}\n`;
 }
 
 it.each([
@@ -25,6 +25,16 @@ it.each([
     ['create a', 'connect b'],
     ['b', 'a'],
   ],
+  [
+    'a whole project at its first start',
+    ['create a shop', 'create b shop', 'start a', 'die c'],
+    ['a', 'b', 'c'],
+  ],
+  [
+    'a container that may need links before its start',
+    ['create a wiki', 'die c', 'start a'],
+    ['a', 'c', 'a'],
+  ],
   ['a replacement with the removal', ['create b', 'destroy a', 'die c'], ['b', 'a', 'c']],
 ])(
   "the subscription to Docker's events reports %s",
@@ -34,7 +44,11 @@ it.each([
     const docker = createServer((_, response) => response.write(events.map(lineOf).join('')));
     await once(docker.listen(`${home}/sock`), 'listening');
     const reported: ChangedContainers[] = [];
-    const call = subscribeToEvents(`${home}/sock`, (changed) => reported.push(changed));
+    const call = subscribeToEvents(
+      `${home}/sock`,
+      (changed) => reported.push(changed),
+      (project) => project === 'wiki',
+    );
     onTestFinished(() => {
       call.destroy();
       docker.close();

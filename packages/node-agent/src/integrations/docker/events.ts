@@ -16,13 +16,15 @@ export type ChangedContainers = readonly string[] | 'all';
 
 /**
  * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after events. The request is
- * destroyed when the stream ends.
+ * destroyed when the stream ends. `mayNeedLinks` is true for a Compose project whose new containers cannot wait for
+ * their start.
  */
 export function subscribeToEvents(
   socketPath: string,
   onChange: (changed: ChangedContainers) => void,
+  mayNeedLinks: (project: string) => boolean,
 ): ClientRequest {
-  const changes = new ContainerChangeReporter(onChange);
+  const changes = new ContainerChangeReporter(onChange, mayNeedLinks);
   const call = request({ socketPath, path: eventsPath, agent: engineAgent }, (response) => {
     let partialLine = '';
     response.setEncoding('utf8').on('data', (chunk: string) => {
@@ -43,19 +45,25 @@ export function subscribeToEvents(
  */
 class ContainerChangeReporter {
   readonly #onChange: (changed: ChangedContainers) => void;
+  readonly #mayNeedLinks: (project: string) => boolean;
   /** The containers that an event has shown not to run. */
   readonly #stopped = new Set<string>();
   readonly #deferred = new Map<string, NodeJS.Timeout>();
 
-  constructor(onChange: (changed: ChangedContainers) => void) {
+  constructor(
+    onChange: (changed: ChangedContainers) => void,
+    mayNeedLinks: (project: string) => boolean,
+  ) {
     this.#onChange = onChange;
+    this.#mayNeedLinks = mayNeedLinks;
   }
 
   add(line: string): void {
-    const { action, changed } = parseEvent(line);
+    const { action, changed, project } = parseEvent(line);
     const id = changed === 'all' ? undefined : changed[0];
     if (id === undefined) this.#onChange(changed);
     else this.#addFor(id, action);
+    if (action === 'create' && project && this.#mayNeedLinks(project)) this.#onChange(changed);
   }
 
   stop(): void {
@@ -72,11 +80,14 @@ class ContainerChangeReporter {
     };
     if (['create', 'connect'].includes(action) && this.#stopped.has(id))
       this.#deferred.set(id, setTimeout(report, containerStartWaitMs).unref());
-    else if (action === 'destroy') this.#reportWithDeferred(id);
+    else if (['start', 'destroy'].includes(action)) this.#reportWithDeferred(id);
     else report();
   }
 
-  /** Compose creates a container's replacement before it removes the container, so the service must not seem removed. */
+  /**
+   * Compose creates all containers before it starts or removes any. So a service that is being replaced must not seem
+   * removed, and a project that starts as a whole must not seem to lack a service.
+   */
   #reportWithDeferred(id: string): void {
     const changed = new Set(this.#deferred.keys()).add(id);
     this.stop();
@@ -88,13 +99,15 @@ class ContainerChangeReporter {
 function parseEvent(line: string): {
   readonly action: string;
   readonly changed: ChangedContainers;
+  readonly project?: string | undefined;
 } {
   try {
     const { Type, Action: action, Actor } = JSON.parse(line);
     if (Type === 'network' && ['create', 'destroy'].includes(action))
       return { action, changed: [] };
     const id: unknown = Type === 'network' ? Actor.Attributes.container : Actor.ID;
-    return { action, changed: typeof id === 'string' ? [id] : 'all' };
+    const project = Actor.Attributes?.['com.docker.compose.project']?.toLowerCase();
+    return { action, changed: typeof id === 'string' ? [id] : 'all', project };
   } catch {
     return { action: '', changed: 'all' };
   }

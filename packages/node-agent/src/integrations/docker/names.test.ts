@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
+import { silentLog } from '../../contract/log.ts';
 import { readDockerNames } from '../../host/dns/dockerFile.ts';
 import { clearHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import { NameWatcher } from './names.ts';
@@ -30,7 +31,7 @@ it('the driver keeps container names current across renames and Docker restarts,
   await once(docker, 'listening');
   writeHosts(runDir, new Map());
   const end = new AbortController();
-  const options = { runDir, engine, log: { warn: () => undefined } };
+  const options = { runDir, engine, log: silentLog };
   const follower = new NameWatcher(options);
   const following = follower.run(end.signal);
   onTestFinished(async () => {
@@ -83,7 +84,7 @@ it('after a Docker event, the driver reads only the container that it names, and
   await once(docker, 'listening');
   writeHosts(runDir, new Map());
   const end = new AbortController();
-  const follower = new NameWatcher({ runDir, engine, log: { warn: () => undefined } });
+  const follower = new NameWatcher({ runDir, engine, log: silentLog });
   const following = follower.run(end.signal);
   onTestFinished(async () => {
     end.abort();

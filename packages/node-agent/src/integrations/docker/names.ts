@@ -1,6 +1,6 @@
 /**
  * Tells the agent the names of Docker's containers. An update reads the containers that Docker's events name, or all
- * of them if an event may have been missed.
+ * of them if an event may have been missed. It also has the missing links of projects added.
  */
 import { existsSync, rmSync } from 'node:fs';
 import type { ClientRequest } from 'node:http';
@@ -8,17 +8,22 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { agentPath, dnsProbePath } from '@hedgerow/core/internal/claims';
 import type { Log } from '../../contract/log.ts';
-import { dockerNamesFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
+import {
+  type DockerContainer,
+  dockerNamesFileText,
+  dockerNamesPath,
+} from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
 import { TokenBucket } from '../../support/tokenBucket.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { ContainerNames } from './containerNames.ts';
 import { type ChangedContainers, subscribeToEvents } from './events.ts';
+import { ProjectLinker } from './linker.ts';
 
 interface Options {
   readonly runDir: string;
   readonly engine: string;
-  readonly log: Pick<Log, 'warn'>;
+  readonly log: Pick<Log, 'info' | 'warn'>;
 }
 
 /** During a long burst of events, the driver lists containers at this interval. */
@@ -38,6 +43,8 @@ export class NameWatcher {
   readonly #options: Options;
   readonly #watch: TreeWatch;
   readonly #containers: ContainerNames;
+  readonly #linker: ProjectLinker;
+  #listed: readonly DockerContainer[] = [];
   #events: ClientRequest | undefined;
   #timer: NodeJS.Timeout | undefined;
   #incompleteTimer: NodeJS.Timeout | undefined;
@@ -50,6 +57,11 @@ export class NameWatcher {
   constructor(options: Options) {
     this.#options = options;
     this.#containers = new ContainerNames(options.engine);
+    this.#linker = new ProjectLinker(options, (id) => {
+      if (id === undefined) return this.#listAfter(retryDelayMs);
+      this.#containers.invalidate(id);
+      this.#schedule([id]);
+    });
     this.#watch = new TreeWatch(dirname(dockerNamesPath(options.runDir)), 1, () => this.#wake());
   }
 
@@ -64,6 +76,7 @@ export class NameWatcher {
       await woken;
     }
     this.#watch.stop();
+    await this.#linker.settled();
     this.#unsubscribe();
   }
 
@@ -94,11 +107,14 @@ export class NameWatcher {
       this.#dueContainers = 'all';
       return;
     }
-    if (due === undefined) return;
+    // The names of other hosts may have changed.
+    if (due === undefined) return this.#linker.update(this.#listed, signal);
     if (due === 'all') this.#listAfter(refreshIntervalMs);
     this.#events ??= this.#subscribe();
     const { file, isComplete } = await this.#containers.list(signal, due);
     replaceFile(path, dockerNamesFileText(file));
+    this.#listed = file.details.containers ?? [];
+    await this.#linker.update(this.#listed, signal);
     clearTimeout(this.#incompleteTimer);
     if (!isComplete)
       this.#incompleteTimer = setTimeout(() => this.#schedule([]), reinspectDelayMs).unref();
@@ -106,7 +122,11 @@ export class NameWatcher {
   }
 
   #subscribe(): ClientRequest {
-    const events = subscribeToEvents(this.#options.engine, (changed) => this.#schedule(changed));
+    const events = subscribeToEvents(
+      this.#options.engine,
+      (changed) => this.#schedule(changed),
+      (project) => this.#listed.some((each) => each.project !== project),
+    );
     return events.on('close', () => {
       if (this.#events !== events) return;
       this.#events = undefined;

@@ -48,20 +48,26 @@ export class UnnamedContainers {
   }
 
   /**
-   * The name by which to look up the previous address for Docker's open request: the container's, or else `mac`. That is
-   * the request's MAC address, unless Docker is known to have generated it.
+   * The name by which to look up the previous address for Docker's open request: the container's, or else the
+   * request's MAC address. One that Docker has generated counts only if it returns, as when the driver adds a link.
    */
-  async nameFor({ pool, network }: PoolId, mac: string | undefined): Promise<string | undefined> {
+  async nameFor(
+    { pool, network }: PoolId,
+    mac: string,
+    isMacGenerated: boolean,
+  ): Promise<string | undefined> {
     const { engine, signal } = this.#options;
     this.#isInBurst &&= performance.now() - this.#lastAnswerMs < burstGapMs;
-    if (this.#isInBurst || (mac && this.#previous.filterKnown(pool, [mac]).length > 0)) return mac;
+    if (this.#previous.filterKnown(pool, [mac]).length > 0) return mac;
+    const fallback = isMacGenerated ? undefined : mac;
+    if (this.#isInBurst) return fallback;
     const selectKnownNames = (names: readonly string[]): ReadonlySet<string> =>
       new Set(this.#previous.filterKnown(pool, names));
     const isOnNetwork = (address: string, holder: string): boolean =>
       this.#macAt(address, network) === holder;
     const caller = await findCaller(engine, { select: selectKnownNames, isOnNetwork }, signal);
     this.#isInBurst = caller === 'unknown';
-    return typeof caller === 'object' ? caller.name : mac;
+    return typeof caller === 'object' ? caller.name : fallback;
   }
 
   /** Notes the end of a request, and the address that it got, if any. */

@@ -1,9 +1,12 @@
 /**
  * The file in which the Docker driver tells the agent of networks with `--internal` or `enable_icc=false`. It is in the
  * state directory, so that their rules exist before Docker starts. Each line has a bridge, a subnet and a restriction.
+ *
+ * While the agent manages forwarding, a file of the same name in the run directory lists those that it has enforced.
  */
-import { watch } from 'node:fs';
+import { existsSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { parsePrefix } from '@hedgerow/core/address';
 import { writeDurably } from '../../../support/disk.ts';
 import { textOrEmpty } from '../../../support/files.ts';
@@ -33,11 +36,38 @@ export function writeBridgeRestrictions(
   bridges: readonly BridgeRestriction[],
 ): void {
   const path = join(stateDir, restrictionsFileName);
+  const text = restrictionsText(bridges);
+  if (text !== textOrEmpty(path)) writeDurably(path, text, 0o600);
+}
+
+function restrictionsText(bridges: readonly BridgeRestriction[]): string {
   const lines = bridges.map(
     ({ device, subnet, restriction }) => `${device} ${subnet} ${restriction}\n`,
   );
-  const text = lines.sort().join('');
-  if (text !== textOrEmpty(path)) writeDurably(path, text, 0o600);
+  return lines.sort().join('');
+}
+
+/** Reads the restrictions that the kernel has. Undefined if no rule of the agent overrides Docker's own. */
+export function readEnforcedRestrictions(runDir: string): readonly BridgeRestriction[] | undefined {
+  const hasFile = existsSync(join(runDir, restrictionsFileName));
+  return hasFile ? readBridgeRestrictions(runDir) : undefined;
+}
+
+/** Writes the result of `readEnforcedRestrictions`. Never throws, because the agent's next round writes it again. */
+export function publishEnforcedRestrictions(
+  runDir: string,
+  bridges: readonly BridgeRestriction[] | undefined,
+): void {
+  const path = join(runDir, restrictionsFileName);
+  try {
+    if (bridges === undefined) rmSync(path, { force: true });
+    else if (!isDeepStrictEqual(bridges, readEnforcedRestrictions(runDir))) {
+      writeFileSync(`${path}.new`, restrictionsText(bridges), { mode: 0o600 });
+      renameSync(`${path}.new`, path);
+    }
+  } catch {
+    // The agent reports an unwritable run directory elsewhere.
+  }
 }
 
 /** Calls `onChange` when the file changes. Never throws: without inotify, the agent's next round reads the file. */

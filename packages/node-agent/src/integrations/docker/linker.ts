@@ -1,0 +1,135 @@
+/**
+ * Adds the links of `projectLinks.ts` to containers on the driver's networks. Docker changes links only when it connects
+ * a container, so the driver reconnects it with the same settings. Its MAC address brings it the same IP address.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Log } from '../../contract/log.ts';
+import type { DockerContainer } from '../../host/dns/dockerFile.ts';
+import { readServedNames } from '../../host/dns/hostsFiles.ts';
+import { callEngine, driverSubnets, getFromEngine, type Network } from './engine.ts';
+import { findMissingLinks, type MissingLinks } from './projectLinks.ts';
+
+interface Options {
+  readonly runDir: string;
+  readonly engine: string;
+  readonly log: Pick<Log, 'info' | 'warn'>;
+}
+
+/** The settings of an endpoint that a user can choose. */
+interface EndpointSettings {
+  readonly IPAMConfig?: object | null;
+  readonly Links?: readonly string[] | null;
+  readonly Aliases?: readonly string[] | null;
+  readonly MacAddress?: string;
+  readonly DriverOpts?: object | null;
+  readonly GwPriority?: number;
+}
+
+interface InspectedContainer {
+  readonly Id: string;
+  readonly NetworkSettings?: { readonly Networks?: Record<string, EndpointSettings> | null };
+}
+
+/** The pause before a failed attempt is repeated. */
+const retryDelayMs = 2000;
+
+/** Adds missing links in the background, because Docker does not answer for a container that is starting or stopping. */
+export class ProjectLinker {
+  readonly #options: Options;
+  readonly #onDone: (id: string | undefined) => void;
+  /** The work in progress, by the container's name. */
+  readonly #pending = new Map<string, Promise<void>>();
+
+  /** `onDone` gets the id of a container that has its links now, or undefined after a failure. */
+  constructor(options: Options, onDone: (id: string | undefined) => void) {
+    this.#options = options;
+    this.#onDone = onDone;
+  }
+
+  /** Starts to add the links that these containers lack. Throws if Docker does not list its networks. */
+  async update(containers: readonly DockerContainer[], signal: AbortSignal): Promise<void> {
+    const { runDir, engine, log } = this.#options;
+    if (new Set(containers.map(({ project }) => project)).size < 2) return;
+    const served = readServedNames(runDir);
+    const servicesOf = (project: string): readonly string[] =>
+      served.flatMap((name) =>
+        name.endsWith(`.${project}`) ? name.slice(0, -project.length - 1) : [],
+      );
+    const missing = findMissingLinks(containers, servicesOf);
+    if (missing.length === 0) return;
+    const networks = (await getFromEngine(engine, '/networks', signal)) as readonly Network[];
+    const ours = networks.filter((each) => driverSubnets(each).length > 0).map(({ Name }) => Name);
+    for (const each of missing) {
+      const { container, network } = each;
+      if (!ours.includes(network) || this.#pending.has(container)) continue;
+      const work = this.#link(each, signal)
+        .catch(({ message }: Error) => {
+          log.warn({}, `cannot add links to ${container}: ${message}`);
+          return undefined;
+        })
+        .then((id) => {
+          this.#pending.delete(container);
+          this.#onDone(id);
+        });
+      this.#pending.set(container, work);
+    }
+  }
+
+  /** Resolves when no container is between its disconnection and its reconnection. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#pending.values());
+  }
+
+  async #link(
+    { container, network, links }: MissingLinks,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { engine, log } = this.#options;
+    const inspected = await this.#inspect(container);
+    const endpoint = inspected?.NetworkSettings?.Networks?.[network];
+    if (inspected === undefined || endpoint === undefined) return undefined;
+    const { Id } = inspected;
+    const { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority } = endpoint;
+    const Links = [...new Set([...(endpoint.Links ?? []), ...links])];
+    if (Links.length > (endpoint.Links?.length ?? 0)) {
+      const path = `/networks/${network}/disconnect`;
+      const disconnected = await callEngine(engine, path, { Container: Id });
+      if (!disconnected.ok) throw new Error(disconnected.error.message);
+      const settings = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
+      await this.#connect(Id, network, settings, signal);
+      log.info(
+        { links },
+        `reconnected ${container} to ${network}, where another project has names of its own project`,
+      );
+    }
+    return Id;
+  }
+
+  /** Tries until the container is connected or removed. Throws if the driver stops before that. */
+  async #connect(
+    id: string,
+    network: string,
+    EndpointConfig: object,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { engine, log } = this.#options;
+    for (let attempt = 0; ; attempt++) {
+      const body = { Container: id, EndpointConfig };
+      const connected = await callEngine(engine, `/networks/${network}/connect`, body);
+      if (connected.ok) return;
+      const inspected = await this.#inspect(id).catch((): InspectedContainer => ({ Id: id }));
+      if (inspected === undefined || inspected.NetworkSettings?.Networks?.[network]) return;
+      if (attempt === 0)
+        log.warn(
+          {},
+          `cannot reconnect ${id} to ${network}, and will retry: ${connected.error.message}`,
+        );
+      await sleep(retryDelayMs, undefined, { signal });
+    }
+  }
+
+  async #inspect(container: string): Promise<InspectedContainer | undefined> {
+    const found = await getFromEngine(this.#options.engine, `/containers/${container}/json`);
+    return found as InspectedContainer | undefined;
+  }
+}
