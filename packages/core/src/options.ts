@@ -54,17 +54,21 @@ export function checkOptions<T extends object>(
     const value: unknown = options[name as keyof T];
     const kind = kindSpec.replace('?', '') as OptionKind;
     if (typeCheckByKind[kind](value) || (value === undefined && kind !== kindSpec)) continue;
-    return refuse('bad-option', wrongTypeMessage(name, kind, value));
+    return refuse('bad-option', wrongOptionMessage(name, kind, value));
   }
   return ok(options);
 }
 
+/** Names the wrong item of a list of strings, or else the option itself. */
+function wrongOptionMessage(name: string, kind: OptionKind, value: unknown): string {
+  if (kind !== 'a list of texts' || !Array.isArray(value))
+    return wrongTypeMessage(name, kind, value);
+  const at = value.findIndex((each) => !isText(each));
+  return wrongTypeMessage(`${name}[${at}]`, 'a text', value[at]);
+}
+
 /** The error message for an option whose value has the wrong type. */
 export function wrongTypeMessage(name: string, kind: OptionKind, value: unknown): string {
-  if (kind === 'a list of texts' && Array.isArray(value)) {
-    const at = value.findIndex((each) => !isText(each));
-    return wrongTypeMessage(`${name}[${at}]`, 'a text', value[at]);
-  }
   return `\`${name}\` must be ${kind.replace('text', 'string')}, not ${quote(value)}`;
 }
 

@@ -147,8 +147,7 @@ const adviceByRefusal: Readonly<Record<HandoverRefusal, string>> = {
 
 /** The advice for a handover that did not begin. `refusal` is undefined if an agent did not answer. */
 export function handoverAdvice(refusal: string | undefined): string {
-  const known = handoverRefusals.find((each) => each === refusal);
-  return known
-    ? adviceByRefusal[known]
+  return refusal !== undefined && Object.hasOwn(adviceByRefusal, refusal)
+    ? adviceByRefusal[refusal as HandoverRefusal]
     : `${adviceByRefusal['not-ready']}, and start an agent that is stopped`;
 }
