@@ -66,8 +66,8 @@ async function addHost(name: string): Promise<ShellHost> {
   return host;
 }
 
-async function startAgent({ start, type }: ShellHost): Promise<void> {
-  start(`${program} agent`);
+async function startAgent({ start, type }: ShellHost, flags = ''): Promise<void> {
+  start(`${program} agent ${flags}`);
   await type('hedgerow status --wait ready');
 }
 
@@ -152,8 +152,8 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
       await addHost('cedar'),
     ];
     await until('alder reaches both hosts', () => alder.type('hedgerow map | grep cedar'));
-    await alder.type('hedgerow pool add wide=10.22.0.0/16,block=22,subnet=block');
-    await alder.type('hedgerow pool add wide6=fd00:22::/48,block=64,subnet=block');
+    await alder.type('hedgerow pool add wide=10.22.0.0/16,block=22,subnet=block,cooldown=0s');
+    await alder.type('hedgerow pool add wide6=fd00:22::/48,block=64,subnet=block,cooldown=0s');
     await Promise.all(hosts.map(startContainers));
     await openSecondRange(birch);
     ranges = await untilRangesListed(alder);
@@ -212,5 +212,43 @@ describe.skipIf(requires(needs))('hosts with a range each', () => {
     expect(all.filter((line) => !line.startsWith('dogwood'))).toEqual(ranges);
     ranges = all;
     await expectUnchanged(dogwood);
+  });
+
+  it('move to a newly named range, with the address of the tunnel', async () => {
+    await stopContainers(alder);
+    await alder.kill();
+    await alder.type('ip link delete cni0');
+    await startAgent(alder, '--range 10.24.99.0/24');
+    ranges = await until('alder has only the new /24', async () => {
+      const listed = await rangesInMap(alder);
+      const own = listed.filter((line) => line.startsWith('alder 10.24.'));
+      return own.join() === 'alder 10.24.99.0/24' && listed;
+    });
+    await startContainers(alder);
+    expect(addresses.get(alder)?.[0]).toMatch(/^10\.24\.99\./);
+    await expectUnchanged(alder);
+  });
+
+  it('connect their containers without a tunnel', async () => {
+    for (const host of hosts) {
+      await host.kill();
+      await startAgent(host, '--routes host-gw');
+    }
+    for (const host of hosts)
+      await until(`${host.name} has no tunnel`, () =>
+        host.type('test -z "$(ip link show type vxlan)"'),
+      );
+    // IPv6 would need next hops of its own family, which this LAN lacks.
+    for (const [host, all] of addresses) addresses.set(host, all.slice(0, 2));
+    await expectUnchanged(alder);
+  });
+
+  it('leave although their bridges still have gateways', async () => {
+    await stopContainers(alder);
+    await alder.type('hedgerow leave --yes');
+    await until(
+      'the map omits alder',
+      async () => !(await rangesInMap(birch)).join().includes('alder'),
+    );
   });
 });

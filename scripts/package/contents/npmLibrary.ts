@@ -87,5 +87,7 @@ function declarationOf(specifier: string, importer: string): string | undefined 
   const packageDir = candidates.map((dir) => join(packages, dir)).find(existsSync);
   if (packageDir === undefined) return undefined;
   const { exports, types } = JSON.parse(readFileSync(join(packageDir, 'package.json'), 'utf8'));
+  const folder = /^\/internal\/(.+)/.exec(subpath ?? '')?.[1];
+  if (folder) return join(packageDir, exports['./internal/*'].types.replace('*', folder));
   return join(packageDir, exports ? exports[`.${subpath}`].types : types);
 }

@@ -16,6 +16,7 @@ export {
   isWithdrawingForLeave,
   isWritingDurable,
   mayChangeDurable,
+  openRangesOf,
   ownRanges,
   prefixesToProbeFirst,
 } from './blocks/index.ts';

@@ -78,7 +78,8 @@ function announcedAddresses({ inPools = [] }: Announcement): readonly Prefix[] {
   return inPools.map(prefixOf).flatMap((prefix) => [...splitInto(prefix, bitsOf(prefix.family))]);
 }
 
-function isRangeGateway(pool: Pool, address: Address): boolean {
+/** True if the address is the gateway of a block in a pool that gives hosts ranges. */
+export function isRangeGateway(pool: Pool, address: Address): boolean {
   if (!hasHostRanges(pool)) return false;
   const layout = bookPool(pool);
   if (!contains(layout.prefix, address)) return false;

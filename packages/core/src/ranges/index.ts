@@ -2,6 +2,7 @@
 
 export {
   announcedRanges,
+  isRangeGateway,
   maxListedRanges,
   mayOmitRanges,
   withoutRangeGateways,

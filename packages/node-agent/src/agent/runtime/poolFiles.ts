@@ -3,7 +3,6 @@
 import {
   bitsOf,
   type Cidr,
-  contains,
   covers,
   formatPrefix,
   mergePrefixes,
@@ -12,10 +11,10 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import { poolInZone } from '@hedgerow/core/internal/claims';
 import { type FencedPool, fitIntoPoolFile, withFence } from '@hedgerow/core/internal/fence';
-import { hasHostRanges, type Pool, withNamedRanges } from '@hedgerow/core/internal/pool';
+import { type Pool, withNamedRanges } from '@hedgerow/core/internal/pool';
+import { isRangeGateway } from '@hedgerow/core/internal/ranges';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import type { LocalNetwork } from '../../host/network/index.ts';
 import { hostPrefix } from '../../support/addresses.ts';
@@ -118,11 +117,8 @@ export function publicationsOf(sources: PoolSources): readonly PoolPublication[]
 
 /** The gateways of the pool's ranges that are on this host's bridges. A bridge keeps its gateway when its last container stops. */
 function gatewaysOnBridges(pool: Pool, { networks }: LocalNetwork): readonly Cidr[] {
-  if (!hasHostRanges(pool)) return [];
-  const layout = bookPool(pool);
   return networks
-    .filter(({ isBridge, address }) => isBridge && contains(layout.prefix, address))
-    .filter(({ address }) => address.value === gatewayOf(layout, blockOf(layout, address))?.value)
+    .filter(({ isBridge, address }) => isBridge && isRangeGateway(pool, address))
     .map(({ address }) => formatPrefix(hostPrefix(address)));
 }
 

@@ -4,9 +4,9 @@
  */
 import { isIP } from 'node:net';
 import { must } from '@hedgerow/core';
-import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { defaultRunDir, listAttachment, runPlace, undoClaim } from '@hedgerow/core/internal/claims';
-import { isCordoned, isDraining } from '@hedgerow/core/internal/cluster';
+import { isCordoned, isDraining, openRangesOf } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import { allocate } from '../../allocator/allocate.ts';
@@ -54,6 +54,15 @@ export function usedBeforeRemoval({ state }: Dependencies['shell']): number | un
   return [...state.blocks.values()].reduce((sum, { used }) => sum + used, 0);
 }
 
+/** The pool's open blocks that this host is giving up, once it has a range to keep. The tunnel's address would hold them. */
+function endingRanges({ state }: Dependencies['shell'], pool: Pool): readonly Cidr[] {
+  const kept = openRangesOf(state, pool);
+  if (kept.length === 0) return [];
+  return [...state.blocks.values()]
+    .filter((block) => block.pool === pool.name && !kept.includes(block.prefix))
+    .map(({ prefix }) => prefix);
+}
+
 /**
  * Returns the pool addresses that the tunnel device should have now. It allocates missing ones, but does not wait for
  * space. A node that drains for its removal allocates none, and keeps those that it has only until its last container has ended.
@@ -63,11 +72,14 @@ export async function tunnelAddresses(
 ): Promise<{ readonly addresses: readonly string[]; readonly isComplete: boolean }> {
   const { register, booted } = node.shell.state;
   const pools = usablePools(node);
+  const exclude = pools.flatMap((pool) => endingRanges(node.shell, pool));
   // Accept only addresses in this member's open blocks. Other claims are left from an earlier member of this machine.
   const isOwned = ({ address }: Held): boolean =>
     register.value.estate.holdings.some(
       ({ use, prefix }) =>
-        use === 'committed' && contains(prefixOf(prefix), must(parseAddress(address))),
+        use === 'committed' &&
+        !exclude.includes(prefix) &&
+        contains(prefixOf(prefix), must(parseAddress(address))),
     );
   const held = tunnelClaims(node);
   const addresses = held
@@ -81,7 +93,13 @@ export async function tunnelAddresses(
   for (const pool of booted ? pools : []) {
     if (isServed(pool) || held.some((each) => each.pool === pool.name)) continue;
     const attachment = `tunnel-${pool.name}`;
-    const request = { attachment, previousName: attachment, pools: [pool.name], waitMs: 0 };
+    const request = {
+      attachment,
+      previousName: attachment,
+      pools: [pool.name],
+      exclude,
+      waitMs: 0,
+    };
     const allocated = await allocate(allocatorContext(node), request);
     if (allocated.ok) addresses.push(...allocated.value.map(({ address }) => address));
   }

@@ -15,6 +15,7 @@ import {
   isFenceInForce,
   stageOf,
 } from '@hedgerow/core/internal/fence';
+import { isRangeGateway } from '@hedgerow/core/internal/ranges';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
 import { announcedAddressesInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -81,6 +82,7 @@ function heldByHostField(
   const heldHostAddresses = held.filter(
     (each) =>
       ownHostAddresses.has(formatAddress(each)) ||
+      (pool !== undefined && isRangeGateway(pool, each)) ||
       announced.some((hostPrefix) => covers(hostPrefix, each)),
   );
   return heldHostAddresses.length === 0 ? {} : { heldByHost: heldHostAddresses.map(formatAddress) };

@@ -377,7 +377,8 @@ function missingPoolAdvice(
     isRouted: ['ptp', 'bridge'].includes(String(old.file.main['type'])),
   });
   if (old.source === 'whereabouts') return `${command} adds one`;
-  return `${command} adds one. If other hosts have other subnets or ranges, widen it to cover those too`;
+  const perHost = `To let each host keep its subnet, give the wider pool block=${subnet.length},subnet=block instead of a gateway`;
+  return `${command} adds one. If other hosts have other subnets or ranges, widen it to cover those too. ${perHost}`;
 }
 
 function poolObjections(

@@ -18,7 +18,7 @@ import { familyOf, validAddresses } from '../../../support/addresses.ts';
 import { noRules } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import { bridgeName, userBridges } from '../routes/bridges.ts';
-import { isPodBridge } from '../routes/desired.ts';
+import { isContainerBridge, isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelPacketMatch } from '../tunnel/filter.ts';
 import type { FirewallRule } from './iptables/chains.ts';
@@ -93,7 +93,7 @@ export function containerOnlyPrefixes(
     const lans = networks.filter(
       (network) =>
         uplinks.includes(network.device) ||
-        !(network.device === bridgeName || isPodBridge(network, pool)),
+        !(network.device === bridgeName || isContainerBridge(network, pool)),
     );
     const openPrefixes = [...lans.map((lan) => lan.prefix), ...foreignRanges(pool)];
     return subtract(prefix, openPrefixes).map(formatPrefix);

@@ -14,7 +14,7 @@ import {
 } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
-import { isPodBridge } from '../routes/desired.ts';
+import { isContainerBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { configuredEndpoints } from '../tunnel/endpoint.ts';
 import type { FirewallRule } from './iptables/chains.ts';
@@ -96,7 +96,7 @@ function leadsToOtherMachines(
 }
 
 function poolPrefixesOutsideLans({ networks }: KernelInputs, pool: Pool): readonly Prefix[] {
-  const lans = networks.filter((network) => !isPodBridge(network, pool));
+  const lans = networks.filter((network) => !isContainerBridge(network, pool));
   return subtract(
     prefixOf(pool.prefix),
     lans.map(({ prefix }) => prefix),

@@ -21,7 +21,7 @@ import { bookPool, gatewayOf } from '@hedgerow/core/internal/book';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { MemberBody } from '@hedgerow/core/internal/entries';
 import type { OwnershipView } from '@hedgerow/core/internal/ownership';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { hasHostRanges, type Pool } from '@hedgerow/core/internal/pool';
 import type { Route } from './kernel.ts';
 import type { HostNetwork } from './networks.ts';
 
@@ -185,6 +185,22 @@ export function isPodBridge(network: HostNetwork, pool: Pool): boolean {
   if (!mayBePodBridge(network)) return false;
   const gateway = gatewayOf(bookPool(pool));
   return gateway?.family === address.family && gateway.value === address.value;
+}
+
+/** True for a bridge that has the gateway of one block of a pool with `subnet=block`. */
+function isRangeBridge(network: HostNetwork, pool: Pool): boolean {
+  const { address, prefix } = network;
+  if (!hasHostRanges(pool) || !mayBePodBridge(network) || prefix.length !== pool.blockLength)
+    return false;
+  return (
+    covers(prefixOf(pool.prefix), prefix) &&
+    gatewayOf(bookPool(pool), prefix)?.value === address.value
+  );
+}
+
+/** True for a bridge with containers of the pool, whose subnet is therefore no LAN. */
+export function isContainerBridge(network: HostNetwork, pool: Pool): boolean {
+  return isPodBridge(network, pool) || isRangeBridge(network, pool);
 }
 
 /** True for a bridge, unless Docker has named it. */
