@@ -98,6 +98,9 @@ describe.skipIf(requires({ release: lastRelease }))('peers beside the last relea
     const ranges = [alder.own(), birch.own()];
 
     must(await birch.open(old));
+    // The majority now needs a peer that knows no polls.
+    must(await alder.peer.setPool('pods=10.244.0.0/15,static+=10.245.9.0/24'));
+    await until('the old release has the change', () => birch.peer.agent.pools()[0]?.static);
     must(await alder.open(old));
     expect([alder.own(), birch.own()]).toEqual(ranges);
     expect(must(birch.peer.allocations())).toEqual(chosen);
