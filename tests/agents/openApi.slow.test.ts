@@ -80,7 +80,7 @@ it('every response of the local API matches its OpenAPI document', async () => {
   await call('GET /v1/pools/change', { pool: 'default', set: 'rest=1m', writer });
   const prepared = await call('POST /v1/pools/prepare', {
     pool: 'default',
-    set: ['quota=90%'],
+    set: ['exclude+=10.70.255.250'],
     writer,
   });
   const signedChange = encodeEntry(signProperties(signer, prepared.change));
@@ -89,7 +89,7 @@ it('every response of the local API matches its OpenAPI document', async () => {
     attempt: prepared.attempt,
     pool: 'default',
     sequence: prepared.change.sequence,
-    properties: ['quota'],
+    properties: ['exclude'],
   });
   await call('GET /v1/pools/growth', { pool: 'default', prefix: '10.70.0.0/15', writer });
   async function addPool(pool: string): Promise<void> {

@@ -32,7 +32,6 @@ export {
   confirmChange,
   type PollAnswers,
   type Polling,
-  type PollScope,
   type PoolAcceptor,
   type PoolPoll,
   type PoolPromise,
