@@ -36,7 +36,15 @@ type AdviceOverrides<Codes> = {
   };
 };
 
-const adviceOverrides: AdviceOverrides<AlarmArguments & Pick<WaitingArguments, 'connection'>> = {
+const adviceOverrides: AdviceOverrides<
+  AlarmArguments & Pick<WaitingArguments, 'connection' | 'start'>
+> = {
+  start: {
+    messages: {
+      restored: () =>
+        `the state directory was copied, moved or restored, and no other host can vouch for it, so this host opens no blocks. Hosts that joined after the copy was made may use its space: if there are any, ${resetHostAdvice}. Only if there are none and this is the latest and only copy, run \`hedgerow confirm-disk\``,
+    },
+  },
   connection: {
     messages: {
       'all-moved': () =>

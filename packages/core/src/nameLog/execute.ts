@@ -143,7 +143,7 @@ function findFreeAddress(
   if (draft.isUnverified || isSuspensionDue)
     return refuse(
       'unverified',
-      `pool ${pool.name} may lack its latest allocations after a restore or a lost majority, so devices may use addresses that seem free; list the devices that it lacks in a file, and run \`hedgerow addr import FILE --complete\``,
+      `pool ${pool.name} may lack its latest allocations after a restore or a lost majority, so devices may use addresses that seem free; list the devices that it lacks in a file, and run \`hedgerow addr import FILE\` with \`complete\``,
     );
   const address = chooseAddress(draft, pool, excluded);
   if (address !== undefined) return ok(address);
