@@ -8,7 +8,7 @@ export {
   withoutRangeGateways,
   withRangeGateways,
 } from './announced.ts';
-export { RangeKeeper, type RangeRecord, type Settlement } from './keeper.ts';
+export { RangeKeeper, type RangeRecord } from './keeper.ts';
 export { announcesRanges, type ListedRange, listRanges, publishedRanges } from './list.ts';
 export { freesRanges } from './removal.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
