@@ -1,7 +1,6 @@
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export {
   type BridgeRestriction,
-  publishEnforcedRestrictions,
   readBridgeRestrictions,
   readEnforcedRestrictions,
   watchBridgeRestrictions,
@@ -18,7 +17,12 @@ export { runIp } from './kernel/runIp.ts';
 export { tableFromSections } from './kernel/sections.ts';
 export { KernelLoop } from './loop.ts';
 export { defaultUpMode, routeModeOf } from './modes/all.ts';
-export { kernelDifferences, publishedState, publishState } from './published.ts';
+export {
+  kernelDifferences,
+  publishEnforcedRestrictions,
+  publishedState,
+  publishState,
+} from './published.ts';
 export {
   applyState,
   clearKernel,

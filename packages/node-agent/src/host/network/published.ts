@@ -3,10 +3,15 @@
  * even while the agent is down. The file's format may change between releases, because only the same version reads it,
  * in the same network namespace.
  */
-import { readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { textOrEmpty } from '../../support/files.ts';
 import { version } from '../../support/version.ts';
+import {
+  type BridgeRestriction,
+  restrictionsFileName,
+  restrictionsText,
+} from './firewall/closedBridges.ts';
 import { type KernelAccess, outputOf, realKernel } from './kernel/access.ts';
 import { differencesFrom, type FailuresByPart, type KernelDifference } from './reconcile.ts';
 import type { KernelState } from './state.ts';
@@ -30,11 +35,22 @@ function writerId(): string {
  * reports an unwritable run directory elsewhere.
  */
 export function publishState(runDir: string, published: PublishedState | undefined): void {
-  const path = stateFilePath(runDir);
+  const text = published && JSON.stringify({ writer: writerId(), ...published });
+  publishText(stateFilePath(runDir), text);
+}
+
+/** Tells the Docker driver which restrictions the kernel has or, given undefined, that Docker's own rules apply. Never throws. */
+export function publishEnforcedRestrictions(
+  runDir: string,
+  bridges: readonly BridgeRestriction[] | undefined,
+): void {
+  publishText(join(runDir, restrictionsFileName), bridges && restrictionsText(bridges));
+}
+
+function publishText(path: string, text: string | undefined): void {
   try {
-    const text = published && JSON.stringify({ writer: writerId(), ...published });
     if (text === undefined) rmSync(path, { force: true });
-    else if (text !== textOrEmpty(path)) {
+    else if (text !== textOrEmpty(path) || !existsSync(path)) {
       writeFileSync(`${path}.new`, text, { mode: 0o600 });
       renameSync(`${path}.new`, path);
     }

@@ -1,10 +1,14 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { readBridgeRestrictions, watchBridgeRestrictions } from '../../host/network/index.ts';
+import {
+  publishEnforcedRestrictions,
+  readBridgeRestrictions,
+  watchBridgeRestrictions,
+} from '../../host/network/index.ts';
 import { RestrictedNetworkWatcher } from './closedNetworks.ts';
 
 function network(Subnet: string, more: object = {}): object {
@@ -47,6 +51,17 @@ test('the agent learns of internal and no-icc Docker networks once they exist, a
     { device: 'apart', subnet: '10.2.0.0/16', restriction: 'no-icc' },
     { device: 'br-0123456789ab', subnet: '10.1.0.0/16', restriction: 'internal' },
   ]);
+
+  // The agent is down. Its rules override Docker's own only once it has published them.
+  const runDir = join(stateDir, 'run');
+  mkdirSync(runDir);
+  const areOpen = () => Promise.all([1, 2, 3].map((at) => closed.isWronglyOpen(`10.${at}.0.0/16`)));
+  expect(await areOpen()).toEqual([false, false, false]);
+  publishEnforcedRestrictions(runDir, []);
+  expect(await areOpen()).toEqual([true, true, false]);
+  publishEnforcedRestrictions(runDir, readBridgeRestrictions(stateDir));
+  expect(await areOpen()).toEqual([false, false, false]);
+
   await closed.refresh();
   expect(readBridgeRestrictions(stateDir)).toEqual([]);
 });

@@ -4,9 +4,8 @@
  *
  * While the agent manages forwarding, a file of the same name in the run directory lists those that it has enforced.
  */
-import { existsSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs';
+import { existsSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { parsePrefix } from '@hedgerow/core/address';
 import { writeDurably } from '../../../support/disk.ts';
 import { textOrEmpty } from '../../../support/files.ts';
@@ -18,7 +17,8 @@ export interface BridgeRestriction {
   readonly restriction: 'internal' | 'no-icc';
 }
 
-const restrictionsFileName = 'docker-closed';
+/** The name of the file, in the state directory and in the run directory. */
+export const restrictionsFileName = 'docker-closed';
 
 /** Reads the file, and skips damaged lines. */
 export function readBridgeRestrictions(stateDir: string): readonly BridgeRestriction[] {
@@ -40,7 +40,8 @@ export function writeBridgeRestrictions(
   if (text !== textOrEmpty(path)) writeDurably(path, text, 0o600);
 }
 
-function restrictionsText(bridges: readonly BridgeRestriction[]): string {
+/** Returns the content of the file. */
+export function restrictionsText(bridges: readonly BridgeRestriction[]): string {
   const lines = bridges.map(
     ({ device, subnet, restriction }) => `${device} ${subnet} ${restriction}\n`,
   );
@@ -51,23 +52,6 @@ function restrictionsText(bridges: readonly BridgeRestriction[]): string {
 export function readEnforcedRestrictions(runDir: string): readonly BridgeRestriction[] | undefined {
   const hasFile = existsSync(join(runDir, restrictionsFileName));
   return hasFile ? readBridgeRestrictions(runDir) : undefined;
-}
-
-/** Writes the result of `readEnforcedRestrictions`. Never throws, because the agent's next round writes it again. */
-export function publishEnforcedRestrictions(
-  runDir: string,
-  bridges: readonly BridgeRestriction[] | undefined,
-): void {
-  const path = join(runDir, restrictionsFileName);
-  try {
-    if (bridges === undefined) rmSync(path, { force: true });
-    else if (!isDeepStrictEqual(bridges, readEnforcedRestrictions(runDir))) {
-      writeFileSync(`${path}.new`, restrictionsText(bridges), { mode: 0o600 });
-      renameSync(`${path}.new`, path);
-    }
-  } catch {
-    // The agent reports an unwritable run directory elsewhere.
-  }
 }
 
 /** Calls `onChange` when the file changes. Never throws: without inotify, the agent's next round reads the file. */
