@@ -136,9 +136,10 @@ async function allocateAddress(
   const outsideIpRange = usesIpRange ? subtract(id.prefix, [id.range]) : [];
   const stickyName = stickyNameOf(id, name, mac);
   const startedAtMs = performance.now();
+  const stableMac = mac.startsWith(generatedMacPrefix) ? undefined : mac;
   const isAnonymousRequest = name === '' && requested === undefined;
   const previousName = isAnonymousRequest
-    ? await state.unnamedContainers.nameFor(id, mac, mac.startsWith(generatedMacPrefix))
+    ? await state.unnamedContainers.nameFor(id, stableMac)
     : withoutTaskId(name);
   const allocated = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),

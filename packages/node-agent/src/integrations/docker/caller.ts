@@ -45,6 +45,8 @@ interface Endpoint {
 interface RequestHints {
   /** Chooses the names that are worth a search. */
   select(names: readonly string[]): ReadonlySet<string>;
+  /** The name of a running container that may be the caller too, because the driver is connecting it. */
+  readonly connecting?: string | undefined;
   /** True if the request's network has allocated this address to this MAC address. */
   isOnNetwork(address: string, mac: string): boolean;
 }
@@ -98,10 +100,15 @@ interface CallerSearch {
  */
 async function findByElimination(
   search: CallerSearch,
-  { select, isOnNetwork }: RequestHints,
+  { select, isOnNetwork, connecting }: RequestHints,
 ): Promise<void> {
   const { engine, signal, proceed, finish } = search;
-  const stopped = (await getFromEngine(engine, stoppedPath, signal)) as readonly ListedContainer[];
+  const path = connecting === undefined ? stoppedPath : '/containers/json?all=1';
+  const stopped = (
+    (await getFromEngine(engine, path, signal)) as readonly ListedContainer[]
+  ).filter(
+    (each) => connecting === undefined || each.State !== 'running' || nameOf(each) === connecting,
+  );
   const names = select(stopped.map(nameOf));
   const wantedContainers = stopped.filter((container) => names.has(nameOf(container)));
   if (wantedContainers.length === 0) return finish('other');

@@ -74,7 +74,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };
-  const names = new NameWatcher(options);
+  const names = new NameWatcher({ ...options, unnamedContainers: state.unnamedContainers });
   const subnets = new SubnetList(stateDir, log);
   const server = createCallServer(
     async (path, body) => {

@@ -1,18 +1,21 @@
 /**
  * Adds the links of `projectLinks.ts` to containers on the driver's networks. Docker changes links only when it connects
- * a container, so the driver reconnects it with the same settings. Its MAC address brings it the same IP address.
+ * a container, so the driver reconnects it with the same settings. A running container gets its addresses back.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Log } from '../../contract/log.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import { readServedNames } from '../../host/dns/hostsFiles.ts';
 import { callEngine, driverSubnets, getFromEngine, type Network } from './engine.ts';
+import type { UnnamedContainers } from './previous.ts';
 import { findMissingLinks, type MissingLinks } from './projectLinks.ts';
 
-interface Options {
+/** What a `ProjectLinker` needs. */
+export interface LinkerOptions {
   readonly runDir: string;
   readonly engine: string;
   readonly log: Pick<Log, 'info' | 'warn'>;
+  readonly unnamedContainers?: Pick<UnnamedContainers, 'whileReconnecting'>;
 }
 
 /** The settings of an endpoint that a user can choose. */
@@ -23,6 +26,8 @@ interface EndpointSettings {
   readonly MacAddress?: string;
   readonly DriverOpts?: object | null;
   readonly GwPriority?: number;
+  /** Empty unless the container runs. */
+  readonly IPAddress?: string;
 }
 
 interface InspectedContainer {
@@ -32,16 +37,20 @@ interface InspectedContainer {
 
 /** The pause before a failed attempt is repeated. */
 const retryDelayMs = 2000;
+/** The driver cannot identify a container's request while others start, so it tries this often to restore its address. */
+const maxReconnections = 4;
 
 /** Adds missing links in the background, because Docker does not answer for a container that is starting or stopping. */
 export class ProjectLinker {
-  readonly #options: Options;
+  readonly #options: LinkerOptions;
   readonly #onDone: (id: string | undefined) => void;
   /** The work in progress, by the container's name. */
   readonly #pending = new Map<string, Promise<void>>();
+  /** The driver reconnects one container at a time, so that it can tell whose request it gets. */
+  #lastReconnection: Promise<unknown> = Promise.resolve();
 
   /** `onDone` gets the id of a container that has its links now, or undefined after a failure. */
-  constructor(options: Options, onDone: (id: string | undefined) => void) {
+  constructor(options: LinkerOptions, onDone: (id: string | undefined) => void) {
     this.#options = options;
     this.#onDone = onDone;
   }
@@ -84,25 +93,41 @@ export class ProjectLinker {
     { container, network, links }: MissingLinks,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { engine, log } = this.#options;
     const inspected = await this.#inspect(container);
     const endpoint = inspected?.NetworkSettings?.Networks?.[network];
     if (inspected === undefined || endpoint === undefined) return undefined;
     const { Id } = inspected;
-    const { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority } = endpoint;
     const Links = [...new Set([...(endpoint.Links ?? []), ...links])];
-    if (Links.length > (endpoint.Links?.length ?? 0)) {
-      const path = `/networks/${network}/disconnect`;
-      const disconnected = await callEngine(engine, path, { Container: Id });
-      if (!disconnected.ok) throw new Error(disconnected.error.message);
-      const settings = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
-      await this.#connect(Id, network, settings, signal);
-      log.info(
-        { links },
-        `reconnected ${container} to ${network}, where another project has names of its own project`,
-      );
+    if (Links.length === endpoint.Links?.length) return Id;
+    for (let count = 1; !signal.aborted; count++) {
+      const reconnect = () =>
+        this.#reconnect(Id, container, network, { ...endpoint, Links }, signal);
+      this.#lastReconnection = this.#lastReconnection.then(reconnect, reconnect);
+      await this.#lastReconnection;
+      const address = (await this.#inspect(Id))?.NetworkSettings?.Networks?.[network]?.IPAddress;
+      if (!address || !endpoint.IPAddress || address === endpoint.IPAddress) break;
+      if (count === maxReconnections) break;
+      await sleep(count * retryDelayMs, undefined, { signal });
     }
+    this.#options.log.info({ links }, `linked ${container} to its own project on ${network}`);
     return Id;
+  }
+
+  async #reconnect(
+    id: string,
+    name: string,
+    network: string,
+    { IPAMConfig, Aliases, MacAddress = '', DriverOpts, GwPriority, Links }: EndpointSettings,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { engine, unnamedContainers } = this.#options;
+    const disconnected = await callEngine(engine, `/networks/${network}/disconnect`, {
+      Container: id,
+    });
+    if (!disconnected.ok) throw new Error(disconnected.error.message);
+    const settings = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
+    const connect = () => this.#connect(id, network, settings, signal);
+    await (unnamedContainers?.whileReconnecting(name, MacAddress, connect) ?? connect());
   }
 
   /** Tries until the container is connected or removed. Throws if the driver stops before that. */

@@ -7,7 +7,6 @@ import type { ClientRequest } from 'node:http';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { agentPath, dnsProbePath } from '@hedgerow/core/internal/claims';
-import type { Log } from '../../contract/log.ts';
 import {
   type DockerContainer,
   dockerNamesFileText,
@@ -18,13 +17,7 @@ import { TokenBucket } from '../../support/tokenBucket.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { ContainerNames } from './containerNames.ts';
 import { type ChangedContainers, subscribeToEvents } from './events.ts';
-import { ProjectLinker } from './linker.ts';
-
-interface Options {
-  readonly runDir: string;
-  readonly engine: string;
-  readonly log: Pick<Log, 'info' | 'warn'>;
-}
+import { type LinkerOptions as Options, ProjectLinker } from './linker.ts';
 
 /** During a long burst of events, the driver lists containers at this interval. */
 const burstIntervalMs = 200;

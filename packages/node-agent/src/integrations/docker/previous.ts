@@ -35,6 +35,7 @@ export class UnnamedContainers {
   #timer: NodeJS.Timeout | undefined;
   #pauseMs = 0;
   #isInBurst = false;
+  #reconnecting: { readonly name: string; readonly mac: string } | undefined;
   #lastAnswerMs = 0;
 
   /** Also looks for the names of running containers, because an earlier driver may not have recorded them. */
@@ -48,26 +49,31 @@ export class UnnamedContainers {
   }
 
   /**
-   * The name by which to look up the previous address for Docker's open request: the container's, or else the
-   * request's MAC address. One that Docker has generated counts only if it returns, as when the driver adds a link.
+   * The name by which to look up the previous address for Docker's open request: the container's, or else `mac`. That is
+   * the request's MAC address, unless Docker is known to have generated it.
    */
-  async nameFor(
-    { pool, network }: PoolId,
-    mac: string,
-    isMacGenerated: boolean,
-  ): Promise<string | undefined> {
+  async nameFor({ pool, network }: PoolId, mac: string | undefined): Promise<string | undefined> {
     const { engine, signal } = this.#options;
-    this.#isInBurst &&= performance.now() - this.#lastAnswerMs < burstGapMs;
-    if (this.#previous.filterKnown(pool, [mac]).length > 0) return mac;
-    const fallback = isMacGenerated ? undefined : mac;
-    if (this.#isInBurst) return fallback;
+    const reconnecting = this.#reconnecting;
+    this.#isInBurst &&= !reconnecting && performance.now() - this.#lastAnswerMs < burstGapMs;
+    if (this.#isInBurst || (mac && this.#previous.filterKnown(pool, [mac]).length > 0)) return mac;
     const selectKnownNames = (names: readonly string[]): ReadonlySet<string> =>
       new Set(this.#previous.filterKnown(pool, names));
     const isOnNetwork = (address: string, holder: string): boolean =>
       this.#macAt(address, network) === holder;
-    const caller = await findCaller(engine, { select: selectKnownNames, isOnNetwork }, signal);
+    const hints = { select: selectKnownNames, isOnNetwork, connecting: reconnecting?.name };
+    const caller = await findCaller(engine, hints, signal);
     this.#isInBurst = caller === 'unknown';
-    return typeof caller === 'object' ? caller.name : fallback;
+    if (typeof caller !== 'object') return mac;
+    return caller.name === reconnecting?.name ? reconnecting.mac : caller.name;
+  }
+
+  /** While `work` runs, the running container `name` gets the addresses back that it had with this MAC address. */
+  async whileReconnecting(name: string, mac: string, work: () => Promise<void>): Promise<void> {
+    this.#reconnecting = mac === '' ? undefined : { name, mac };
+    await work().finally(() => {
+      this.#reconnecting = undefined;
+    });
   }
 
   /** Notes the end of a request, and the address that it got, if any. */
