@@ -78,7 +78,10 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const subnets = new SubnetList(stateDir, log);
   const server = createCallServer(
     async (path, body) => {
-      if (path === '/IpamDriver.RequestAddress') names.resume();
+      if (path === '/IpamDriver.RequestAddress') {
+        names.resume();
+        await names.untilSeparated();
+      }
       const answer = await answerCall(state, path, body);
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;

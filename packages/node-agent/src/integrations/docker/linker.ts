@@ -35,6 +35,12 @@ interface InspectedContainer {
   readonly NetworkSettings?: { readonly Networks?: Record<string, EndpointSettings> | null };
 }
 
+/** A container that has left a network, with the settings that it must return with. */
+interface Detached {
+  readonly id: string;
+  readonly endpoint: EndpointSettings;
+}
+
 /** The pause before a failed attempt is repeated. */
 const retryDelayMs = 2000;
 /** The driver cannot identify a container's request while others start, so it tries this often to restore its address. */
@@ -46,6 +52,8 @@ export class ProjectLinker {
   readonly #onDone: (id: string | undefined) => void;
   /** The work in progress, by the container's name. */
   readonly #pending = new Map<string, Promise<void>>();
+  /** Resolves when the containers that lack links have left their network, and so cannot get a wrong answer. */
+  detached: Promise<unknown> = Promise.resolve();
   /** The driver reconnects one container at a time, so that it can tell whose request it gets. */
   #lastReconnection: Promise<unknown> = Promise.resolve();
 
@@ -71,7 +79,10 @@ export class ProjectLinker {
     for (const each of missing) {
       const { container, network } = each;
       if (!ours.includes(network) || this.#pending.has(container)) continue;
-      const work = this.#link(each, signal)
+      const detaching = this.#detach(each);
+      this.detached = Promise.allSettled([this.detached, detaching]).then(() => undefined);
+      const work = detaching
+        .then((found) => (typeof found === 'object' ? this.#attach(each, found, signal) : found))
         .catch(({ message }: Error) => {
           log.warn({}, `cannot add links to ${container}: ${message}`);
           return undefined;
@@ -89,45 +100,50 @@ export class ProjectLinker {
     await Promise.all(this.#pending.values());
   }
 
-  async #link(
-    { container, network, links }: MissingLinks,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
+  /** Disconnects a container. Returns only its id if it has the links already, and undefined if it is gone. */
+  async #detach({
+    container,
+    network,
+    links,
+  }: MissingLinks): Promise<Detached | string | undefined> {
     const inspected = await this.#inspect(container);
     const endpoint = inspected?.NetworkSettings?.Networks?.[network];
     if (inspected === undefined || endpoint === undefined) return undefined;
-    const { Id } = inspected;
     const Links = [...new Set([...(endpoint.Links ?? []), ...links])];
-    if (Links.length === endpoint.Links?.length) return Id;
-    for (let count = 1; !signal.aborted; count++) {
-      const reconnect = () =>
-        this.#reconnect(Id, container, network, { ...endpoint, Links }, signal);
+    if (Links.length === endpoint.Links?.length) return inspected.Id;
+    await this.#disconnect(inspected.Id, network);
+    return { id: inspected.Id, endpoint: { ...endpoint, Links } };
+  }
+
+  /** Connects a container again, until it has its former address. Returns its id. */
+  async #attach(
+    { container, network, links }: MissingLinks,
+    { id, endpoint }: Detached,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const { unnamedContainers, log } = this.#options;
+    const { IPAMConfig, Aliases, MacAddress = '', DriverOpts, GwPriority, Links } = endpoint;
+    const settings = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
+    const connect = () => this.#connect(id, network, settings, signal);
+    const reconnect = () =>
+      unnamedContainers?.whileReconnecting(container, MacAddress, connect) ?? connect();
+    for (let count = 1; ; count++) {
       this.#lastReconnection = this.#lastReconnection.then(reconnect, reconnect);
       await this.#lastReconnection;
-      const address = (await this.#inspect(Id))?.NetworkSettings?.Networks?.[network]?.IPAddress;
+      const address = (await this.#inspect(id))?.NetworkSettings?.Networks?.[network]?.IPAddress;
       if (!address || !endpoint.IPAddress || address === endpoint.IPAddress) break;
       if (count === maxReconnections) break;
       await sleep(count * retryDelayMs, undefined, { signal });
+      await this.#disconnect(id, network);
     }
-    this.#options.log.info({ links }, `linked ${container} to its own project on ${network}`);
-    return Id;
+    log.info({ links }, `linked ${container} to its own project on ${network}`);
+    return id;
   }
 
-  async #reconnect(
-    id: string,
-    name: string,
-    network: string,
-    { IPAMConfig, Aliases, MacAddress = '', DriverOpts, GwPriority, Links }: EndpointSettings,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { engine, unnamedContainers } = this.#options;
-    const disconnected = await callEngine(engine, `/networks/${network}/disconnect`, {
-      Container: id,
-    });
+  async #disconnect(Container: string, network: string): Promise<void> {
+    const path = `/networks/${network}/disconnect`;
+    const disconnected = await callEngine(this.#options.engine, path, { Container });
     if (!disconnected.ok) throw new Error(disconnected.error.message);
-    const settings = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
-    const connect = () => this.#connect(id, network, settings, signal);
-    await (unnamedContainers?.whileReconnecting(name, MacAddress, connect) ?? connect());
   }
 
   /** Tries until the container is connected or removed. Throws if the driver stops before that. */

@@ -25,6 +25,8 @@ const burstIntervalMs = 200;
 const retryDelayMs = 2000;
 /** The driver asks again this long after Docker could not inspect a container. */
 const reinspectDelayMs = 5000;
+/** How long after its creation a container waits for the clients that need links because of it. */
+const separationTimeoutMs = 10_000;
 /** In case it missed an event, the driver lists the containers this often. */
 const refreshIntervalMs = 600_000;
 
@@ -44,6 +46,9 @@ export class NameWatcher {
   readonly #rateLimit = new TokenBucket(burstIntervalMs);
   /** The containers that the driver must list again. It does so only while the option `dns` is on. */
   #dueContainers: ChangedContainers | undefined = 'all';
+  /** Resolves when no client can mistake the newest container for a service of its own project. */
+  #separated: Promise<void> = Promise.resolve();
+  #onSeparated: (() => void)[] = [];
   #lastFailure = '';
   #wake = (): void => undefined;
 
@@ -78,6 +83,21 @@ export class NameWatcher {
     if (this.#events === undefined) this.#schedule('all');
   }
 
+  /** Call it before a container gets an address, so that it answers to no other project's name. The wait is limited. */
+  async untilSeparated(): Promise<void> {
+    await this.#separated;
+  }
+
+  /** Returns true if a new container of this project may need links, or cause others to. */
+  #noteCreation(project: string): boolean {
+    if (this.#listed.every((each) => each.project === project)) return false;
+    this.#separated = new Promise((resolve) => {
+      this.#onSeparated.push(resolve);
+      setTimeout(resolve, separationTimeoutMs).unref();
+    });
+    return true;
+  }
+
   #schedule(changed: ChangedContainers): void {
     if (this.#dueContainers === 'all') return;
     this.#dueContainers =
@@ -90,6 +110,7 @@ export class NameWatcher {
     const path = dockerNamesPath(runDir);
     const due = this.#dueContainers;
     this.#dueContainers = undefined;
+    const waiting = this.#onSeparated.splice(0);
     // Create the subdirectory, so that the driver can watch it. A watch on the run directory itself would wake the
     // driver each time that the agent rewrites agent.json.
     if (existsSync(agentPath(runDir))) ensureDirectory(dirname(path));
@@ -108,6 +129,7 @@ export class NameWatcher {
     replaceFile(path, dockerNamesFileText(file));
     this.#listed = file.details.containers ?? [];
     await this.#linker.update(this.#listed, signal);
+    for (const resolve of waiting) void this.#linker.detached.then(resolve);
     clearTimeout(this.#incompleteTimer);
     if (!isComplete)
       this.#incompleteTimer = setTimeout(() => this.#schedule([]), reinspectDelayMs).unref();
@@ -118,7 +140,7 @@ export class NameWatcher {
     const events = subscribeToEvents(
       this.#options.engine,
       (changed) => this.#schedule(changed),
-      (project) => this.#listed.some((each) => each.project !== project),
+      (project) => this.#noteCreation(project),
     );
     return events.on('close', () => {
       if (this.#events !== events) return;
