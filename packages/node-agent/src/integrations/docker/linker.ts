@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Log } from '../../contract/log.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import { readServedNames } from '../../host/dns/hostsFiles.ts';
+import { addressesOf } from '../../host/dns/plainNames.ts';
 import { callEngine, driverSubnets, getFromEngine, type Network } from './engine.ts';
 import type { UnnamedContainers } from './previous.ts';
 import { findMissingLinks, type MissingLinks } from './projectLinks.ts';
@@ -52,7 +53,7 @@ export class ProjectLinker {
   readonly #onDone: (id: string | undefined) => void;
   /** The work in progress, by the container's name. */
   readonly #pending = new Map<string, Promise<void>>();
-  /** Resolves when the containers that lack links have left their network, and so cannot get a wrong answer. */
+  /** Resolves when the running containers that lack links have left their network, and so cannot get a wrong answer. */
   detached: Promise<unknown> = Promise.resolve();
   /** The driver reconnects one container at a time, so that it can tell whose request it gets. */
   #lastReconnection: Promise<unknown> = Promise.resolve();
@@ -80,7 +81,9 @@ export class ProjectLinker {
       const { container, network } = each;
       if (!ours.includes(network) || this.#pending.has(container)) continue;
       const detaching = this.#detach(each);
-      this.detached = Promise.allSettled([this.detached, detaching]).then(() => undefined);
+      // A container that is starting answers only once it has its address, so that request must not wait for it.
+      if (containers.some((one) => one.name === container && addressesOf(one).length > 0))
+        this.detached = Promise.allSettled([this.detached, detaching]).then(() => undefined);
       const work = detaching
         .then((found) => (typeof found === 'object' ? this.#attach(each, found, signal) : found))
         .catch(({ message }: Error) => {

@@ -26,7 +26,7 @@ const retryDelayMs = 2000;
 /** The driver asks again this long after Docker could not inspect a container. */
 const reinspectDelayMs = 5000;
 /** How long after its creation a container waits for the clients that need links because of it. */
-const separationTimeoutMs = 10_000;
+const separationTimeoutMs = 5000;
 /** In case it missed an event, the driver lists the containers this often. */
 const refreshIntervalMs = 600_000;
 
