@@ -26,6 +26,7 @@ const ofKubeProxy = '-A FORWARD -m conntrack --ctstate INVALID -j DROP';
 describe.skipIf(requires({ root: true, netns: true, binaries }))('the image', () => {
   const cleanup = createCleanup();
   let root: string;
+  const started: string[] = [];
   beforeAll(async () => {
     root = createHome(cleanup);
     const target = targets.find(({ arch }) => arch === process.arch);
@@ -47,12 +48,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the image', ()
       files.set(path, await shellIn(node, `cat ${path} || :`));
     const kernel: KernelAccess = {
       ...realKernel,
-      run: (program, args, input) =>
-        realKernel.run(
-          'nsenter',
-          [...enter, 'setpriv', rights, 'chroot', root, program, ...args],
-          input,
-        ),
+      run(program, args, input) {
+        started.push(program);
+        const command = [...enter, 'setpriv', rights, 'chroot', root, program, ...args];
+        return realKernel.run('nsenter', command, input);
+      },
       readFile: (path) => files.get(path) ?? '',
     };
     const inputs = testInputs({
@@ -107,7 +107,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the image', ()
         expect((await round(node, 'accept', on)).failures).toEqual({});
         expect(await masquerading()).toEqual(expected);
       }
+      started.length = 0;
       expect((await round(node, 'accept', on)).written).toEqual({});
+      // These programs would read all of kube-proxy's rules.
+      expect(started.filter((program) => program.endsWith(`${backend}-save`))).toEqual([]);
       await round(node, 'accept', { masqueradedPools: [] });
       expect(await masquerading()).toEqual([]);
     },

@@ -13,7 +13,7 @@ import { type Change, tableChanges } from './changes.ts';
 import type { ListedRule, ListedTables } from './listing.ts';
 import { listMixedTables, listWithIptables } from './mixed.ts';
 import { nftTableName } from './native.ts';
-import { needsNft, parseIptablesSave } from './saved.ts';
+import { needsNft, parseIptablesSave, saveOneTable } from './saved.ts';
 
 /** What one address family should have. */
 interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules' | 'watchesNat'> {
@@ -93,7 +93,9 @@ async function planTables(
 ): Promise<readonly Repair[] | undefined> {
   const tables = onlyTable ? [onlyTable] : tableNames;
   const saveProgram = `${backend.program}-save`;
-  const saved = await backend.kernel.run(saveProgram, onlyTable ? ['-t', onlyTable] : []);
+  const saved = onlyTable
+    ? await saveOneTable(backend, onlyTable)
+    : await backend.kernel.run(saveProgram, []);
   if (saved.status === notInstalledStatus) return undefined;
   const hasNftOnlyRules = needsNft(saved);
   if (goal.isUnused && saved.status !== 0 && !hasNftOnlyRules) return [];
