@@ -57,6 +57,20 @@ test('masquerades nothing without ipMasq, or with forwarding off', () => {
   ]);
 });
 
+test.each(['accept', 'on'] as const)(
+  "masquerades the host's own connections into the tunnel with forwarding %s, also without ipMasq",
+  (forwarding) => {
+    const options = { routes: 'vxlan', forwarding } as const;
+    const { firewall } = desiredState(testInputs({ pools, masqueradedPools: [], options }));
+    expect(firewall?.rules.map(({ text }) => text).filter((text) => /LOCAL/.test(text))).toEqual(
+      ['10.0.0.0/16', '10.1.0.0/16'].map(
+        (pool) =>
+          `! -s ${pool} -d ${pool} -o hedgerowabcdef -m addrtype --src-type LOCAL -j MASQUERADE`,
+      ),
+    );
+  },
+);
+
 test('refuses a file that is missing or is no network', () => {
   for (const file of ['/nonexistent', fileWith('{'), fileWith('null')])
     expect(readMasqueradedPools(file)).toMatchObject({

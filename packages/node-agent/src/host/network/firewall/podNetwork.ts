@@ -8,6 +8,7 @@ import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
+import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 
 interface Plugin {
@@ -44,18 +45,37 @@ function stringsIn(value: unknown): readonly string[] {
   return Object.values(value ?? {}).flatMap(stringsIn);
 }
 
-/** Adds the network's masquerading to the rules of `forwarding: accept`. With `on`, every routed pool has its own. */
+/** Adds the rules of a pod network. With `forwarding: on`, every routed pool is masqueraded already. */
 export function withPodMasquerading(state: KernelState, inputs: KernelInputs): KernelState {
   const { firewall } = state;
   const { options, pools, masqueradedPools } = inputs;
-  if (!firewall || options.forwarding !== 'accept' || masqueradedPools === undefined) return state;
-  const rules = pools
+  if (!firewall?.rules.length || masqueradedPools === undefined) return state;
+  const outboundRules = (options.forwarding === 'accept' ? pools : [])
     .filter((pool) => masqueradedPools.some((each) => selects(each, pool)))
     .flatMap((pool) => masqueradeRules(pool, pools));
+  const rules = [...hostSourceRules(state, pools), ...outboundRules];
   return {
     ...state,
     firewall: { ...firewall, rules: [...firewall.rules, ...rules], watchesNat: true },
   };
+}
+
+/**
+ * Gives the host's own connections into the tunnel the tunnel's address. The host chooses its source before kube-proxy
+ * translates a Service's address, so the reply would otherwise miss the tunnel.
+ */
+function hostSourceRules(
+  { network, tunnel }: KernelState,
+  pools: readonly Pool[],
+): readonly FirewallRule[] {
+  if (tunnel === undefined) return [];
+  return pools
+    .filter(({ routes }) => routes !== 'none')
+    .map(({ prefix }) => ({
+      family: familyOf(prefix),
+      chain: 'nat',
+      text: `! -s ${prefix} -d ${prefix} -o ${tunnelDeviceName(network)} -m addrtype --src-type LOCAL -j MASQUERADE`,
+    }));
 }
 
 function selects(nameOrPrefix: string, { name, prefix }: Pool): boolean {
