@@ -60,7 +60,7 @@ export async function writeConditions(
 }
 
 /**
- * Clears the condition `NetworkUnavailable` of healthy Nodes. Calico sets it when it stops, and only the next pod network clears it.
+ * Clears the condition `NetworkUnavailable` of the Nodes whose network works. Calico sets it when it stops, and only the next pod network clears it.
  * Codes: those of the client.
  */
 export function clearNetworkUnavailable(
@@ -78,9 +78,17 @@ export function clearNetworkUnavailable(
     lastTransitionTime: now,
   };
   const dueConditions = [...nodes].flatMap(([name, { isNetworkUnavailable }]) =>
-    isNetworkUnavailable && verdicts.get(name) === 'healthy' ? { name, condition } : [],
+    isNetworkUnavailable && hasWorkingNetwork(verdicts.get(name)) ? { name, condition } : [],
   );
   return applyConditions(client, 'hedgerow-network', dueConditions);
+}
+
+/**
+ * True if a Node has passed all checks but that of its waiting pods. Such a pod may wait for a volume. Only a newer pod
+ * can show that, and a Node with `NetworkUnavailable` gets none.
+ */
+export function hasWorkingNetwork(verdict: Finding | 'healthy' | undefined): boolean {
+  return verdict === 'healthy' || verdict?.code === 'pods-waiting';
 }
 
 function timestamp(): string {

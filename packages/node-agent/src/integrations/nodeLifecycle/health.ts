@@ -7,7 +7,12 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { Nodes } from '../kubernetes/index.ts';
-import type { AdvisedCommands, Finding, VerdictsByNode } from './conditions.ts';
+import {
+  type AdvisedCommands,
+  type Finding,
+  hasWorkingNetwork,
+  type VerdictsByNode,
+} from './conditions.ts';
 import { type TrafficResult, testTraffic } from './traffic.ts';
 import type { ManagerView } from './view.ts';
 
@@ -85,12 +90,15 @@ export async function examineNodes(
         ? agentTooOldFinding
         : agentDownFinding(context, name);
     const knownFinding = health.value.outages[0] ?? evidence.runtimes.get(name);
-    if (knownFinding !== undefined || member === status.member) return knownFinding;
+    if (!hasWorkingNetwork(knownFinding ?? 'healthy') || member === status.member)
+      return knownFinding;
     const traffic = await testTraffic(health.value, agentPortOf(view));
     if (lacksOwnRoute && (traffic === 'dropped' || traffic === 'filtered'))
       return untestableFinding(status.name);
     if (traffic !== 'untested') trafficResults.push(traffic);
-    return trafficFinding(view, traffic, `from ${status.name} to the pods of ${name}`);
+    return (
+      trafficFinding(view, traffic, `from ${status.name} to the pods of ${name}`) ?? knownFinding
+    );
   };
   for (let at = 0; at < nodesToExamine.length; at += batchSize) {
     const chunk = nodesToExamine.slice(at, at + batchSize);
@@ -99,7 +107,8 @@ export async function examineNodes(
   }
   const isCutOff = trafficResults.length > 0 && trafficResults.every((each) => each === 'dropped');
   const ownFinding = isCutOff && trafficFinding(view, 'dropped', 'to the pods of any other node');
-  if (ownFinding && verdicts.get(status.name) === 'healthy') verdicts.set(status.name, ownFinding);
+  if (ownFinding && hasWorkingNetwork(verdicts.get(status.name)))
+    verdicts.set(status.name, ownFinding);
   return verdicts;
 }
 
