@@ -1,7 +1,7 @@
 /** The host's CNI plugins and networks, for `install` and `uninstall`. Bundled plugins are installed only if they can run on the host. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { listDirectory } from '../support/files.ts';
 import { readInputText } from '../support/inputFile.ts';
@@ -246,6 +246,19 @@ function newestVersion(versions: readonly string[]): string | undefined {
 
 function compareVersions(one: string, other: string): number {
   return one.localeCompare(other, 'en', { numeric: true });
+}
+
+/**
+ * Warns of the network files that sort before `path`, because Kubernetes uses only the first of a directory. Multus must
+ * come first, and delegates to the next.
+ */
+export function earlierNetworkWarning(path: string): string | undefined {
+  const earlier = listDirectory(dirname(path))
+    .filter((name) => name < basename(path) && /\.(conflist|conf|json)$/.test(name))
+    .filter((name) => !/"type"\s*:\s*"multus/.test(readTextOrEmpty(join(dirname(path), name))))
+    .sort();
+  if (earlier.length === 0) return undefined;
+  return `Kubernetes will not use ${basename(path)}: it takes only the first network file, and these sort before it: ${earlier.join(', ')}. If their network was removed, delete them from the host's CNI directory, usually /etc/cni/net.d`;
 }
 
 // The Hedgerow programs that a network can depend on. Without them, its containers cannot even be removed.

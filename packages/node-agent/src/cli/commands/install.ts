@@ -10,6 +10,7 @@ import { removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import {
+  earlierNetworkWarning,
   installStandardPlugins,
   limitCniVersions,
   networkFilesUsing,
@@ -99,6 +100,8 @@ const install: CommandSpec = {
       );
       if (!placed.ok) return placed;
       files.push(targetPath);
+      const shadowWarning = isNetworkFile && earlierNetworkWarning(targetPath);
+      if (shadowWarning) context.io.err(`warning: ${shadowWarning}`);
     }
     return printFiles(context, 'installed', [...standardPlugins.value, ...files]);
   },
