@@ -7,6 +7,7 @@ import type { Manifest } from './manifests.ts';
 /** What a test says of a Node. */
 export interface FakeNode {
   readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  readonly addresses?: readonly { readonly type: string; readonly address: string }[];
   readonly taints?: readonly string[];
   readonly annotations?: Readonly<Record<string, string>>;
 }
@@ -35,12 +36,12 @@ export function createNodes(path: string) {
   });
   const objectOf = (
     name: string,
-    { taints = [], annotations = {}, conditions }: FakeNode,
+    { taints = [], annotations = {}, conditions, addresses }: FakeNode,
   ): object => ({
     kind: 'Node',
     metadata: { name, annotations, resourceVersion: `${version}` },
     spec: { taints: taints.map((key) => ({ key, effect: 'NoExecute' })) },
-    status: { conditions },
+    status: { conditions, addresses },
   });
   return {
     /** All in two pages, as the API does with many. */

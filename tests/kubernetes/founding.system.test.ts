@@ -128,6 +128,17 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     expect(site.value('hedgerow-join', 'token')).toBeUndefined();
   });
 
+  it('creates no cluster whose pool contains the address of a Node', async () => {
+    api.setNodes({ elm: { addresses: [{ type: 'InternalIP', address: '10.244.56.11' }] } });
+    const { code, stderr } = await bootstrap(nodes[0]);
+    api.setNodes({});
+    expect(stderr).toMatch(
+      /10\.244\.56\.11, the address of the Node elm.*such as 172\.16\.0\.0\/16/s,
+    );
+    expect(code).toBe(1);
+    expect(api.value('hedgerow-join', 'token')).toBeUndefined();
+  });
+
   it('creates no cluster while pods on other nodes have addresses of its pool', async () => {
     const pod = (name: string, ip: string, phase = 'Running') => ({
       metadata: { namespace: 'shop', name },

@@ -75,7 +75,7 @@ function asCidr(text: string): string {
  * The prefixes that `up` tries for its default pool. The later ones serve hosts that route all of 10.0.0.0/8. Docker's
  * own pools begin at 172.17.0.0.
  */
-const defaultPoolCandidates = [
+export const defaultPoolCandidates: readonly string[] = [
   ...Array.from({ length: 10 }, (_, at) => `10.${244 + at}.0.0/16`),
   ...['172.16.0.0/16', '172.30.0.0/16', '100.96.0.0/16', '198.18.0.0/16'],
 ];

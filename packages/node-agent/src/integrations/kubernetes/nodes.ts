@@ -9,6 +9,8 @@ export interface NodeFacts {
   readonly machineId: string;
   /** The Node's first internal IP address. */
   readonly address?: string | undefined;
+  /** All of its internal and external IP addresses. */
+  readonly addresses?: readonly string[] | undefined;
   /** The Node is cordoned, is being deleted, or has the taint of an autoscaler that is removing it. */
   readonly isDraining: boolean;
   /** The Node drains only because it is cordoned. */
@@ -213,6 +215,9 @@ function storeNode(nodes: NodeCache['nodes'], { metadata, spec, status }: NodeOb
     uid: metadata.uid ?? metadata.name,
     machineId: status?.nodeInfo?.machineID ?? '',
     address: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address,
+    addresses: status?.addresses?.flatMap(({ type, address }) =>
+      type.endsWith('IP') ? address : [],
+    ),
     isDraining: isBeingRemoved || isCordoned,
     ...(isCordoned && { isCordoned }),
     problem: conditionOf(problemCondition),

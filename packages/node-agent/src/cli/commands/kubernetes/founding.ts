@@ -20,6 +20,7 @@ import { removeDurably } from '../../../support/disk.ts';
 import { parsePools } from '../init.ts';
 import { localMembership } from '../join.ts';
 import type { CommandContext } from '../types.ts';
+import { checkClusterAddresses } from './clusterAddresses.ts';
 import {
   ensureAuthorityKey,
   refuseMissingKey,
@@ -68,6 +69,8 @@ export async function ensureCluster(
   const { checkInstalledRoutes } = await import('../../publicAddress.ts');
   const routesCheck = checkInstalledRoutes(context.config);
   if (!routesCheck.ok) return routesCheck;
+  const addressCheck = await checkClusterAddresses(context, client, pools.value);
+  if (!addressCheck.ok) return addressCheck;
   const noPods = await checkNoPods(context, client, pools.value);
   if (!noPods.ok) return noPods;
   const created = await foundProvisionalCluster(context, settings, pools.value);
@@ -105,6 +108,8 @@ export async function replaceCluster(
   const { client, authoritySecret } = settings;
   const pools = parsePools(context.config.newCluster.pools);
   if (!pools.ok) return pools;
+  const addressCheck = await checkClusterAddresses(context, client, pools.value);
+  if (!addressCheck.ok) return addressCheck;
   const pods = await readPodAddresses(client);
   if (!pods.ok) return pods;
   const podCheck = await checkNoPodInPools(pods.value, pools.value);

@@ -6,7 +6,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { rangeWarnings } from '@hedgerow/core/internal/book';
 import type { NetworkId, Signer } from '@hedgerow/core/internal/crypto';
 import { signAddition, signProperties } from '@hedgerow/core/internal/entries';
-import { poolWarnings } from '@hedgerow/core/internal/pool';
+import { type Pool, poolWarnings } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../../api/index.ts';
 import type { NodeAlarm } from '../../../contract/status.ts';
 import { loadAuthorityKey, signerOf } from '../../../identity/keys/index.ts';
@@ -28,7 +28,9 @@ import { ignoresLiveAddresses } from '../../earlierCluster.ts';
 import { installFile } from '../../installFile.ts';
 import { checkAddedPoolUnused, checkGrowthUnused } from '../../liveAddresses.ts';
 import { hostWarnings } from '../../poolWarnings.ts';
+import { parsePools } from '../init.ts';
 import { addedPrefixPools, growPool } from '../poolSpace.ts';
+import { checkClusterAddresses, clusterAddressWarning } from './clusterAddresses.ts';
 import { checkNoPodInPools, ensureCluster } from './founding.ts';
 import { checkRosterMembersKnown, recordFounder, recoverIfWithoutMember } from './lostCluster.ts';
 import { runNodeDuties } from './nodeDuties.ts';
@@ -85,7 +87,7 @@ async function runRounds(
     const outcome = await runRound(manager);
     const status = outcome.ok ? 'ok' : outcome.error.message.replaceAll('\n', ' ');
     if (status !== lastStatus) {
-      if (outcome.ok) log.info({}, 'the join token, the roles and the pools are up to date');
+      if (outcome.ok) await reportUpToDate(manager);
       else log.warn({ code: outcome.error.code }, status);
       const line = Buffer.from(`${status}\n`);
       const written =
@@ -100,6 +102,17 @@ async function runRounds(
     await pause(hasLiveAddresses ? liveAddressesRetryMs : roundIntervalMs, signal);
   }
   return ok(undefined);
+}
+
+async function reportUpToDate({ context, client, log, warnOnce }: Manager): Promise<void> {
+  log.info({}, 'the join token, the roles and the pools are up to date');
+  const warning = await clusterAddressWarning(context, client, declaredPools(context));
+  if (warning !== undefined) warnOnce(warning);
+}
+
+function declaredPools({ config }: Manager['context']): readonly Pool[] {
+  const pools = parsePools(config.newCluster.pools);
+  return pools.ok ? pools.value : [];
 }
 
 async function runRound(manager: Manager): Promise<Result<unknown>> {
@@ -268,6 +281,13 @@ async function addPool(
   const plan = await fetchPlan();
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
+    const addressCheck = await checkClusterAddresses(
+      context,
+      client,
+      [pool],
+      declaredPools(context),
+    );
+    if (!addressCheck.ok) return addressCheck;
     const isUnchecked = ignoresLiveAddresses(context.command);
     const pods = isUnchecked ? ok([]) : await readPodAddresses(client);
     const podCheck = pods.ok ? await checkNoPodInPools(pods.value, [pool]) : pods;
@@ -308,6 +328,15 @@ async function widenPool(
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
     const added = addedPrefixPools(plan.value);
+    // The declaration's range and exclusions apply before the added space can be used.
+    const gained = added.map(({ prefix }) => ({ ...pool, prefix }));
+    const addressCheck = await checkClusterAddresses(
+      context,
+      client,
+      gained,
+      declaredPools(context),
+    );
+    if (!addressCheck.ok) return addressCheck;
     const isUnchecked = ignoresLiveAddresses(context.command);
     const pods = isUnchecked ? ok([]) : await readPodAddresses(client);
     const podOverlapCheck = pods.ok ? await checkNoPodInPools(pods.value, added) : pods;
