@@ -300,7 +300,8 @@ describe('forwarding', () => {
     );
     kernel.files.set(`${paths[0]}`, '1').set(`${paths[1]}`, '0');
     kernel.outputs.set('ip -6', '[{"dst":"default","dev":"eth0.7","protocol":"ra"}]');
-    for (const repair of await planSysctls(kernel, [6], [], [6])) await repair.apply();
+    for (const repair of await planSysctls(kernel, { forwarded: [6], ownForwarding: [6] }))
+      await repair.apply();
     expect(kernel.writes).toEqual([`${paths[0]}=2`, `${paths[1]}=1`]);
   });
 });

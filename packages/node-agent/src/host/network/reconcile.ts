@@ -155,9 +155,8 @@ const kernelParts: readonly KernelPart[] = [
     name: 'forwarding settings',
     scope: 'routing',
     idleRounds: 0,
-    inputs: ({ forwarded, bridges }) => [forwarded, bridges],
-    plan: (kernel, { forwarded, bridges, ownForwarding }) =>
-      planSysctls(kernel, forwarded, bridges, ownForwarding),
+    inputs: ({ forwarded, bridges, looseBridges }) => [forwarded, bridges, looseBridges],
+    plan: planSysctls,
   },
   {
     name: 'firewalld policy',

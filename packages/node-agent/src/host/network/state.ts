@@ -75,6 +75,8 @@ export interface KernelState extends RoutingState {
   readonly tables: readonly NftTable[];
   /** The bridges that answer ARP for the containers of other hosts. */
   readonly bridges?: readonly string[];
+  /** The bridges on which a strict `rp_filter` would drop the replies of a container that is on two of them. */
+  readonly looseBridges?: readonly string[];
   /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
   readonly firewall: Firewall | undefined;
   /** The address families to forward. */

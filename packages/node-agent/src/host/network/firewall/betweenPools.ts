@@ -13,6 +13,7 @@ import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { BridgeRestriction } from './closedBridges.ts';
+import { type OpenPools, openPoolsOf } from './openPools.ts';
 import { addressMatches } from './poolFilter.ts';
 import { probePort } from './removedHosts.ts';
 
@@ -48,7 +49,7 @@ function rulesBetweenPools(
   if (routed.some(({ isolated }) => isolated)) {
     const sections = [
       isolatedPoolRules(routed, tunnel),
-      forgedSourceRules(routedPrefixes),
+      forgedSourceRules(routedPrefixes, openPoolsOf(inputs)),
       restrictedRules,
     ];
     const filters = joinSections(...sections, markHostPackets(tunnel, routedPrefixes));
@@ -152,10 +153,16 @@ function restrictedBridgeRules(
   return { hooks: { forward: [`jump ${chain.name}`] }, chains: [chain] };
 }
 
-/** Keeps a container from posing as one of another pool, on the one bridge whose sources the pool filter does not check. */
-function forgedSourceRules(pools: readonly string[]): RuleSection {
-  const prerouting = addressMatches('saddr', pools).map(
-    (from) => `iifname "${bridgeName}" ${from} fib saddr . iif oif missing counter drop`,
+/**
+ * Keeps a container from posing as one on the other side of an isolation, on the bridges whose sources neither the pool
+ * filter nor `rp_filter` may check.
+ */
+function forgedSourceRules(pools: readonly string[], open: OpenPools): RuleSection {
+  const closedPools = pools.filter((pool) => !open.prefixes.includes(pool));
+  const prerouting = [...new Set([bridgeName, ...open.bridges])].flatMap((bridge) =>
+    addressMatches('saddr', open.bridges.includes(bridge) ? closedPools : pools).map(
+      (from) => `iifname "${bridge}" ${from} fib saddr . iif oif missing counter drop`,
+    ),
   );
   return { hooks: { prerouting }, chains: [] };
 }

@@ -22,6 +22,7 @@ import { isContainerBridge, isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelPacketMatch } from '../tunnel/filter.ts';
 import type { FirewallRule } from './iptables/chains.ts';
+import { openPoolsOf } from './openPools.ts';
 import { poolFilter } from './poolFilter.ts';
 
 /**
@@ -35,11 +36,14 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   const closedPrefixes = containerOnlyPrefixes(inputs, uplinks);
   const hasTunnel = tunnel !== undefined;
   const outerPacketMatch = tunnel && tunnelPacketMatch(network, tunnel.device.port);
+  const open = openPoolsOf(inputs);
   const filteredState = {
     ...state,
+    ...(open.bridges.length > 1 && { looseBridges: open.bridges }),
     poolFilter: poolFilter(network, {
       closed: closedPrefixes,
       pools,
+      open,
       uplinks,
       hasTunnel,
       outerPackets: outerPacketMatch,

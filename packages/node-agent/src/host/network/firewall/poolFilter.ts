@@ -7,12 +7,14 @@ import type { NftChain } from '../kernel/nftables.ts';
 import { joinSections, noRules, type RuleSection } from '../kernel/sections.ts';
 import { bridgeName } from '../routes/bridges.ts';
 import { tunnelDeviceName } from '../tunnel/device.ts';
+import type { OpenPools } from './openPools.ts';
 
 interface IsolationInputs {
   /** The prefixes that other networks must not reach. */
   readonly closed: readonly string[];
   /** The prefixes of all pools. */
   readonly pools: readonly string[];
+  readonly open: OpenPools;
   /** The interfaces that lead to other machines. */
   readonly uplinks: readonly string[];
   readonly hasTunnel: boolean;
@@ -60,11 +62,14 @@ function otherNetworkRules({ closed, pools, uplinks }: IsolationInputs): RuleSec
 
 /** Drops packets with a forged source before connection tracking, so that they cannot join a connection. */
 function forgedSourceRules(device: string, isolation: IsolationInputs): RuleSection {
-  const { closed, uplinks } = isolation;
-  const checks = [...deviceMatches('iifname', uplinks), noRouteBackMatch];
+  const { closed, uplinks, open } = isolation;
   const poolSources = {
     name: 'pool_sources',
-    rules: checks.map((check) => `${check} counter drop`),
+    rules: [
+      ...deviceMatches('iifname', uplinks).map((match) => `${match} counter drop`),
+      ...secondInterfaceMatches(open).map((match) => `${match} return`),
+      `${noRouteBackMatch} counter drop`,
+    ],
   };
   // A few comparisons are faster than a lookup in a set.
   const otherDeviceMatch = [bridgeName, device, 'lo']
@@ -77,6 +82,17 @@ function forgedSourceRules(device: string, isolation: IsolationInputs): RuleSect
     ),
   ];
   return { hooks: { prerouting }, chains: [memberSourcesChain, poolSources] };
+}
+
+/** Matches what a container on two open networks sends by one interface with the address of the other. */
+function secondInterfaceMatches({ prefixes, bridges, areAllOpen }: OpenPools): readonly string[] {
+  const fromBridges = deviceMatches('iifname', bridges).flatMap((device) =>
+    addressMatches('saddr', prefixes).map((from) => `${device} ${from}`),
+  );
+  // The interfaces of `ptp` do not show their pool, so one of them could belong to an isolated container.
+  const localDevices = ['veth*', ...bridges];
+  const fromPtp = localDevices.map((device) => `iifname "veth*" fib saddr oifname "${device}"`);
+  return areAllOpen ? [...fromBridges, ...fromPtp] : fromBridges;
 }
 
 /**

@@ -3,6 +3,7 @@ import { forwardingSysctls } from '../../machine/forwarding.ts';
 import { type KernelAccess, outputOf } from '../kernel/access.ts';
 import type { Repair } from '../kernel/repair.ts';
 import { parseJsonRows } from '../kernel/runIp.ts';
+import type { KernelState } from '../state.ts';
 
 /**
  * The error while forwarding must wait for Docker. It is the only failure to turn on forwarding that clears by itself.
@@ -21,21 +22,36 @@ function bridgeSettings(bridge: string): readonly SysctlSetting[] {
   ];
 }
 
+/** Returns the setting that loosens a bridge's `rp_filter`, if that is strict. The kernel takes the higher of two values. */
+function looseFilterSettings(kernel: KernelAccess, bridge: string): readonly SysctlSetting[] {
+  const pathOf = (device: string): string => `net/ipv4/conf/${device}/rp_filter`;
+  const values = ['all', bridge].map((each) => Number(readSysctlValue(kernel, pathOf(each))));
+  return Math.max(...values) === 1 ? [[pathOf(bridge), '2']] : [];
+}
+
 /**
- * Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. It turns
- * on forwarding only in the `ownFamilies` families, whose transit rules come first. `AgentEnabledForwarding` withholds them while Docker starts.
+ * Plans the sysctl changes that forwarding needs for the forwarded address families. Skips sysctls that the host lacks. It turns
+ * on forwarding only in the families of `ownForwarding`, whose transit rules come first. `AgentEnabledForwarding` withholds them while Docker starts.
  */
 export async function planSysctls(
   kernel: KernelAccess,
-  families: readonly (4 | 6)[],
-  bridges: readonly string[] = [],
-  ownFamilies: readonly (4 | 6)[] = [],
+  {
+    forwarded,
+    bridges = [],
+    looseBridges = [],
+    ownForwarding = [],
+  }: Pick<KernelState, 'forwarded' | 'bridges' | 'looseBridges' | 'ownForwarding'>,
 ): Promise<readonly Repair[]> {
   const repairs: Repair[] = [];
-  for (const family of families) {
+  for (const family of forwarded) {
     const forwarding = forwardingSysctls[family].replaceAll('.', '/');
     const prerequisites =
-      family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
+      family === 4
+        ? [
+            ...bridges.flatMap(bridgeSettings),
+            ...looseBridges.flatMap((bridge) => looseFilterSettings(kernel, bridge)),
+          ]
+        : await uplinkSettings(kernel);
     const differingSettings = [...prerequisites, [forwarding, '1'] as const].filter(
       ([path, value]) => !['', value].includes(readSysctlValue(kernel, path)),
     );
@@ -44,7 +60,7 @@ export async function planSysctls(
       changes: differingSettings.map(([path, value]) => `sysctl ${path}=${value}`),
       async apply() {
         for (const [path, value] of differingSettings) {
-          if (path === forwarding && !ownFamilies.includes(family))
+          if (path === forwarding && !ownForwarding.includes(family))
             throw new Error(awaitingDockerMessage);
           kernel.writeFile(`/proc/sys/${path}`, value);
         }
