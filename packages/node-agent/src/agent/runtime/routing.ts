@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { release } from 'node:os';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { seemsAlive } from '@hedgerow/core/internal/cluster';
 import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/membership';
@@ -252,6 +253,7 @@ class RouteManager implements Routes {
       script: scriptState(options.stateDir),
       masqueradedPools: this.#masqueradedPools,
       lacksIpv6: options.dns === 'on' && !existsSync('/proc/net/if_inet6'),
+      lacksResets: release().localeCompare('5.10', 'en', { numeric: true }) < 0,
     });
   }
 

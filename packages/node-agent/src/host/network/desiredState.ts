@@ -5,6 +5,7 @@ import { noRulesBetweenPools, withRulesBetweenPools } from './firewall/betweenPo
 import { withDns } from './firewall/dnsRules.ts';
 import { withEncryption } from './firewall/encryption.ts';
 import { desiredForwarding } from './firewall/forwarding.ts';
+import { withResets } from './firewall/freeAddresses.ts';
 import { containerBridges, withIsolation } from './firewall/isolation.ts';
 import { masqueradeTable } from './firewall/masquerade.ts';
 import { withPodMasquerading } from './firewall/podNetwork.ts';
@@ -44,7 +45,8 @@ export function desiredState(inputs: KernelInputs): KernelState {
   };
   const stateWithTransit = withTransitRules(withStandInRules(state, inputs), inputs);
   const isolatedState = withIsolation(withRulesBetweenPools(stateWithTransit, inputs), inputs);
-  return withPodMasquerading(withEncryption(withDns(isolatedState, inputs), inputs), inputs);
+  const stateWithDns = withDns(withResets(isolatedState, inputs), inputs);
+  return withPodMasquerading(withEncryption(stateWithDns, inputs), inputs);
 }
 
 /**

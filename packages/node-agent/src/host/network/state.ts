@@ -65,6 +65,8 @@ export interface KernelState extends RoutingState {
   readonly poolFilter?: RuleSection;
   /** The packet filter's rules that separate isolated pools and closed Docker networks. */
   readonly separation?: RuleSection;
+  /** The packet filter's rules that reset connections to free addresses. */
+  readonly resets?: RuleSection;
   /** The packet filter's rules that lower the segment size of TCP. */
   readonly clamp?: RuleSection;
   /** The packet filter's rules that divert DNS queries. */
@@ -167,4 +169,6 @@ export interface KernelInputs {
   readonly hasUsedIsolation?: boolean;
   /** This is true if the kernel runs without IPv6. */
   readonly lacksIpv6?: boolean;
+  /** This is true if the kernel is too old for the rules that reset connections to free addresses. */
+  readonly lacksResets?: boolean;
 }

@@ -67,7 +67,7 @@ test('the agent keeps exactly one nftables table, whose name follows from the op
   for (const suffix of ['', '_dns']) kernel.tables.set(device + suffix, ['drop']);
   const steps: [KernelOptions, string][] = [
     [options, `${device}_dns`],
-    [{ routes: 'vxlan', forwarding: 'accept' }, device],
+    [{ routes: 'vxlan', forwarding: 'accept' }, `${device}_dns`],
     [{ routes: 'vxlan', forwarding: 'on' }, `${device}_dns`],
     [{ routes: 'vxlan' }, device],
     [{ routes: 'vxlan', dns: 'on' }, `${device}_dns`],

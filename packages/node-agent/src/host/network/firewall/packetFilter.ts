@@ -1,6 +1,6 @@
 /**
- * Keeps the one nftables table that has the tunnel filter, the pool filter, the rules between pools, the segment clamp
- * and the DNS rules.
+ * Keeps the one nftables table that has the tunnel filter, the pool filter, the rules between pools, the resets for
+ * free addresses, the segment clamp and the DNS rules.
  *
  * The table has one of two names, depending on its sections. They are those of 0.7.0, which after a downgrade would
  * neither update nor remove a table of another name.
@@ -29,6 +29,7 @@ export function sectionsOf(state: KernelState): Readonly<Record<string, RuleSect
     'tunnel filter': state.tunnel?.filter,
     'pool filter': state.poolFilter,
     'rules between pools': state.separation,
+    'resets for free addresses': state.resets,
     'segment clamp': state.clamp,
     'DNS rules': state.dns,
   };

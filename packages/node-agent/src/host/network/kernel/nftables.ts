@@ -12,6 +12,8 @@ import type { IpOutput } from './runIp.ts';
 export interface NftTable {
   readonly name: string;
   readonly chains: readonly NftChain[];
+  /** The sets that the rules fill, each as its name and definition. */
+  readonly sets?: readonly string[];
 }
 
 /** A chain of an nftables table. */
@@ -79,9 +81,17 @@ function replaceTablesRepair(kernel: KernelAccess, tables: readonly NftTable[]):
   };
 }
 
-/** The listing has the handles, which change when a program loads the table again, and not the counters' values. */
-function listTable(kernel: KernelAccess, name: string): Promise<IpOutput> {
-  return kernel.run('nft', ['--handle', '--stateless', 'list', 'table', 'inet', name]);
+/** The listing has the handles, which change when a program loads the table again, and nothing that packets change. */
+async function listTable(kernel: KernelAccess, name: string): Promise<IpOutput> {
+  const listed = await kernel.run('nft', [
+    '--handle',
+    '--stateless',
+    'list',
+    'table',
+    'inet',
+    name,
+  ]);
+  return { ...listed, stdout: listed.stdout.replace(/\s*elements = \{[^}]*\}/g, '') };
 }
 
 function isTableIntact(
@@ -102,7 +112,7 @@ function commentOf({ hook = '' }: NftChain, rule: string): string {
   return `comment "${hash('sha256', `${hook} ${rule}`).slice(0, 12)}"`;
 }
 
-function commandsOf({ name, chains }: NftTable): readonly string[] {
+function commandsOf({ name, chains, sets = [] }: NftTable): readonly string[] {
   const table = `inet ${name}`;
   const content = chains.flatMap((chain) => [
     `add chain ${table} ${chain.name}${chain.hook ? ` { ${chain.hook}; }` : ''}`,
@@ -112,5 +122,11 @@ function commandsOf({ name, chains }: NftTable): readonly string[] {
   ]);
   // Deleting a missing table would fail, so the transaction adds it first.
   const removal = [`add table ${table}`, `delete table ${table}`];
-  return chains.length === 0 ? removal : [...removal, `add table ${table}`, ...content];
+  if (chains.length === 0) return removal;
+  return [
+    ...removal,
+    `add table ${table}`,
+    ...sets.map((set) => `add set ${table} ${set}`),
+    ...content,
+  ];
 }

@@ -18,6 +18,7 @@ export interface RuleSection {
   readonly hooks: Readonly<Partial<Record<Hook, readonly string[]>>>;
   /** The chains that those rules jump to, and NAT chains, which see only the first packet of a flow. */
   readonly chains: readonly NftChain[];
+  readonly sets?: NftTable['sets'];
 }
 
 /** A section without rules. */
@@ -28,16 +29,21 @@ export function joinSections(...sections: readonly RuleSection[]): RuleSection {
   const hooks = (Object.keys(hookPriorities) as Hook[])
     .map((hook) => [hook, sections.flatMap((section) => section.hooks[hook] ?? [])] as const)
     .filter(([, rules]) => rules.length > 0);
-  return { hooks: Object.fromEntries(hooks), chains: sections.flatMap(({ chains }) => chains) };
+  const sets = sections.flatMap((section) => section.sets ?? []);
+  return {
+    hooks: Object.fromEntries(hooks),
+    chains: sections.flatMap(({ chains }) => chains),
+    ...(sets.length > 0 && { sets }),
+  };
 }
 
 /** Returns the table with these sections. Without rules it has no chains, so it is removed. */
 export function tableFromSections(name: string, sections: readonly RuleSection[]): NftTable {
-  const { hooks, chains } = joinSections(...sections);
+  const { hooks, chains, sets } = joinSections(...sections);
   const hookChains = Object.entries(hooks).map(([hook, rules]) => ({
     name: hook,
     hook: `type filter hook ${hook} priority ${hookPriorities[hook as Hook]}`,
     rules,
   }));
-  return { name, chains: [...chains, ...hookChains] };
+  return { name, chains: [...chains, ...hookChains], ...(sets && { sets }) };
 }
