@@ -79,6 +79,10 @@ rules:
     # The manager restores the first two from the third. The last two must be in no manifest. It creates a missing one by a patch.
     resourceNames: [hedgerow-join, hedgerow-authority, hedgerow-authority-backup, hedgerow-join-roster]
     verbs: [get, update, create, patch]
+  # To restart an agent that started before its Node had an address.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -145,7 +149,7 @@ spec:
             - --status-file=/tmp/status
           env:
             - name: HEDGEROW_NODE_ADDRESS
-              valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
+              valueFrom: { fieldRef: { fieldPath: status.podIPs } }
             - name: NODE_NAME
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           resources:

@@ -159,7 +159,7 @@ function environment(
 ): readonly string[] {
   const fields: Readonly<Record<string, string>> = {
     'spec.nodeName': node,
-    'status.hostIPs': address,
+    'status.podIPs': address,
     "metadata.labels['topology.kubernetes.io/zone']": '',
   };
   const declared = env.map(

@@ -44,7 +44,7 @@ spec:
           # A node with a public address joins only if the configuration names a route mode.
           env:
             - name: HEDGEROW_NODE_ADDRESS
-              valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
+              valueFrom: { fieldRef: { fieldPath: status.podIPs } }
           {{- include "hedgerow.rights" list | nindent 10 }}
           volumeMounts:
             - { name: config, mountPath: /etc/hedgerow, readOnly: true }
@@ -67,7 +67,7 @@ spec:
           # The tunnel's MTU follows from the route mode and the interface with the node's address.
           env:
             - name: HEDGEROW_NODE_ADDRESS
-              valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
+              valueFrom: { fieldRef: { fieldPath: status.podIPs } }
             - name: HEDGEROW_INSTALLED_ROUTES
               valueFrom: { secretKeyRef: { name: hedgerow-join, key: routes, optional: true } }
           # To write into directories of another owner, and to read which C library the host has.
@@ -88,8 +88,9 @@ spec:
           env:
             - name: HEDGEROW_NAME
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            # Unlike hostIPs, this may be empty, as before a cloud's controller has run. The manager then replaces the pod later.
             - name: HEDGEROW_NODE_ADDRESS
-              valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
+              valueFrom: { fieldRef: { fieldPath: status.podIPs } }
             # Pods have this label of their node from Kubernetes 1.35 on. Before that, nodes are in no zone.
             - name: HEDGEROW_ZONE
               valueFrom:

@@ -51,7 +51,7 @@ export interface KubernetesClient {
    * `kubernetes-busy` (429), `forbidden`, `not-found`, `conflict`, `expired` (410), `no-pod`, and `kubernetes` for all other refusals.
    */
   request<T>(
-    method: 'GET' | 'PUT' | 'POST' | 'PATCH',
+    method: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE',
     path: string,
     body?: unknown,
   ): Promise<Result<T>>;

@@ -7,6 +7,7 @@ export {
   type PodAddress,
   type Pods,
   readAgentNodes,
+  readAgentPod,
   readPodAddresses,
   readPods,
 } from './pods.ts';

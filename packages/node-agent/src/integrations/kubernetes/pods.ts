@@ -16,6 +16,12 @@ interface Pod {
   readonly spec?: {
     readonly hostNetwork?: boolean;
     readonly nodeName?: string;
+    readonly containers?: readonly {
+      readonly env?: readonly {
+        readonly name: string;
+        readonly valueFrom?: { readonly fieldRef?: object };
+      }[];
+    }[];
     readonly volumes?: readonly { readonly name: string }[];
   };
   readonly status?: {
@@ -28,6 +34,7 @@ interface Pod {
     }[];
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
     readonly podIPs?: readonly { readonly ip: string }[];
+    readonly hostIPs?: readonly { readonly ip: string }[];
   };
 }
 
@@ -147,6 +154,39 @@ export async function readAgentNodes(client: KubernetesClient): Promise<Result<r
       metadata.labels?.['app.kubernetes.io/component'] === 'agent' && status?.phase === 'Running',
   );
   return ok(agents.map(({ metadata, spec }) => spec?.nodeName ?? metadata.name));
+}
+
+/** A running agent pod that takes its node address from Kubernetes. */
+interface AgentPod {
+  readonly name: string;
+  /** The addresses that its agent would get if it started now. */
+  readonly hostAddresses: readonly string[];
+}
+
+/** Returns the agent pod of a Node, or undefined if it has no such pod. Codes: those of `KubernetesClient.request`. */
+export async function readAgentPod(
+  client: KubernetesClient,
+  node: string,
+): Promise<Result<AgentPod | undefined>> {
+  const query = new URLSearchParams({
+    labelSelector: 'app.kubernetes.io/name=hedgerow,app.kubernetes.io/component=agent',
+    fieldSelector: `spec.nodeName=${node}`,
+  });
+  const list = await client.request<Partial<PodList>>(
+    'GET',
+    `/api/v1/namespaces/${client.namespace}/pods?${query}`,
+  );
+  if (!list.ok) return list;
+  const pod = list.value.items?.find(
+    ({ metadata, spec, status }) =>
+      !metadata.deletionTimestamp &&
+      status?.phase === 'Running' &&
+      spec?.containers?.[0]?.env?.some(
+        ({ name, valueFrom }) => name === 'HEDGEROW_NODE_ADDRESS' && valueFrom?.fieldRef,
+      ),
+  );
+  const hostAddresses = pod?.status?.hostIPs?.map(({ ip }) => ip) ?? [];
+  return ok(pod && { name: pod.metadata.name, hostAddresses });
 }
 
 /** True if a manager's pod is ready, and is not being deleted. False if the API does not say. */

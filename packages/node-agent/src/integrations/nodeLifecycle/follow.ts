@@ -19,6 +19,7 @@ import { createDrainLog, type DrainLog } from './drainLog.ts';
 import { createPodComparison, type PodComparison, podListIntervalMs } from './duplicatePods.ts';
 import { isHandoverPending } from './handover.ts';
 import type { HealthContext } from './health.ts';
+import { createAddressAdoption } from './lateAddresses.ts';
 import { findLeavingOutsiders } from './leavingOutsiders.ts';
 import { type ForgetCommand, lostMemberProblems } from './problems.ts';
 import { dueRemovalSteps, type RemovalContext, removeDeletedMembers } from './removal.ts';
@@ -77,6 +78,8 @@ interface LoopState extends FollowOptions, RemovalContext {
 const pollIntervalMs = 2_000;
 const reportIntervalMs = 15_000;
 const departureIntervalMs = 15_000;
+/** Also the pause between the restarts of two agents. */
+const addressCheckIntervalMs = 30_000;
 const outsiderCheckIntervalMs = 10_000;
 /** The longest pause between two attempts at a removal. Each attempt lists all Nodes and pods. */
 const maxRemovalRetryMs = 30_000;
@@ -110,7 +113,7 @@ export function followNodes(options: FollowOptions): NodeLoops {
     runDuplicateAddressLoop(state),
     runReportLoop(state),
   ];
-  loops.push(runOutsiderLoop(state));
+  loops.push(runOutsiderLoop(state), runAddressLoop(state));
   const { deletedMeansDestroyed, forgetDeletedAfterMs: afterMs } = options;
   if (deletedMeansDestroyed) loops.push(runRemovalLoop(state));
   if (afterMs !== undefined) loops.push(runDepartureLoop(state, afterMs));
@@ -212,6 +215,22 @@ async function runOutsiderLoop(state: LoopState): Promise<void> {
     if (view !== undefined)
       state.leavingOutsiders = await findLeavingOutsiders(runDir, view, leavingOutsiders);
     await pause(outsiderCheckIntervalMs, state.signal);
+  }
+}
+
+async function runAddressLoop(state: LoopState): Promise<void> {
+  const logFailure = createFailureLogger(state, "give the agents their Nodes' addresses");
+  const adopt = createAddressAdoption(state.client, () => callAgent(state.runDir, 'GET /v1/nodes'));
+  while (!state.signal.aborted) {
+    await pause(addressCheckIntervalMs, state.signal);
+    if (state.view === undefined || state.signal.aborted) continue;
+    const restarted = await adopt(state.view.nodes);
+    logFailure(restarted);
+    if (restarted.ok && restarted.value !== undefined)
+      state.log.info(
+        {},
+        `restarted the agent of ${restarted.value}, so that it uses its Node's address`,
+      );
   }
 }
 
