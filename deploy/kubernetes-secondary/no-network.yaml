@@ -11,6 +11,9 @@ spec:
         - name: join
         - name: install
           args: [install, --standard, --bin-dir=/host/opt/cni/bin, --host-root=/proc/1/root]
+          env:
+            - { name: HEDGEROW_FORWARDING, $patch: delete }
+            - { name: HEDGEROW_MASQUERADE_NETWORK, $patch: delete }
           volumeMounts:
             - { mountPath: /etc/hedgerow-network, $patch: delete }
             - { mountPath: /host/etc/cni/net.d, $patch: delete }

@@ -72,6 +72,9 @@ spec:
               valueFrom: { fieldRef: { fieldPath: status.podIPs } }
             - name: HEDGEROW_INSTALLED_ROUTES
               valueFrom: { secretKeyRef: { name: hedgerow-join, key: routes, optional: true } }
+            # If the agent masquerades the network, the installed file has no ipMasq, which would slow the start of each pod.
+            - { name: HEDGEROW_FORWARDING, value: "accept" }
+            - { name: HEDGEROW_MASQUERADE_NETWORK, value: /etc/hedgerow-network/05-hedgerow.conflist }
           # To write into directories of another owner, and to read which C library the host has.
           securityContext:
             allowPrivilegeEscalation: false
@@ -104,7 +107,7 @@ spec:
             - { name: HEDGEROW_PRESERVE_SOURCE, value: "on" }
             # Pod traffic passes a FORWARD policy of DROP.
             - { name: HEDGEROW_FORWARDING, value: "accept" }
-            # If the network has ipMasq, running pods reach the outside again after a reload of the firewall.
+            # The agent masquerades the pods if this file has ipMasq.
             - { name: HEDGEROW_MASQUERADE_NETWORK, value: /etc/hedgerow-network/05-hedgerow.conflist }
           resources:
             requests:

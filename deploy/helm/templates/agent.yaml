@@ -70,6 +70,11 @@ spec:
               valueFrom: { fieldRef: { fieldPath: status.podIPs } }
             - name: HEDGEROW_INSTALLED_ROUTES
               valueFrom: { secretKeyRef: { name: hedgerow-join, key: routes, optional: true } }
+            {{- if $primary }}
+            # If the agent masquerades the network, the installed file has no ipMasq, which would slow the start of each pod.
+            - { name: HEDGEROW_FORWARDING, value: {{ dig "forwarding" "accept" .Values.config | quote }} }
+            - { name: HEDGEROW_MASQUERADE_NETWORK, value: /etc/hedgerow-network/05-hedgerow.conflist }
+            {{- end }}
           # To write into directories of another owner, and to read which C library the host has.
           {{- include "hedgerow.rights" (list "DAC_OVERRIDE" "SYS_PTRACE") | nindent 10 }}
           volumeMounts:
@@ -108,7 +113,7 @@ spec:
             - { name: HEDGEROW_FORWARDING, value: {{ dig "forwarding" "accept" .Values.config | quote }} }
             {{- end }}
             {{- if $primary }}
-            # If the network has ipMasq, running pods reach the outside again after a reload of the firewall.
+            # The agent masquerades the pods if this file has ipMasq.
             - { name: HEDGEROW_MASQUERADE_NETWORK, value: /etc/hedgerow-network/05-hedgerow.conflist }
             {{- end }}
           {{- if .Values.podMonitor.enabled }}

@@ -79,7 +79,12 @@ const install: CommandSpec = {
       if (!readResult.ok) return readResult;
       contents.set(
         target,
-        target.program ? readResult.value : await withFittedMtu(context, readResult.value),
+        target.program
+          ? readResult.value
+          : await withFittedMtu(
+              context,
+              await leaveMasqueradingToAgent(context, target, readResult.value),
+            ),
       );
     }
     const files: string[] = [];
@@ -148,6 +153,20 @@ const uninstall: CommandSpec = {
     return printFiles(context, 'removed', removed);
   },
 };
+
+/** Turns off the plugin's masquerading if the agent does it for the `--conf` file, which must stay as it is. */
+async function leaveMasqueradingToAgent(
+  { command, config }: CommandContext,
+  { targetPath }: InstallTarget,
+  network: Uint8Array,
+): Promise<Uint8Array> {
+  const source = resolve(command.opts<Flags>().conf ?? '');
+  const { forwarding, masqueradeNetwork = '' } = config;
+  if (forwarding !== 'accept' || resolve(masqueradeNetwork) !== source || source === targetPath)
+    return network;
+  const { withoutPluginMasquerading } = await import('../../host/network/firewall/podNetwork.ts');
+  return withoutPluginMasquerading(network);
+}
 
 /** With `--fit-mtu`, returns the network file with the tunnel's MTU. */
 async function withFittedMtu(

@@ -283,7 +283,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'masquerade-network',
     ...types.singleValueType('file', z.string()),
-    help: 'with forwarding accept: masquerade the pools of this CNI network file if it has ipMasq, also after a reload of the firewall',
+    help: 'with forwarding accept: masquerade the pools of this CNI network file if it has ipMasq; install then turns ipMasq off in its copy of that file',
     field: 'masqueradeNetwork',
     agent: 'masqueradeNetwork',
   },

@@ -1,6 +1,9 @@
 /**
- * Masquerades the pools of a CNI network that has `ipMasq`. The network's plugin writes its rule only when a pod starts, so a
- * reload of the firewall would cut running pods off from the outside. The network file alone decides, so both always agree.
+ * Masquerades the pools of a CNI network in place of its plugin. The plugin reads the whole nat table for each pod, and
+ * does not restore its rules after a reload of the firewall.
+ *
+ * The agent's switch is `ipMasq` in its own copy of the network file, and `install` turns it off in the runtime's copy. The agent's
+ * copy must keep that key: 0.7.0 may read it at any time during an upgrade or a rollback.
  */
 import { readFileSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -12,7 +15,7 @@ import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 
 interface Plugin {
-  readonly ipMasq?: unknown;
+  ipMasq?: unknown;
   readonly ipam?: Readonly<Record<string, unknown>>;
 }
 
@@ -20,18 +23,27 @@ interface Plugin {
 export function readMasqueradedPools(file: string): Result<readonly string[]> {
   try {
     const network = JSON.parse(readFileSync(file, 'utf8'));
-    const plugins: readonly Plugin[] = network.plugins ?? [network];
-    return ok(
-      plugins.flatMap(({ ipMasq, ipam }) =>
-        ipMasq === true && ipam?.['type'] === 'hedgerow-ipam' ? poolsOf(ipam) : [],
-      ),
-    );
+    return ok(masqueradingPlugins(network).flatMap(({ ipam = {} }) => poolsOf(ipam)));
   } catch (error) {
     return refuse(
       'bad-option',
       `masquerade-network must name a CNI network file, but ${file} cannot be read as one: ${(error as Error).message}`,
     );
   }
+}
+
+/** Returns a network file without the masquerading that the agent does for it. */
+export function withoutPluginMasquerading(contents: Uint8Array): Uint8Array {
+  const network = JSON.parse(Buffer.from(contents).toString());
+  const plugins = masqueradingPlugins(network);
+  for (const plugin of plugins) plugin.ipMasq = false;
+  return plugins.length > 0 ? Buffer.from(`${JSON.stringify(network, undefined, 2)}\n`) : contents;
+}
+
+function masqueradingPlugins(network: Plugin & { plugins?: Plugin[] }): readonly Plugin[] {
+  return (network.plugins ?? [network]).filter(
+    ({ ipMasq, ipam }) => ipMasq === true && ipam?.['type'] === 'hedgerow-ipam',
+  );
 }
 
 function poolsOf(ipam: NonNullable<Plugin['ipam']>): readonly string[] {
