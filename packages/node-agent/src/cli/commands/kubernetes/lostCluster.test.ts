@@ -39,7 +39,7 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
       ...secrets,
       client,
       log,
-      context: { config },
+      context: { config, io: { env: {} } },
       nodeName,
       deletedMeansDestroyed,
     } as unknown as Manager;
