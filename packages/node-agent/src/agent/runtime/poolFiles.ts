@@ -110,7 +110,8 @@ export function publicationsOf(sources: PoolSources): readonly PoolPublication[]
       blocks,
       options.zone ?? '',
     );
-    const gateways = host ? gatewaysOnBridges(pool, host.findings.localNetwork) : [];
+    // A range ends when its host leaves, whatever its bridges have.
+    const gateways = host && !shell.state.isLeaving ? gatewaysOnBridges(pool, host.findings.localNetwork) : [];
     return { ...publication, held: [...held, ...gateways] };
   });
 }

@@ -4,7 +4,7 @@
  */
 
 import { must } from '@hedgerow/core';
-import { type Cidr, contains, formatPrefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { type Cidr, contains, formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
 import { type Input, ownRanges } from '@hedgerow/core/internal/cluster';
 import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import {
@@ -144,17 +144,17 @@ function createRangeCheck(parts: Dependencies, onChange: () => void): () => void
 
 /**
  * A peer of `openRanges` leaves out its addresses in pools that are routed by block, such as a bridge's gateway. That
- * bridge may be left from an earlier range.
+ * bridge may be left from an earlier range. An excluded address is in no range, and may be on the hosts' LAN.
  */
 function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
   const blockSubnetPools = ranges
     ? rangePools({ env }).filter(({ subnet }) => subnet === 'block')
     : [];
+  const rangeSpace = blockSubnetPools.flatMap(({ prefix, exclude = [] }) =>
+    subtract(prefixOf(prefix), exclude.map(prefixOf)),
+  );
   return hostAddresses(pools).filter(
-    (address) =>
-      !blockSubnetPools.some(({ prefix }) =>
-        contains(prefixOf(prefix), must(parseAddress(address))),
-      ),
+    (address) => !rangeSpace.some((prefix) => contains(prefix, must(parseAddress(address)))),
   );
 }
 

@@ -50,7 +50,8 @@ export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks[
   const unanswered = new Map<string, BlockEffect>();
   function block(effect: BlockEffect): void {
     const { host, ranges, shell } = parts;
-    if (host && !host.poolFiles.isComplete()) host.poolFiles.write();
+    // A leaving host must tell the reducer that its bridges no longer hold their ranges.
+    if (host && (shell.state.isLeaving || !host.poolFiles.isComplete())) host.poolFiles.write();
     // Tell plugins when the offline blocks expire, before any such block is published.
     if (shell.state.offline?.untilMs !== undefined) tasks.statusPublisher.publishNow();
     if (host) return runBlockEffect(host, effect);

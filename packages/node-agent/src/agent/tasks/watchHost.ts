@@ -157,7 +157,8 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     parts.findings.setLocalNetwork(localNetwork);
     recordCheckFailure(parts, 'networks', undefined);
     const { pools } = parts;
-    const isOpen = createOpenBlockCheck(parts.options.runDir, parts.bootId);
+    // A leaving host closes its ranges, but their bridges are still its own.
+    const isOpen = parts.shell.state.isLeaving ? () => true : createOpenBlockCheck(parts.options.runDir, parts.bootId);
     const networks = foreignNetworks(
       withDriverBridges(localNetwork.networks, parts.options.stateDir),
       pools,
