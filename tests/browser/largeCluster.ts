@@ -91,8 +91,10 @@ export async function serveLargeCluster(page: Page): Promise<void> {
   await page.addInitScript(`globalThis.EventSource = class extends EventTarget {
     constructor() {
       super();
+      setInterval(() => this.dispatchEvent(new Event('heartbeat')), 1000);
       setTimeout(() => this.dispatchEvent(new MessageEvent('past', { data: ${JSON.stringify(historyJson)} })));
     }
+    close() {}
   }`);
   await page.route('**/v1/cluster/addresses?*', (route) => {
     const cursor = new URL(route.request().url()).searchParams.get('cursor');

@@ -1,26 +1,25 @@
 /** The root component: holds the selection and the displayed time, and lays out the panels. */
-import { type Prefix, prefixOf } from '@hedgerow/core/address';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
-import type { ClusterAddress } from '../src/contract/clusterView.ts';
-import { withPrefixLength } from '../src/support/addresses.ts';
 import type { Feed } from './feed/feed.ts';
 import { HostsView } from './hosts/hostsView.tsx';
+import { noListing } from './hosts/listing.ts';
 import { useListing } from './hosts/useListing.ts';
 import { assignColours, type Colours } from './map/colours.ts';
+import { conflictsOf, forgottenMembers } from './map/conflicts.ts';
 import { withReportedBlocks } from './map/reportedUsage.ts';
-import { sceneOf } from './map/scene.ts';
+import { type Scene, sceneOf } from './map/scene.ts';
 import { Details } from './panels/details.tsx';
 import { Events } from './panels/events.tsx';
 import { Members } from './panels/members.tsx';
 import { Notices } from './panels/notices.tsx';
 import { Pins } from './panels/pins.tsx';
+import { StaleBanner } from './panels/staleBanner.tsx';
 import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
 import { Totals } from './panels/totals.tsx';
-import type { SearchResult } from './text/find.ts';
-import type { MapSelection, View } from './types.ts';
+import { useNavigation } from './useNavigation.ts';
 import { DurablePool } from './view/durablePool.tsx';
 import { MapPanel } from './view/mapPanel.tsx';
 
@@ -31,18 +30,14 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
   const { view, pool, choice, zoomTarget, onView, onPool, onChoose, onNavigate, onAddress } =
     useNavigation(snapshot);
-  const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
-  const localScene = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
-  // Show other members' block usage only for the present, because the history does not record it.
-  const scene = useMemo(
-    () => localScene && (isPast ? localScene : withReportedBlocks(localScene, usageReports)),
-    [localScene, usageReports, isPast],
-  );
-  const listing = useListing(feed.isConnected && (view === 'hosts' || scene === undefined));
+  const scene = useScene(snapshot, pool, isPast ? undefined : usageReports);
+  const needsListing = view === 'hosts' || scene === undefined || forgottenMembers(now).length > 0;
+  const listing = useListing(feed.isConnected && needsListing);
+  const conflicts = conflictsOf(snapshot, isPast ? noListing : listing, pool);
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);
-  const commonProps = { snapshot, choice, isPast, onChoose };
+  const commonProps = { snapshot, conflicts, choice, isPast, onChoose };
   useTitle(now);
 
   function mainArea() {
@@ -75,10 +70,10 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
       <MemberColours.Provider value={colours}>
         {mainArea()}
         <aside>
+          {view === 'addresses' && scene && <Details {...commonProps} scene={scene} />}
           <Notices snapshot={snapshot} />
           {view === 'addresses' && (
             <>
-              {scene && <Details {...commonProps} scene={scene} />}
               {!isPast && <Totals pool={pool} members={healths.join()} />}
               <Pins snapshot={snapshot} pool={pool} />
               {scene && (
@@ -95,42 +90,23 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
         </aside>
       </MemberColours.Provider>
       <Timeline past={feed.past} nowMs={feed.nowMs} atMs={atMs} onSeek={setAtMs} />
+      <StaleBanner sinceMs={feed.staleSinceMs} />
     </div>
   );
 }
 
-/** The shown view and pool, the selection, and the ways to change them. */
-function useNavigation({ pools, durablePools }: Snapshot) {
-  const [view, setView] = useState<View>('hosts');
-  const [requestedPool, setRequestedPool] = useState('');
-  const [choice, onChoose] = useState<MapSelection>({});
-  const [zoomTarget, setZoomTarget] = useState<Prefix>();
-  const names = Object.keys({ ...pools, ...durablePools });
-  const pool = names.includes(requestedPool) ? requestedPool : (names[0] ?? '');
-
-  function show(nextView: View, nextPool: string, target?: Prefix): void {
-    setView(nextView);
-    setRequestedPool(nextPool);
-    onChoose(target === undefined ? {} : { place: target });
-    setZoomTarget(target && { ...target });
-  }
-
-  return {
-    view,
-    pool,
-    choice,
-    zoomTarget,
-    onChoose,
-    onView: (next: View) => show(next, pool),
-    onPool: (next: string) => show(view, next),
-    onAddress: (row: ClusterAddress) =>
-      show('addresses', row.pool, prefixOf(withPrefixLength(row.address))),
-    onNavigate({ member, place: target }: SearchResult): void {
-      if (member !== undefined) onChoose({ member });
-      if (target !== undefined && names.includes(target.pool))
-        show('addresses', target.pool, target.prefix);
-    },
-  };
+/** Lays out the pool. `reports` is undefined for the past, because the history does not record other members' usage. */
+function useScene(
+  snapshot: Snapshot,
+  pool: string,
+  reports: Feed['usageReports'] | undefined,
+): Scene | undefined {
+  const { pools, pieces, blocks } = snapshot;
+  const local = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
+  return useMemo(
+    () => (local && reports ? withReportedBlocks(local, reports) : local),
+    [local, reports],
+  );
 }
 
 /** Current members come first, so that their colours stay the same along the timeline. */

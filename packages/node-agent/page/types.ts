@@ -4,6 +4,7 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { RecentTransfer } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
+import type { Conflict } from './map/conflicts.ts';
 import type { Scene } from './map/scene.ts';
 
 /** What the main area shows. */
@@ -20,6 +21,7 @@ export interface MapProps {
   readonly scene: Scene;
   readonly snapshot: Snapshot;
   readonly colours: Colours;
+  readonly conflicts: readonly Conflict[];
   readonly recentTransfers: readonly RecentTransfer[];
   readonly choice: MapSelection;
   readonly onChoose: (choice: MapSelection) => void;

@@ -6,6 +6,7 @@ import { History } from '../../src/api/map/history.ts';
 import {
   type Change,
   type HistoryData,
+  heartbeatMs,
   keyOf,
   type Snapshot,
   splitKey,
@@ -22,6 +23,8 @@ export type RecentTransfer = Transfer & { readonly untilMs: number };
 const highlightMs = 6000;
 /** A hidden tab closes its stream after this time, to spare the agent. */
 const hiddenTabTimeoutMs = 60_000;
+/** A stream that stays open without an event for this long has stalled. */
+const stallMs = 3 * heartbeatMs;
 
 /** The cluster's state and history, kept current from the agent's event stream. */
 export class Feed {
@@ -32,6 +35,8 @@ export class Feed {
   #clockOffsetMs = 0;
   #source: EventSource | undefined;
   #isConnected = false;
+  #lastEventMs = 0;
+  #stallTimer: ReturnType<typeof setTimeout> | undefined;
   #isNotifyScheduled = false;
   readonly #onChange: () => void;
 
@@ -79,6 +84,11 @@ export class Feed {
     return this.#isConnected;
   }
 
+  /** The time of the last event on the agent's clock, if the agent has stopped answering since. */
+  get staleSinceMs(): number | undefined {
+    return this.#isConnected || this.#lastEventMs === 0 ? undefined : this.#lastEventMs;
+  }
+
   /** The current time on the agent's clock. */
   get nowMs(): number {
     return Date.now() + this.#clockOffsetMs;
@@ -88,9 +98,12 @@ export class Feed {
     if (this.#source !== undefined) return;
     const source = new EventSource('v1/history/stream');
     this.#source = source;
+    this.#watchForStall();
+    source.addEventListener('heartbeat', () => this.#noteEvent());
     const on = <T>(name: string, handle: (payload: T) => void): void => {
       source.addEventListener(name, ({ data }: MessageEvent<string>) => {
         handle(parseReport<T>(data));
+        this.#noteEvent();
         this.#scheduleNotify();
       });
     };
@@ -117,12 +130,28 @@ export class Feed {
     });
   }
 
+  #noteEvent(): void {
+    this.#lastEventMs = this.nowMs;
+    this.#watchForStall();
+  }
+
+  /** A frozen agent or a lost network path leaves the stream open, so only its silence shows the fault. */
+  #watchForStall(): void {
+    clearTimeout(this.#stallTimer);
+    this.#stallTimer = setTimeout(() => {
+      this.#isConnected = false;
+      this.#scheduleNotify();
+      this.#reopen();
+    }, stallMs);
+  }
+
   #reopen(): void {
     this.#close();
     if (!document.hidden) this.#open();
   }
 
   #close(): void {
+    clearTimeout(this.#stallTimer);
     this.#source?.close();
     this.#source = undefined;
   }

@@ -15,20 +15,26 @@ export async function fetchJson<T>(path: string): Promise<T | undefined> {
 /** Debounces requests, because keyboard navigation passes over many places. */
 const debounceMs = 120;
 
-/** The response to `GET path`, or undefined until it arrives. Refetches when `refreshKey` changes. Idle without a path. */
-export function useFetch<T>(path: string | undefined, refreshKey: unknown): T | undefined {
+/**
+ * The response to `GET path`, or undefined until it arrives. Fetches it again `refreshMs` after each response, and at
+ * once when `refreshKey` changes.
+ */
+export function useFetch<T>(path: string, refreshKey: unknown, refreshMs: number): T | undefined {
   const [answer, setAnswer] = useState<{ readonly path: string; readonly value: T | undefined }>();
   useEffect(() => {
-    if (path === undefined) return;
     let isActive = true;
-    const timer = setTimeout(async () => {
-      const value = await fetchJson<T>(path);
-      if (isActive) setAnswer({ path, value });
-    }, debounceMs);
+    async function refresh(): Promise<void> {
+      if (!document.hidden) {
+        const value = await fetchJson<T>(path);
+        if (isActive) setAnswer({ path, value });
+      }
+      if (isActive) timer = setTimeout(refresh, refreshMs);
+    }
+    let timer = setTimeout(refresh, debounceMs);
     return () => {
       isActive = false;
       clearTimeout(timer);
     };
-  }, [path, refreshKey]);
+  }, [path, refreshKey, refreshMs]);
   return answer !== undefined && answer.path === path ? answer.value : undefined;
 }

@@ -1,10 +1,13 @@
-/** Searches the allocations of all nodes, page by page, until there are enough to show. */
+/** Searches the allocations of all nodes, page by page, until it has the best ones. */
 import { useEffect, useState } from 'preact/hooks';
 import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { AddressPage, ClusterAddress } from '../../src/contract/clusterView.ts';
+import { isExactMatch, maxResults } from '../text/find.ts';
 import { fetchJson } from './fetchJson.ts';
 
-const [minMatches, debounceMs] = [8, 300];
+/** The search ends after this many allocations, even without an exact match. */
+const maxMatches = 2000;
+const debounceMs = 300;
 
 interface Matches {
   readonly allocations: readonly ClusterAddress[];
@@ -26,7 +29,9 @@ export function useMatches(name: string): Matches {
       const problems = before.problems.concat(
         page?.missing.map(missingMemberText) ?? 'the agent did not reply',
       );
-      const next = allocations.length < minMatches && page?.next;
+      const hasBest =
+        allocations.length > maxResults && allocations.some((row) => isExactMatch(row, name));
+      const next = !hasBest && allocations.length < maxMatches && page?.next;
       setMatches({ allocations, problems, ...(!next && { completedQuery: name }) });
       if (next) await search(next, { allocations, problems });
     }

@@ -53,6 +53,20 @@ export function mapToScreen({ left, top, unit }: Frame, { x, y, k }: Transform, 
   };
 }
 
+/** Larger than any screen, and small enough for a canvas, which computes with 32-bit floats. In pixels. */
+const maxCoordinate = 2 ** 15;
+
+/** Cuts off what lies far outside the screen. At the zoom of one IPv6 address, an owner's area spans 10^14 pixels. */
+export function clipForCanvas({ x, y, width, height }: Rect): Rect {
+  const clip = (at: number): number => Math.min(Math.max(at, -maxCoordinate), maxCoordinate);
+  return {
+    x: clip(x),
+    y: clip(y),
+    width: clip(x + width) - clip(x),
+    height: clip(y + height) - clip(y),
+  };
+}
+
 /** True if any part of the rectangle is on the screen. */
 export function isVisible({ x, y, width, height }: Rect, size: Size): boolean {
   return x < size.width && y < size.height && x + width > 0 && y + height > 0;

@@ -37,11 +37,22 @@ function blocksOf(
   { blocks }: PoolUse,
   reportedBy: Block['reportedBy'],
 ): readonly Block[] {
-  return blocks.map(({ prefix: cidr, use, closed: isClosed = false, used: reportedCount }) => {
+  return blocks.map(({ prefix: cidr, use, closed: isClosed = false, ...reported }) => {
     const prefix = prefixOf(cidr);
     const size = sizeNumber(prefix);
-    // Clamp the count: a false report must not be drawn outside its block.
-    const used = Math.min(reportedCount, size);
-    return { prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, reportedBy };
+    // Clamp the counts: a false report must not be drawn outside its block.
+    const used = Math.min(reported.used, size);
+    const usable = Math.min(reported.usable, size);
+    return {
+      prefix,
+      cidr,
+      rect: rectOf(pool, prefix),
+      use,
+      isClosed,
+      used,
+      size,
+      usable,
+      reportedBy,
+    };
   });
 }

@@ -32,6 +32,8 @@ export interface Block {
   readonly isClosed: boolean;
   readonly used: number;
   readonly size: number;
+  /** The addresses that are neither reserved nor excluded. */
+  readonly usable: number;
   /** The member that reported the block, and when. Undefined for the local node's blocks. */
   readonly reportedBy?: { readonly member: MemberId; readonly atMs: number } | undefined;
 }
@@ -57,9 +59,9 @@ export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
   const blocks = Object.entries(snapshot.blocks).flatMap(([key, row]): Block[] => {
     const { pool: poolName, prefix: cidr } = splitKey(key);
     if (poolName !== name) return [];
-    const { use, closed: isClosed = false, used, size } = row;
+    const { use, closed: isClosed = false, used, size, usable = size } = row;
     const prefix = prefixOf(cidr);
-    return [{ prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size }];
+    return [{ prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, usable }];
   });
   return { name, pool, blockLength: poolInfo.blockLength, areas, blocks };
 }

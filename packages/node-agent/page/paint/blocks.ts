@@ -1,5 +1,5 @@
 /** Draws the usage of blocks and, when zoomed in, each address in the local node's blocks. */
-import { isVisible, mapToScreen } from '../map/camera.ts';
+import { clipForCanvas, isVisible, mapToScreen } from '../map/camera.ts';
 import type { Rect } from '../map/hilbert.ts';
 import { type Block, cellRects, hasCells } from '../map/scene.ts';
 import { overlayColour } from './mapStyle.ts';
@@ -16,7 +16,7 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
   const { scene, frame, camera, size, style } = picture;
   for (const block of scene.blocks) {
     if (block.use === 'reserve') continue;
-    const screenRect = mapToScreen(frame, camera, block.rect);
+    const screenRect = clipForCanvas(mapToScreen(frame, camera, block.rect));
     if (!isVisible(screenRect, size)) continue;
     context.globalAlpha = isFaded(picture, block) ? 0.2 : 1;
     if (block.use === 'resting') {

@@ -1,5 +1,5 @@
 /** Draws the map. Omits details when zoomed out, so that frames stay fast with 10,000 blocks. */
-import { isVisible, mapToScreen } from '../map/camera.ts';
+import { clipForCanvas, isVisible, mapToScreen } from '../map/camera.ts';
 import { colourOf } from '../map/colours.ts';
 import { type Rect, rectOf } from '../map/hilbert.ts';
 import { paintBlocks } from './blocks.ts';
@@ -68,11 +68,8 @@ function borderWidth({ width, height }: Rect): number {
 }
 
 /** Fills a rectangle, enlarged by `padding` pixels on each side. */
-function fill(
-  context: CanvasRenderingContext2D,
-  { x, y, width, height }: Rect,
-  padding: number,
-): void {
+function fill(context: CanvasRenderingContext2D, screenRect: Rect, padding: number): void {
+  const { x, y, width, height } = clipForCanvas(screenRect);
   context.fillRect(x - padding, y - padding, width + 2 * padding, height + 2 * padding);
 }
 
@@ -123,9 +120,18 @@ function paintHighlights(
     context.strokeStyle = style.background;
     context.lineWidth = kind === 'pointer' ? 3 : 5;
     outline(context, screenRect, 0);
-    context.strokeStyle = kind === 'fresh' ? style.highlight : style.text;
+    const { text, highlight, alarm } = style;
+    context.strokeStyle = {
+      pointer: text,
+      cursor: text,
+      pin: text,
+      fresh: highlight,
+      conflict: alarm,
+    }[kind];
     context.lineWidth = kind === 'pointer' ? 1 : 2;
     if (kind === 'pin') context.setLineDash([3, 2]);
+    context.fillStyle = style.disputedPattern;
+    if (kind === 'conflict') fill(context, screenRect, 0);
     outline(context, screenRect, 0);
     context.setLineDash([]);
   }
@@ -134,9 +140,11 @@ function paintHighlights(
 
 /** Outlines a rectangle, at a size of at least 4 pixels so that it stays visible. */
 function outline(context: CanvasRenderingContext2D, screenRect: Rect, inset: number): void {
-  const [width, height] = [
-    Math.max(screenRect.width - inset, 4),
-    Math.max(screenRect.height - inset, 4),
-  ];
-  context.strokeRect(screenRect.x + inset / 2, screenRect.y + inset / 2, width, height);
+  const { x, y, width, height } = clipForCanvas(screenRect);
+  context.strokeRect(
+    x + inset / 2,
+    y + inset / 2,
+    Math.max(width - inset, 4),
+    Math.max(height - inset, 4),
+  );
 }

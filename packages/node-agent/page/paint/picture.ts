@@ -45,8 +45,11 @@ export interface VisibleArea {
 /** An outline that highlights a prefix on the map. */
 export interface Highlight {
   readonly rect: Rect;
-  /** `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. `pin`: pinned. */
-  readonly kind: 'pointer' | 'cursor' | 'fresh' | 'pin';
+  /**
+   * `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. `pin`: pinned.
+   * `conflict`: in use twice, or by a forgotten host.
+   */
+  readonly kind: 'pointer' | 'cursor' | 'fresh' | 'pin' | 'conflict';
   /** The time at which the outline has faded out. */
   readonly untilMs?: number;
 }

@@ -1,7 +1,8 @@
 /** The details panel for the selection: a prefix on the map, or a member. */
-import { bitsOf, type Prefix } from '@hedgerow/core/address';
+import { bitsOf, covers, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { keyOf, type Snapshot } from '../../src/api/map/snapshot.ts';
+import { formatList } from '../../src/support/text.ts';
 import { rangesText } from '../../src/wording/hostSpace.ts';
 import { areasAt, usedAddressCount } from '../map/scene.ts';
 import { nameOf } from '../text/names.ts';
@@ -18,10 +19,10 @@ import { Age } from './age.tsx';
 import { AllHolders, OneHolder } from './holders.tsx';
 import { Swatch } from './swatch.tsx';
 
-type Props = Pick<MapProps, 'scene' | 'snapshot' | 'choice' | 'onChoose' | 'isPast'>;
+type Props = Pick<MapProps, 'scene' | 'snapshot' | 'conflicts' | 'choice' | 'onChoose' | 'isPast'>;
 
-/** The most owners that the panel lists. */
-const maxOwners = 8;
+/** The most owners and conflicts that the panel lists. */
+const [maxOwners, maxConflicts] = [8, 4];
 
 /** Explains why no usage is shown for a prefix. */
 function noUsageText({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
@@ -41,6 +42,7 @@ export function Details(props: Props) {
 function PrefixDetails({
   scene,
   snapshot,
+  conflicts,
   onChoose,
   isPast,
   place,
@@ -48,6 +50,7 @@ function PrefixDetails({
   const owners = ownersAt(scene, place);
   const block = blockAt(scene, place);
   const isAddress = place.length === bitsOf(place.family);
+  const conflictsHere = conflicts.filter((each) => covers(place, each.place));
   const isDisputed = areasAt(scene, place).some((area) => area.isDisputed);
   return (
     <section class="details" aria-label="Selection">
@@ -65,31 +68,52 @@ function PrefixDetails({
           {owners.length > maxOwners && `and ${owners.length - maxOwners} more`}
           {isDisputed && <strong class="disputed">disputed: granted twice</strong>}
         </dd>
-        {block !== undefined && (
-          <>
-            <dt>Block</dt>
-            <dd>
-              {place.length > block.prefix.length ? `${block.cidr}, ` : ''}
-              {usageText(block)}
-              <Age reportedBy={block.reportedBy} />
-            </dd>
-          </>
-        )}
-        {block === undefined && owners.length > 0 && (
-          <>
-            <dt>Usage</dt>
-            <dd>
-              {totalUsageText(blocksIn(scene, place)) || noUsageText(snapshot, owners, isPast)}
-            </dd>
-          </>
-        )}
+        {owners.length > 0 && <Usage {...{ scene, snapshot, isPast, place }} />}
       </dl>
-      {!isPast && isAddress && <OneHolder block={block} address={prefixText(place)} />}
+      <Conflicts conflicts={conflictsHere} />
+      {!isPast && isAddress && (
+        <OneHolder block={block} address={prefixText(place)} isInUse={conflictsHere.length > 0} />
+      )}
       {!isPast && !isAddress && block?.use === 'committed' && block.reportedBy === undefined && (
         <AllHolders block={block} />
       )}
     </section>
   );
+}
+
+function Usage({
+  scene,
+  snapshot,
+  isPast,
+  place,
+}: Pick<Props, 'scene' | 'snapshot' | 'isPast'> & { readonly place: Prefix }) {
+  const block = blockAt(scene, place);
+  if (block === undefined)
+    return (
+      <>
+        <dt>Usage</dt>
+        <dd>
+          {totalUsageText(blocksIn(scene, place)) ||
+            noUsageText(snapshot, ownersAt(scene, place), isPast)}
+        </dd>
+      </>
+    );
+  return (
+    <>
+      <dt>Block</dt>
+      <dd>
+        {place.length > block.prefix.length ? `${block.cidr}, ` : ''}
+        {usageText(block)}
+        <Age reportedBy={block.reportedBy} />
+      </dd>
+    </>
+  );
+}
+
+function Conflicts({ conflicts }: Pick<Props, 'conflicts'>) {
+  if (conflicts.length === 0) return null;
+  const texts = conflicts.map(({ place, text }) => `${prefixText(place)} is ${text}`);
+  return <p class="duplicate">{formatList(texts, maxConflicts)}</p>;
 }
 
 function MemberDetails({

@@ -5,10 +5,14 @@ import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
 import { useFetch } from '../feed/fetchJson.ts';
 import type { Block } from '../map/scene.ts';
 
+/** A replaced container leaves its block's count as it was, so only a new request shows it. */
+const refreshMs = 3000;
+
 export function AllHolders({ block }: { readonly block: Block }) {
   const report = useFetch<BlockReport>(
     `v1/block?block=${encodeURIComponent(block.cidr)}`,
     block.used,
+    refreshMs,
   );
   const usedAddresses = report?.addresses.filter(({ state }) => state === 'used') ?? [];
   if (usedAddresses.length === 0) return null;
@@ -27,10 +31,17 @@ export function AllHolders({ block }: { readonly block: Block }) {
   );
 }
 
-export function OneHolder({ block, address }: { block: Block | undefined; address: string }) {
+interface OneHolderProps {
+  readonly block: Block | undefined;
+  readonly address: string;
+  /** True if a container uses the address, whatever its owner reports. */
+  readonly isInUse: boolean;
+}
+
+export function OneHolder({ block, address, isInUse }: OneHolderProps) {
   const path = `v1/cluster/address?address=${encodeURIComponent(address)}`;
-  const detail = useFetch<ClusterAddressDetail>(path, block?.used);
-  if (detail?.owner === undefined) return null;
+  const detail = useFetch<ClusterAddressDetail>(path, block?.used, refreshMs);
+  if (detail?.owner === undefined || (isInUse && !detail.holder)) return null;
   const { holder, reserved, restLeftMs, missing } = detail;
   if (missing) return <p>Holder unknown: {missingMemberText(missing)}.</p>;
   if (!holder && (detail.holdDownLeftMs !== undefined || detail.holdDownExtended))

@@ -8,7 +8,7 @@ const legendItems = [
   ['reserved', 'reserved or closed'],
   ['silent', 'owner unreachable'],
   ['pinned', 'pinned by a host'],
-  ['disputed', 'disputed'],
+  ['disputed', 'disputed or duplicate'],
 ] as const;
 
 export function Legend() {

@@ -3,7 +3,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { formatList } from '../../src/support/text.ts';
 import { useMatches } from '../feed/useMatches.ts';
-import { find, type SearchResult } from '../text/find.ts';
+import { find, maxResults, queryOf, type SearchResult } from '../text/find.ts';
 import { useKeys } from './useKeys.ts';
 
 interface Props {
@@ -20,23 +20,23 @@ function statusText(
   if (query === '') return '';
   if (completedQuery !== query) return 'Searching all hosts…';
   if (problems.length > 0) return `Incomplete: ${formatList(problems)}.`;
+  if (resultCount > maxResults)
+    return `Only the best ${maxResults} matches are shown. Type more of the name.`;
   return resultCount === 0 ? 'No matches.' : '';
 }
 
 export function Search({ snapshot, onNavigate }: Props) {
   const [text, setText] = useState('');
   const [activeIndex, setActiveIndex] = useState(0);
-  const matches = useMatches(text.trim());
+  const matches = useMatches(queryOf(text));
   const field = useRef<HTMLInputElement>(null);
   useKeys((key) => {
     if (key === '/') field.current?.focus();
     return key === '/';
   });
-  const results = find(
-    text,
-    { ...snapshot, pools: { ...snapshot.pools, ...snapshot.durablePools } },
-    matches.allocations,
-  );
+  const pools = { ...snapshot.pools, ...snapshot.durablePools };
+  const allResults = find(text, { ...snapshot, pools }, matches.allocations);
+  const results = allResults.slice(0, maxResults);
   const selectedIndex = Math.min(activeIndex, results.length - 1);
 
   function navigate(target: SearchResult | undefined): void {
@@ -82,7 +82,7 @@ export function Search({ snapshot, onNavigate }: Props) {
       <Hits
         results={results}
         selectedIndex={selectedIndex}
-        note={statusText(text.trim(), matches, results.length)}
+        note={statusText(queryOf(text), matches, allResults.length)}
         onNavigate={navigate}
       />
     </search>

@@ -14,6 +14,9 @@ interface Props {
 
 const minuteMs = 60_000;
 const minutes = retentionMs / minuteMs;
+/** The slider counts whole steps of 10 s. With fractions, rounding would keep it from reaching the present. */
+const sliderSteps = minutes * 6;
+const sliderStepMs = retentionMs / sliderSteps;
 /** The replay speed (one hour in 30 s), and the interval between its frames. */
 const [replaySpeed, stepMs] = [120, 80];
 
@@ -49,14 +52,15 @@ export function Timeline({ past, nowMs, atMs, onSeek }: Props) {
           aria-label="Time shown"
           aria-valuetext={atMs === undefined ? 'now' : clockText(atMs, true)}
           min={0}
-          max={1}
-          step={1 / (minutes * 6)}
-          value={atMs === undefined ? 1 : 1 - (nowMs - atMs) / retentionMs}
+          max={sliderSteps}
+          value={
+            atMs === undefined
+              ? sliderSteps
+              : sliderSteps - Math.ceil((nowMs - atMs) / sliderStepMs)
+          }
           onInput={({ currentTarget }) => {
-            const fraction = Number(currentTarget.value);
-            onSeek(
-              fraction >= 1 ? undefined : Math.max(startMs, nowMs - (1 - fraction) * retentionMs),
-            );
+            const agoMs = (sliderSteps - currentTarget.valueAsNumber) * sliderStepMs;
+            onSeek(agoMs === 0 ? undefined : Math.max(startMs, nowMs - agoMs));
           }}
         />
       </div>

@@ -1,5 +1,4 @@
 /** How full the shown pool is on all nodes, as in `hedgerow pool ls`. */
-import { useEffect, useState } from 'preact/hooks';
 import { missingMemberText, poolTotalLabels } from '../../src/contract/clusterTexts.ts';
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
 import { formatList } from '../../src/support/text.ts';
@@ -9,12 +8,7 @@ const refreshMs = 10_000;
 
 /** A change of `members` refreshes the totals at once. */
 export function Totals({ pool, members }: { readonly pool: string; readonly members: string }) {
-  const [round, setRound] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => document.hidden || setRound((last) => last + 1), refreshMs);
-    return () => clearInterval(timer);
-  }, []);
-  const all = useFetch<readonly PoolTotals[]>('v1/cluster/totals', `${round} ${members}`);
+  const all = useFetch<readonly PoolTotals[]>('v1/cluster/totals', members, refreshMs);
   const totals = all?.find((each) => each.pool === pool);
   if (totals === undefined) return null;
   return (

@@ -1,10 +1,18 @@
 /** Finds what the user searches for: an address, a prefix, a member, or a container. Pure. */
-import { contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import {
+  contains,
+  covers,
+  type Prefix,
+  parseAddress,
+  parsePrefix,
+  prefixOf,
+} from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
-import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import { type Snapshot, splitKey } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { matchesName, withPrefixLength } from '../../src/support/addresses.ts';
 import { nameOrId } from '../../src/support/text.ts';
+import { nameOf } from './names.ts';
 
 /** A search result: a member or a prefix to navigate to. */
 export interface SearchResult {
@@ -15,32 +23,53 @@ export interface SearchResult {
 }
 
 /** What a search covers. The pools may be of either kind. */
-interface SearchScope extends Pick<Snapshot, 'members'> {
+interface SearchScope extends Pick<Snapshot, 'members' | 'pieces'> {
   readonly pools: Snapshot['durablePools'];
 }
 
-const maxResults = 8;
+/** The most results that the search lists. */
+export const maxResults = 8;
 
-/** Up to 8 results: an address or prefix, then members, then containers. `allocations`: allocations on any node. */
+/** What to search for. `ip addr` prints an address with the length of its subnet, which is not part of the query. */
+export function queryOf(text: string): string {
+  const query = text.trim().toLowerCase();
+  const [address = ''] = query.split('/');
+  return parseAddress(address).ok && !parsePrefix(query).ok ? address : query;
+}
+
+/** True if the query is the allocation's whole address or name. A pod's name need not have its namespace. */
+export function isExactMatch({ address, pod, container }: ClusterAddress, query: string): boolean {
+  return [address, container, pod, pod?.split('/').at(-1)].some(
+    (each) => each?.toLowerCase() === query,
+  );
+}
+
+/** All results: an address or prefix, then members and containers, the best matches first. `allocations` may be on any node. */
 export function find(
   text: string,
   snapshot: SearchScope,
   allocations: readonly ClusterAddress[],
 ): readonly SearchResult[] {
-  const query = text.trim().toLowerCase();
+  const query = queryOf(text);
   if (query === '') return [];
-  return [
-    ...findPrefix(query, snapshot),
-    ...findMembers(query, snapshot),
-    ...findAllocations(query, allocations),
-  ].slice(0, maxResults);
+  const matches = [...findMembers(query, snapshot), ...findAllocations(query, allocations)];
+  return [...findPrefix(query, snapshot), ...matches.sort((a, b) => a.rank - b.rank)];
 }
 
-function findPrefix(query: string, { pools }: SearchScope): readonly SearchResult[] {
+/** A result with the quality of its match. */
+type Match = SearchResult & { readonly rank: number };
+
+/** A short query also occurs in many random ids, so a match in a name comes before those. */
+function rankOf(isExact: boolean, name: string, query: string): number {
+  if (isExact) return 0;
+  return name.toLowerCase().includes(query) ? 1 : 2;
+}
+
+function findPrefix(query: string, scope: SearchScope): readonly SearchResult[] {
   const parsed = parsePrefix(withPrefixLength(query));
   if (!parsed.ok) return [];
   const { family, value, length } = parsed.value;
-  const pool = Object.entries(pools).find(([, { prefix }]) =>
+  const pool = Object.entries(scope.pools).find(([, { prefix }]) =>
     contains(prefixOf(prefix), parsed.value),
   );
   if (pool === undefined) return [{ title: query, description: 'not in any pool' }];
@@ -49,32 +78,39 @@ function findPrefix(query: string, { pools }: SearchScope): readonly SearchResul
     pool: name,
     prefix: { family, value, length: Math.max(length, prefixOf(prefix).length) },
   };
-  return [{ title: query, description: `pool ${name}`, place }];
+  const [, piece] =
+    Object.entries(scope.pieces).find(([key]) =>
+      covers(prefixOf(splitKey(key).prefix), place.prefix),
+    ) ?? [];
+  const owner = piece ? `, ${nameOf(scope, piece.owner)}` : '';
+  return [{ title: query, description: `pool ${name}${owner}`, place }];
 }
 
-function findMembers(
-  query: string,
-  { members }: Pick<Snapshot, 'members'>,
-): readonly SearchResult[] {
+function findMembers(query: string, { members }: Pick<Snapshot, 'members'>): readonly Match[] {
   return Object.entries(members)
     .filter(([member, { name }]) =>
       [name, member].some((each) => each.toLowerCase().includes(query)),
     )
-    .map(([member, { name }]) => ({ title: name || member, description: 'host', member }));
+    .map(([member, { name }]) => ({
+      title: name || member,
+      description: 'host',
+      member,
+      rank: rankOf(name.toLowerCase() === query, name, query),
+    }));
 }
 
-function findAllocations(
-  query: string,
-  allocations: readonly ClusterAddress[],
-): readonly SearchResult[] {
+function findAllocations(query: string, allocations: readonly ClusterAddress[]): readonly Match[] {
   return allocations
     .filter((report) => matchesName(report, query))
-    .map(({ address, pool, container, pod, network, node, durable }) => {
+    .map((row) => {
+      const { address, pool, container, pod, network, node, durable } = row;
+      const name = pod ?? (/^[0-9a-f]{12,}$/.test(container) ? '' : container);
       const prefix = prefixOf(withPrefixLength(address));
       return {
         title: pod ?? container,
         description: `${address}, ${durable ? 'durable name' : network}, ${nameOrId(node)}`,
         place: { pool, prefix },
+        rank: rankOf(isExactMatch(row, query), name, query),
       };
     });
 }

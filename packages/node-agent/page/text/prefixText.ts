@@ -22,10 +22,10 @@ export function blockAt({ blocks }: Scene, place: Prefix): Block | undefined {
 }
 
 /** How a block is used. */
-export function usageText({ use, isClosed, used, size }: Block): string {
+export function usageText({ use, isClosed, used, usable }: Block): string {
   if (use === 'reserve') return 'in reserve';
   if (use === 'resting') return 'in hold-down';
-  return `${isClosed ? 'closed' : 'open'}, ${used} of ${formatCount(size)} in use`;
+  return `${isClosed ? 'closed' : 'open'}, ${used} of ${formatCount(usable)} in use`;
 }
 
 /** `40 of 192 addresses in use, in 3 blocks`, or '' if none of the blocks is open. */
@@ -33,8 +33,8 @@ export function totalUsageText(blocks: readonly Block[]): string {
   const inUse = blocks.filter(({ use }) => use === 'committed');
   if (inUse.length === 0) return '';
   const used = inUse.reduce((sum, block) => sum + block.used, 0);
-  const size = inUse.reduce((sum, block) => sum + block.size, 0);
-  return `${used} of ${formatCount(size)} addresses in use, in ${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'}`;
+  const usable = inUse.reduce((sum, block) => sum + block.usable, 0);
+  return `${used} of ${formatCount(usable)} addresses in use, in ${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'}`;
 }
 
 /** The blocks inside a place. */

@@ -17,7 +17,7 @@ const snapshot: Snapshot = {
     'default 10.0.0.0/17': piece('12D3KooWAMQhb'),
     'default 10.0.128.0/17': piece('12D3KooWBirch', true),
   },
-  blocks: { 'default 10.0.0.0/26': { use: 'committed', used: 3, size: 64 } },
+  blocks: { 'default 10.0.0.0/26': { use: 'committed', used: 3, size: 64, usable: 62 } },
   duplicates: {},
   notices: {},
   durablePools: {},
@@ -27,12 +27,12 @@ const snapshot: Snapshot = {
 const scene = sceneOf(snapshot, 'default') as Scene;
 
 test.each([
-  ['10.0.0.9/32', '10.0.0.9  alder  open, 3 of 64 in use'],
+  ['10.0.0.9/32', '10.0.0.9  alder  open, 3 of 62 in use'],
   ['10.0.0.64/26', '10.0.0.64/26  alder'],
   ['10.0.128.0/26', '10.0.128.0/26  12D3KooWBirc  disputed'],
   [
     '10.0.0.0/16',
-    '10.0.0.0/16  alder, 12D3KooWBirc  disputed  3 of 64 addresses in use, in 1 block',
+    '10.0.0.0/16  alder, 12D3KooWBirc  disputed  3 of 62 addresses in use, in 1 block',
   ],
 ])('the map describes %s in one line', (place, text) => {
   expect(describePlace(scene, snapshot, prefixOf(place))).toBe(text);
@@ -45,8 +45,12 @@ test('a search finds addresses, prefixes, members and containers', () => {
   ];
   const titles = (text: string) =>
     find(text, snapshot, held).map(({ title, description }) => `${title}: ${description}`);
-  expect(titles('10.0.0.9')).toEqual(['10.0.0.9: pool default', 'web-1: 10.0.0.9, pods, alder']);
-  expect(titles('10.0.3.0/24')).toEqual(['10.0.3.0/24: pool default']);
+  expect(titles('10.0.0.9')).toEqual([
+    '10.0.0.9: pool default, alder',
+    'web-1: 10.0.0.9, pods, alder',
+  ]);
+  expect(titles('10.0.0.9/16')).toEqual(titles('10.0.0.9'));
+  expect(titles('10.0.3.0/24')).toEqual(['10.0.3.0/24: pool default, alder']);
   expect(titles('10.7.0.1')).toEqual(['10.7.0.1: not in any pool']);
   expect(titles('ALD')).toEqual(['alder: host']);
   expect(titles('web')).toEqual(['web-1: 10.0.0.9, pods, alder']);

@@ -79,7 +79,7 @@ function buildContent(
 }
 
 function buildHighlights(
-  { scene, snapshot, recentTransfers, choice }: MapProps,
+  { scene, snapshot, conflicts, recentTransfers, choice }: MapProps,
   hovered: Prefix | undefined,
 ): readonly Highlight[] {
   const { pool, name } = scene;
@@ -96,5 +96,6 @@ function buildHighlights(
   }
   if (hovered !== undefined) marks.push({ rect: rectOf(pool, hovered), kind: 'pointer' });
   if (choice.place !== undefined) marks.push({ rect: rectOf(pool, choice.place), kind: 'cursor' });
+  for (const { place } of conflicts) marks.push({ rect: rectOf(pool, place), kind: 'conflict' });
   return marks;
 }

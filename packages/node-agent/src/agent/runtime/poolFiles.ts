@@ -111,7 +111,8 @@ export function publicationsOf(sources: PoolSources): readonly PoolPublication[]
       options.zone ?? '',
     );
     // A range ends when its host leaves, whatever its bridges have.
-    const gateways = host && !shell.state.isLeaving ? gatewaysOnBridges(pool, host.findings.localNetwork) : [];
+    const gateways =
+      host && !shell.state.isLeaving ? gatewaysOnBridges(pool, host.findings.localNetwork) : [];
     return { ...publication, held: [...held, ...gateways] };
   });
 }

@@ -4,7 +4,14 @@
  */
 
 import { must } from '@hedgerow/core';
-import { type Cidr, contains, formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
+import {
+  type Cidr,
+  contains,
+  formatPrefix,
+  parseAddress,
+  prefixOf,
+  subtract,
+} from '@hedgerow/core/address';
 import { type Input, ownRanges } from '@hedgerow/core/internal/cluster';
 import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import {

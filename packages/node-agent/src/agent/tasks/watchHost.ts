@@ -158,7 +158,9 @@ async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] |
     recordCheckFailure(parts, 'networks', undefined);
     const { pools } = parts;
     // A leaving host closes its ranges, but their bridges are still its own.
-    const isOpen = parts.shell.state.isLeaving ? () => true : createOpenBlockCheck(parts.options.runDir, parts.bootId);
+    const isOpen = parts.shell.state.isLeaving
+      ? () => true
+      : createOpenBlockCheck(parts.options.runDir, parts.bootId);
     const networks = foreignNetworks(
       withDriverBridges(localNetwork.networks, parts.options.stateDir),
       pools,

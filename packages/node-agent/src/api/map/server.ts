@@ -12,6 +12,7 @@ import { type ApiServer, addOperations } from '../server.ts';
 import { checkAccess, securityHeaders } from './guard.ts';
 import { LastKnownAllocations } from './lastKnown.ts';
 import { HistoryRecorder } from './recorder.ts';
+import { heartbeatMs } from './snapshot.ts';
 import { mapUrl } from './url.ts';
 import { UsagePoller } from './usagePoller.ts';
 
@@ -113,7 +114,7 @@ function addFile(app: Router, { path, type, body }: PageFile): void {
 
 /**
  * Serves the page's event stream: first `past`, then each `change`, each `entry` of the event log from its start, and
- * each `use` (block usage) that another member reports.
+ * each `use` (block usage) that another member reports. A `heartbeat` lets the page tell a quiet cluster from a stalled agent.
  */
 function addHistory(
   app: Router,
@@ -128,7 +129,9 @@ function addHistory(
     for (const entry of agent.journal()) sendEntry(entry);
     agent.on('entry', sendEntry);
     const stopPolling = poller.subscribe((report) => send(report, { name: 'use' }));
+    const heartbeat = setInterval(() => send({}, { name: 'heartbeat' }), heartbeatMs).unref();
     return () => {
+      clearInterval(heartbeat);
       stopPolling();
       agent.off('entry', sendEntry);
       end();

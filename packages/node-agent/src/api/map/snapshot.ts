@@ -14,6 +14,9 @@ import type {
 } from '../../contract/status.ts';
 import type { HostRanges } from '../../wording/hostSpace.ts';
 
+/** How often the agent tells the page that it still runs. */
+export const heartbeatMs = 3000;
+
 /** Rows by their keys. */
 export type Rows<Row> = Readonly<Record<string, Row>>;
 
