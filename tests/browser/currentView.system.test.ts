@@ -49,6 +49,8 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
       plugin: thisBuild.hedgerowIpam,
       verb: 'ADD',
       containerId: idOf(pod),
+      // A container whose namespace is gone is no duplicate.
+      netns: '/proc/1/ns/net',
       config: networkConfig(node.place.runDir, { waitMs: 60_000 }),
       args: `K8S_POD_NAMESPACE=${namespace};K8S_POD_NAME=${name}${requested ? `;IP=${requested}` : ''}`,
     });
