@@ -160,7 +160,6 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
     await select(twice);
     await untilShown('.details .duplicate', `${twice} is in use twice`);
     expect(await page.locator('aside > :first-child').getAttribute('class')).toBe('details');
-    await page.screenshot({ path: '/tmp/w/dup.png', fullPage: true });
   });
 
   it('says that it has no data while the agent is frozen, and after it has stopped', async () => {
@@ -171,7 +170,6 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the live map', () => {
       await banner.waitFor();
       expect((await banner.boundingBox())?.y).toBeLessThan(700);
       expect(await page.locator('.state').textContent()).toBe('agent unreachable');
-      await page.screenshot({ path: '/tmp/w/stale.png' });
     } finally {
       process.kill(agent.pid, 'SIGCONT');
     }
