@@ -103,6 +103,7 @@ export const findingExamples: Examples<FindingArguments> = {
   },
   runtime: {
     'network-removed': [{ name: 'Docker' }],
+    'no-driver': [{ name: 'back', pool: 'back', subnet: '10.72.0.0/16', remedy }],
     'no-network': [{ name: 'Podman', id: 'podman' }],
     unusable: [
       { name: 'Podman', detail },
@@ -114,6 +115,11 @@ export const findingExamples: Examples<FindingArguments> = {
     'other-network-removed': [{ network: 'back', containers: ['store'], subnet: '10.72.0.0/16' }],
     'filtered-bridge': [{ network: `${network} back`, option: '<option>' }],
     'ipv6-bridge': [{ network: `${network} back`, pool: 'back6' }],
+  },
+  service: {
+    'driver-down': [{ command }],
+    disabled: [{ units: ['hedgerow.service'], command }],
+    'docker-disabled': [{ units: ['docker.service'], command }],
   },
   isolation: {
     'open-pool': [{ network: 'the Podman network back', closed: 'back', open: 'back6' }],

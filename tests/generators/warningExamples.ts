@@ -22,6 +22,7 @@ export const warningExamples: Examples<WarningArguments> = {
   overlap: {
     network: [{ ...network, hasRanges: false }],
     docker: [{ ...network, device: 'docker0' }],
+    'docker-network': [{ ...network, device: 'br-0123456789ab' }],
     bridge: [bridge],
     'kept-bridge': [{ ...bridge, address }],
     route: [{ ...network, gateway: '198.51.100.1' }],

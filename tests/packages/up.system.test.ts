@@ -17,6 +17,7 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
+import { checkDriverlessNetwork, checkGrownPool, checkServiceAdvice } from './doctorAdvice.ts';
 import { checkDoctor, checkLaptop, checkProjects, checkSearchOrder } from './nameChecks.ts';
 import { expectSample } from './sampleOutput.ts';
 
@@ -258,6 +259,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     );
   });
 
+  it("follows doctor's advice for a stopped driver, a bridge that is down, and disabled units", () =>
+    checkServiceAdvice(alder));
+
   it('works again after a power cut', async () => {
     await alder.sh('docker rm -f web site');
     await alder.reboot();
@@ -338,6 +342,12 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     checkSearchOrder(birch));
 
   it('lets doctor check the DNS names of running containers', () => checkDoctor(birch));
+
+  it("avoids the addresses of a network without the driver, and follows doctor's advice for it", () =>
+    checkDriverlessNetwork(alder, birch));
+
+  it("follows doctor's advice for a full network whose pool has grown", () =>
+    checkGrownPool(alder));
 
   it("down removes all but the user's files, also after it was killed midway and on the last node", async () => {
     // A leaving node would wait for the cooldown.

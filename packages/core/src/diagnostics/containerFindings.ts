@@ -4,6 +4,7 @@ import type { Catalogue, NoArguments, Wording } from './types.ts';
 type Network = { readonly network: string };
 type WithName = { readonly name: string };
 type WithRemedy = { readonly remedy: string };
+type DisabledUnits = { readonly units: readonly string[]; readonly command: string };
 
 /**
  * The arguments of each finding about containers. `name` is that of a member in `packet-path`, and that of a runtime in
@@ -21,6 +22,7 @@ export interface ContainerFindingArguments {
   };
   runtime: {
     'network-removed': WithName;
+    'no-driver': WithName & WithRemedy & { readonly pool: string; readonly subnet: string };
     'no-network': WithName & { readonly id: string };
     /** `isSetUp` is true if the runtime got its network from `up`, and only fails to answer. */
     unusable: WithName & { readonly detail: string; readonly isSetUp?: boolean };
@@ -33,6 +35,11 @@ export interface ContainerFindingArguments {
     };
     'filtered-bridge': Network & { readonly option: string };
     'ipv6-bridge': Network & { readonly pool: string };
+  };
+  service: {
+    'driver-down': { readonly command: string };
+    disabled: DisabledUnits;
+    'docker-disabled': DisabledUnits;
   };
   isolation: {
     'open-pool': Network & { readonly closed: string; readonly open: string };
@@ -71,7 +78,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
         severity: 'warning',
       }),
       'not-forwarded': ({ network, name, device, remedy }) => ({
-        message: `${name} answers this host, but not a container of ${network}: packets are lost between the container and ${device}`,
+        message: `containers of ${network} cannot reach ${name}, although this host can. A firewall or routing rule on this host probably drops the packets that it must forward between them and ${device}, its interface towards ${name}`,
         remedy,
       }),
       'containers-silent': ({ network, name, addresses }) => ({
@@ -104,6 +111,10 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
       'network-removed': ({ name }) => ({
         message: `the ${name} network hedgerow has been removed, for example by a prune`,
         remedy: 'run "hedgerow up", which creates it again',
+      }),
+      'no-driver': ({ name, pool, subnet, remedy }) => ({
+        message: `the Docker network ${name} (${subnet}) was created without "--ipam-driver hedgerow", so Docker itself allocates addresses of pool ${pool}, and a container on another host can get the same one`,
+        remedy,
       }),
       'no-network': ({ name, id }) => ({
         message: `${name} is installed, but has no Hedgerow network`,
@@ -144,6 +155,30 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
         message: `containers of ${network} cannot reach those of other hosts in pool ${pool}, because a bridge carries only IPv4 between hosts`,
         remedy:
           "create the network again without that pool. For IPv6 between hosts, use Podman's default type, or macvlan",
+        severity: 'warning',
+      }),
+    },
+  },
+  service: {
+    title: 'A service that containers need is stopped or disabled',
+    severity: 'critical',
+    impact: 'Containers fail to start, now or after the next boot.',
+    steps: applyRemedySteps,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
+    messages: {
+      'driver-down': ({ command }) => ({
+        message:
+          "Hedgerow's driver for Docker does not answer, so Docker cannot start containers on Hedgerow's networks",
+        remedy: `run: ${command}`,
+      }),
+      disabled: ({ units, command }) => ({
+        message: `systemd will not start ${units.join(' and ')} at the next boot, so containers will lack their addresses or names`,
+        remedy: `run: ${command}`,
+      }),
+      'docker-disabled': ({ command }) => ({
+        message:
+          'systemd will not start Docker at the next boot, so containers with a restart policy will stay stopped',
+        remedy: `run: ${command}`,
         severity: 'warning',
       }),
     },

@@ -48,6 +48,7 @@ export interface WarningArguments {
   overlap: {
     network: NetworkOverlapArgs & { readonly hasRanges: boolean };
     docker: NetworkOverlapArgs;
+    'docker-network': NetworkOverlapArgs;
     bridge: BridgeOverlapArgs;
     'kept-bridge': BridgeOverlapArgs & { readonly address: string };
     route: PoolPrefix & {
@@ -215,6 +216,11 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
         message: overlapImpactText(args),
         remedy:
           'Choose another prefix for Docker ("bip" in /etc/docker/daemon.json) or for the pool',
+      }),
+      'docker-network': (args) => ({
+        message: `${overlapText(args)}. That Docker network was created without "--ipam-driver hedgerow", so a container on another host can get the same address as one of its own`,
+        remedy:
+          'Run "hedgerow doctor" on this host, which prints the commands that create the network again',
       }),
       bridge: (args) => ({
         message: overlapImpactText(args),

@@ -33,7 +33,7 @@ export function createHost(
 }
 
 function hostTasks(parts: HostParts, { announcer, statusPublisher }: Tasks): HostTasks {
-  const kernel = watchKernel(parts);
+  const kernel = watchKernel(parts, () => announcer.check());
   const lan = watchLan(parts, { kernel, telling: statusPublisher });
   return {
     kernel,

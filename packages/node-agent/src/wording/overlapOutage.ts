@@ -36,7 +36,7 @@ function takesTraffic(cause: string, network: Prefix, pool: Pool): boolean {
 }
 
 /** False if the pool's exclusions and ranges keep all containers out of this network. */
-function servesContainersIn(pool: Pool, network: Prefix): boolean {
+export function servesContainersIn(pool: Pool, network: Prefix): boolean {
   const { prefix, excluded = [], ranges = [spanOf(prefix)], statics = [] } = bookPool(pool);
   const usable = withoutSpans([...ranges, ...statics], excluded.map(spanOf));
   return usable.some((span) => spansOverlap(span, spanOf(network)));

@@ -31,6 +31,8 @@ interface HostFindings {
   readonly foreign: ForeignMachines;
   /** Addresses that are live on this host without a claim. */
   readonly held: readonly HeldAddress[];
+  /** Addresses that Docker's own allocator uses on this host, in the space of other members. */
+  readonly usedByDocker: readonly Address[];
 }
 
 /**
@@ -44,6 +46,7 @@ export interface FindingsStore extends HostFindings {
   setLocalNetwork(near: LocalNetwork): void;
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
+  setUsedByDocker(addresses: readonly Address[]): void;
 }
 
 /** Inspects the host's networks, and loads the held addresses and foreign machines that the previous start stored. */
@@ -60,6 +63,7 @@ export async function openFindings(
     addresses: localNetwork.addresses,
     foreign: loadForeignMachines(state, log),
     held: loadHeldAddresses(state, log, bootId),
+    usedByDocker: [] as readonly Address[],
     currentNetwork: (): LocalNetwork => withCurrentAddresses(findings.localNetwork),
     readAddresses(): void {
       findings.addresses = findings.currentNetwork().addresses;
@@ -72,6 +76,9 @@ export async function openFindings(
     },
     setHeld(found: readonly HeldAddress[]): void {
       findings.held = found;
+    },
+    setUsedByDocker(found: readonly Address[]): void {
+      findings.usedByDocker = found;
     },
   };
   return findings;

@@ -53,12 +53,19 @@ const rangeDebounceMs = 20;
 
 type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
 
+/** The addresses inside pools that other members must not allocate: the host's own, and those of Docker's allocator. */
+function poolAddressesOfHost({ host, pools }: Dependencies): readonly Cidr[] {
+  if (host === undefined) return [];
+  const { findings } = host;
+  const addresses = [...findings.currentNetwork().addresses, ...findings.usedByDocker];
+  return ownPoolAddresses(pools, { addresses });
+}
+
 /** Creates the task that announces this node's addresses, at its start and after each change. */
 export function announceAddresses(
   parts: Dependencies,
   readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
-  readPoolAddresses: () => readonly Cidr[] = () =>
-    parts.host ? ownPoolAddresses(parts.pools, parts.host.findings.currentNetwork()) : [],
+  readPoolAddresses: () => readonly Cidr[] = () => poolAddressesOfHost(parts),
 ): Tasks['announcer'] {
   let isRunning = false;
   let hosts: readonly string[] = [];

@@ -4,10 +4,19 @@
  * The agent scans the host at its start, at each leak scan, and before a block opens, returns to the reserve or is
  * granted. When `check` resolves, plugins and the reducer have the result. An incomplete scan holds what it saw,
  * releases nothing, and is reported.
+ *
+ * A Docker network without the driver also uses the space of other members. The agent announces those addresses instead.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Address, contains, formatPrefix, prefixOf } from '@hedgerow/core/address';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  type Address,
+  contains,
+  formatPrefix,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
 import { blockOf, bookPool, reservedReason } from '@hedgerow/core/internal/book';
 import { holderAt, recordPath } from '@hedgerow/core/internal/claims';
 import { containing } from '@hedgerow/core/internal/estate';
@@ -24,7 +33,7 @@ import type { HostTasks } from '../runtime/tasks.ts';
 import { effectiveHeldAddresses } from '../runtime/unavailable.ts';
 import { intervalTask, serializeRuns } from './schedule.ts';
 
-/** The interval between scans of the host while any address is held. */
+/** The interval between scans of the host while any address is held, or a Docker network lacks the driver. */
 const scanIntervalMs = 3_000;
 /**
  * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
@@ -40,16 +49,24 @@ const [pauseFactor, maxReuseMs] = [4, 1_000];
 const maxHeldAddresses = 1_024;
 
 type Dependencies = PoolSources &
-  Pick<HostParts, 'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log'>;
+  Pick<
+    HostParts,
+    'findings' | 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log' | 'reports'
+  >;
 
 /** The state of the task that tracks held addresses. */
 interface KernelWatchState {
   isRunning: boolean;
+  /** Called when `findings.usedByDocker` has changed. */
+  readonly onDockerAddresses: () => void;
 }
 
 /** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
-export function watchKernel(parts: Dependencies): HostTasks['kernel'] {
-  const watch: KernelWatchState = { isRunning: false };
+export function watchKernel(
+  parts: Dependencies,
+  onDockerAddresses: () => void,
+): HostTasks['kernel'] {
+  const watch: KernelWatchState = { isRunning: false, onDockerAddresses };
   /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];
   const cachedRead = withShortCache(scanAddresses);
@@ -69,7 +86,7 @@ export function watchKernel(parts: Dependencies): HostTasks['kernel'] {
       recordCheckFailure(parts, 'containers', String(error));
     }
   });
-  const timer = intervalTask(scanIntervalMs, () => parts.findings.held.length > 0 && scan(true));
+  const timer = intervalTask(scanIntervalMs, () => needsRegularScans(parts) && scan(true));
   return {
     check: (mayReuse = false) => scan(!mayReuse),
     release(text) {
@@ -86,6 +103,31 @@ export function watchKernel(parts: Dependencies): HostTasks['kernel'] {
       timer.stop();
     },
   };
+}
+
+function needsRegularScans(parts: Dependencies): boolean {
+  const { held, usedByDocker } = parts.findings;
+  return held.length > 0 || usedByDocker.length > 0 || driverlessSubnets(parts).length > 0;
+}
+
+/** The subnets of the Docker networks that lie in a pool and lack the driver. A pool under migration has none. */
+function driverlessSubnets({ reports }: Dependencies): readonly Prefix[] {
+  return reports.hostWarnings
+    .filter(({ cause }) => cause === 'docker-network')
+    .map(({ args }) => prefixOf(String(args['network'])));
+}
+
+/** Records the addresses of those networks that lie outside this node's space. Returns true if they have changed. */
+function updateDockerAddresses(parts: Dependencies, { addresses }: AddressScan): boolean {
+  const subnets = driverlessSubnets(parts);
+  const { holdings } = parts.shell.state.register.value.estate;
+  const found = addresses
+    .map(({ address }) => address)
+    .filter((address) => subnets.some((subnet) => contains(subnet, address)))
+    .filter((address) => !holdings.some(({ prefix }) => contains(prefixOf(prefix), address)));
+  if (isDeepStrictEqual(found, parts.findings.usedByDocker)) return false;
+  parts.findings.setUsedByDocker(found);
+  return true;
 }
 
 type ReadAddresses = (isFresh: boolean) => Promise<AddressScan>;
@@ -135,6 +177,7 @@ async function updateHeldAddresses(
     ];
   }
   if (!watch.isRunning) return;
+  if (updateDockerAddresses(parts, observed)) watch.onDockerAddresses();
   held ??= parts.findings.held;
   recordCheckFailure(parts, 'containers', observed.unseen);
   recordCheckFailure(

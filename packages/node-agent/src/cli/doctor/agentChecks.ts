@@ -7,8 +7,10 @@ import { familyOf } from '../../support/addresses.ts';
 import { formatList, plural, roundedDurationText } from '../../support/text.ts';
 import { isRemoved, poolsWithoutAddress, servesContainers } from '../../wording/conditions.ts';
 import { overlapOutage } from '../../wording/overlapOutage.ts';
+import { isDriverlessOverlap } from './driverlessNetworks.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
+import { enableAgentCommand } from './services.ts';
 import { hostsBehind } from './shadowedAddresses.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
@@ -37,15 +39,16 @@ const warningsCheckedElsewhere: ReadonlySet<string> = new Set([
 ]);
 
 /** Checks that the agent answers and allocates, and reports its alarms and waiting entries. */
-export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
+export function checkAgent(facts: Facts): readonly Finding[] {
+  const { agent, run, version } = facts;
   const status = agent.status && withoutQuarantineEffects(agent.status);
   if (agent.removal !== undefined) return [toFinding('problem', agent.removal)];
   if (status === undefined) {
     const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
-    if (agent.startCommand !== undefined)
-      return [
-        faultFinding('agent-down', 'stopped', { command: agent.startCommand, ...downDetails }),
-      ];
+    if (agent.startCommand !== undefined) {
+      const command = enableAgentCommand(facts) ?? agent.startCommand;
+      return [faultFinding('agent-down', 'stopped', { command, ...downDetails })];
+    }
     const detail = agent.problem ?? 'The agent is not responding.';
     if (agent.isLibrary) return [faultFinding('agent-down', 'library', { detail })];
     return [faultFinding('agent-down', 'no-answer', { detail, ...downDetails })];
@@ -267,16 +270,11 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 }
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
-export function checkOverlaps({
-  agent,
-  isInPod,
-  overlaps,
-  pools,
-  probes,
-}: Facts): readonly Finding[] {
-  const warnings = overlaps.filter(
-    ({ code = '' }) => !code.startsWith('dns-') && !warningsCheckedElsewhere.has(code),
-  );
+export function checkOverlaps(facts: Facts): readonly Finding[] {
+  const { agent, isInPod, overlaps, pools, probes, driverless = [] } = facts;
+  const warnings = overlaps
+    .filter(({ code = '' }) => !code.startsWith('dns-') && !warningsCheckedElsewhere.has(code))
+    .filter((each) => !isDriverlessOverlap(facts, each));
   const isPodNetwork = isInPod && !['none', 'export'].includes(agent.status?.routes ?? 'none');
   if (warnings.length > 0)
     return warnings.map((each) => {
@@ -288,6 +286,7 @@ export function checkOverlaps({
       const message = `${each.message}. Containers on ${formatList(hosts)} are unreachable because of it`;
       return toFinding('problem', { ...each, message });
     });
+  if (driverless.length > 0) return [];
   if (pools.length === 0) return [skippedFinding('the pools are unknown until an agent runs')];
   return [okFinding('no pool overlaps another network of this host')];
 }

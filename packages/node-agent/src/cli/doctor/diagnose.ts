@@ -17,6 +17,7 @@ import {
 } from './agentChecks.ts';
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import { checkNames } from './dns.ts';
+import { checkDriverlessNetworks } from './driverlessNetworks.ts';
 import { checkDuplicates } from './duplicates.ts';
 import type { AgentFacts, Facts } from './facts.ts';
 import { type Finding, type FindingWithCheckName, skippedFinding } from './findings.ts';
@@ -27,6 +28,7 @@ import { checkIsolation } from './isolation.ts';
 import { checkKernel } from './kernel.ts';
 import { checkPackets } from './packets/check.ts';
 import { checkKernelModules, checkRuntimes } from './runtimes.ts';
+import { checkServices } from './services.ts';
 import { checkTunnel } from './tunnel.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
@@ -45,7 +47,8 @@ const agentChecks: Readonly<Record<string, Check>> = {
 /** The checks by name, ordered so that the prerequisites of a feature are checked before the feature. */
 export const allChecks: Readonly<Record<string, Check>> = {
   ...agentChecks,
-  pools: checkOverlaps,
+  services: checkServices,
+  pools: (facts) => [...checkDriverlessNetworks(facts), ...checkOverlaps(facts)],
   addresses: checkDuplicates,
   modules: checkKernelModules,
   forwarding: (facts) => [...checkForwarding(facts), ...checkTransit(facts.transitDrops)],

@@ -2,10 +2,11 @@
 import type { Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, toFinding } from './findings.ts';
 import type { ContainerLookup } from './nameFacts.ts';
+import { isDnsUnitDisabled } from './services.ts';
 
 /** Reports the agent's warnings about names, and the results of the lookups. */
 export function checkNames(
-  facts: Pick<Facts, 'lookup' | 'names' | 'overlaps' | 'packets'>,
+  facts: Pick<Facts, 'lookup' | 'names' | 'overlaps' | 'packets' | 'services'>,
 ): readonly Finding[] {
   const warnings = facts.overlaps.filter(({ code }) => code.startsWith('dns-'));
   return [...warnings.map((each) => toFinding('warning', each)), ...checkLookups(facts)];
@@ -16,9 +17,11 @@ function checkLookups({
   lookup,
   names,
   packets = [],
-}: Pick<Facts, 'lookup' | 'names' | 'packets'>): readonly Finding[] {
+  services,
+}: Pick<Facts, 'lookup' | 'names' | 'packets' | 'services'>): readonly Finding[] {
   if (lookup === undefined) return [];
   if (lookup.failure !== undefined) {
+    if (isDnsUnitDisabled({ services })) return [];
     if (names?.hasStrictForwardPorts)
       return [faultFinding('dns-lookup', 'strict-forward-ports', {})];
     const directory = names?.apparmorDeniedDir;
@@ -32,8 +35,11 @@ function checkLookups({
       ? resolvedFinding(origin)
       : failedFinding(origin, result.failure);
   });
-  // A network's failure already explains those of its containers.
-  const isExplained = networkFindings.some(({ level }) => level !== 'ok');
+  // A failure of a network or of the driver already explains those of the containers.
+  const isExplained =
+    networkFindings.some(({ level }) => level !== 'ok') ||
+    packets.some(({ failure }) => failure !== undefined) ||
+    services?.isDriverDown;
   const containerFindings = isExplained ? [] : checkContainerLookups(names?.containers ?? []);
   // The probe of a network asks the gateway, which the containers of an internal network do not.
   if (!isExplained && names?.containers.some(({ outcome }) => outcome === 'internal'))

@@ -53,6 +53,9 @@ export interface Facts {
   readonly cni: CniFacts;
   /** The installed container runtimes. Undefined unless `up` has set up this host. */
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
+  /** The services that containers need. Undefined unless `up` has set up this host. */
+  readonly services?: ServiceFacts | undefined;
+  readonly driverless?: readonly DriverlessNetwork[];
   /** The kernel modules that this host needs and lacks. */
   readonly modules?: readonly MissingModule[];
   /** The result of the test DNS lookup from the host itself. It is undefined while the option `dns` is off. */
@@ -61,6 +64,24 @@ export interface Facts {
   readonly packets?: readonly PacketFacts[];
   /** How to install the standard CNI plugins on this host. */
   readonly pluginAdvice?: string;
+}
+
+/** The state of the services that containers need. */
+export interface ServiceFacts {
+  readonly hasSystemd: boolean;
+  /** The units that this host needs, and that systemd does not start at the next boot. */
+  readonly disabled: readonly { readonly unit: string; readonly isMasked: boolean }[];
+  /** True if Docker runs, and Hedgerow's driver does not answer. */
+  readonly isDriverDown: boolean;
+}
+
+/** A Docker network that lacks Hedgerow's driver, so that Docker itself allocates addresses of a pool. */
+export interface DriverlessNetwork {
+  readonly name: string;
+  readonly device: string;
+  readonly pool: string;
+  readonly subnet: string;
+  readonly remedy: string;
 }
 
 /** An installed container runtime. */

@@ -20,6 +20,7 @@ import { type Host, hasService } from '../system/host.ts';
 import { neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
+import { gatherDriverlessNetworks } from './driverlessNetworks.ts';
 import type { AgentFacts, DialAttempt, Facts, PortFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
 import { unloadableRulesets } from './firewall/savedRuleset.ts';
@@ -43,6 +44,7 @@ import { lookUp } from './packets/lookup.ts';
 import { hostNamespace } from './packets/namespace.ts';
 import { answersInTunnel } from './packets/tunnelNeighbour.ts';
 import { gatherRuntimes } from './runtimes.ts';
+import { gatherServices } from './services.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxDialAttempts = 16;
@@ -71,6 +73,8 @@ export async function gatherFacts(
   };
   return {
     ...facts,
+    services: await gatherServices(facts, host),
+    driverless: await gatherDriverlessNetworks(facts, host),
     packets: await gatherPackets(facts, host),
     names: await gatherDnsFacts(facts, host),
   };

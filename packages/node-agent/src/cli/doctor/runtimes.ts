@@ -80,10 +80,13 @@ function dockerRestartCommand(host: Host): string {
   return hasService(host) ? 'systemctl restart docker' : 'service docker restart';
 }
 
-/** Checks that each container runtime has a usable Hedgerow network. Returns at least one finding for each. */
-export function checkRuntimes({ runtimes = [], firewall, pools }: Facts): readonly Finding[] {
+/** Checks that each container runtime has a usable Hedgerow network. */
+export function checkRuntimes(facts: Facts): readonly Finding[] {
+  const { runtimes = [], firewall, pools, driverless = [] } = facts;
+  // `checkDriverlessNetworks` has the remedy for a network that has taken our name.
+  const isNameTaken = driverless.some(({ name }) => name === networkName);
   return runtimes.flatMap((runtime) => [
-    checkRuntimeNetwork(runtime),
+    ...(runtime.id === 'docker' && isNameTaken ? [] : [checkRuntimeNetwork(runtime)]),
     ...(runtime.networks ?? []).flatMap((network) => checkBridge(network, pools)),
     ...checkStoppedContainers(runtime),
     ...checkDockerRules(runtime, firewall),

@@ -24,14 +24,15 @@ import {
   type StoredNetwork,
 } from './runtime.ts';
 
-interface DockerNetwork {
+/** A network, as Docker's API describes it. */
+export interface DockerNetwork {
   readonly Id?: string;
   readonly Name: string;
   readonly Internal?: boolean;
   readonly Driver: string;
   readonly IPAM: {
     readonly Driver: string;
-    readonly Config?: readonly { readonly Subnet?: string }[] | null;
+    readonly Config?: readonly { readonly Subnet?: string; readonly IPRange?: string }[] | null;
   };
   readonly Options?: Readonly<Record<string, string>>;
   readonly Labels?: Readonly<Record<string, string>>;
@@ -155,7 +156,8 @@ async function inspectNetworks(host: Host): Promise<Result<string>> {
   return inspected.ok ? inspected : failure;
 }
 
-function bridgeOf({ Id = '', Options }: DockerNetwork): string {
+/** Returns the name of a bridge network's device. */
+export function bridgeOf({ Id = '', Options }: DockerNetwork): string {
   return Options?.['com.docker.network.bridge.name'] ?? `br-${Id.slice(0, 12)}`;
 }
 

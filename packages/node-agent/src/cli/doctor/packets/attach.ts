@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import { runPlace } from '@hedgerow/core/internal/claims';
 import { allocate } from '../../../allocator/allocate.ts';
 import { nodeHost } from '../../../allocator/context.ts';
@@ -11,6 +12,7 @@ import { nodeFiles, readBootId } from '../../../rundir/index.ts';
 import { probeNetwork } from '../../../support/holderNames.ts';
 import { runProgram } from '../../../support/programs.ts';
 import { searchPath } from '../../system/host.ts';
+import { parseRanges } from '../../system/ranges.ts';
 import { linkOf } from './links.ts';
 import { hostNamespace, type ProbeNamespace } from './namespace.ts';
 import type { InterfacePluginConfig, ProbedNetwork } from './types.ts';
@@ -21,18 +23,25 @@ export const probeInterface = 'eth0';
 /** The CNI error code for "try again later", which the plugin returns for a full pool. */
 const tryAgainCode = 11;
 
+/** How long the agent may take to open a block inside the subnet of a network whose pool has grown. */
+const blockWaitMs = 5_000;
+
 /** Where the agent and the CNI plugins are. */
 export interface ProbeDirectories {
   readonly runDir: string;
   readonly binDirs: readonly string[];
 }
 
-/** Connects the packet probe's namespace to a network, and returns its addresses. Codes: `no-address`, `failed`. */
-export function attach(
+/** Connects the packet probe's namespace to a network, and returns its addresses. Codes: `no-address`, `subnet-full`, `bridge-down`, `failed`. */
+export async function attach(
   namespace: ProbeNamespace,
   network: ProbedNetwork,
   dirs: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
+  const { bridge } = network;
+  const link = bridge === undefined ? undefined : await linkOf(hostNamespace, bridge);
+  if (link?.flags.includes('UP') === false)
+    return refuse('bridge-down', `its bridge ${bridge} is down`);
   return network.plugin === undefined
     ? attachToBridge(namespace, network, dirs)
     : attachByPlugin(namespace, network.plugin, dirs);
@@ -85,17 +94,27 @@ function parseReply(text: string): CniReply {
  */
 async function attachToBridge(
   namespace: ProbeNamespace,
-  { bridge = '', pools }: ProbedNetwork,
+  { bridge = '', pools, poolPrefix }: ProbedNetwork,
   { runDir }: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
   const link = await linkOf(hostNamespace, bridge);
   const gateway = link?.addr_info.find(({ local = '' }) => isIPv4(local));
   if (link === undefined || gateway === undefined)
     return refuse('failed', `the bridge ${bridge} is missing or has no address`);
+  // A network keeps its subnet when its pool grows, and the driver allocates only inside that subnet.
+  const subnets = parseRanges(`${gateway.local}/${gateway.prefixlen}`, bridge).map(
+    ({ prefix }) => prefix,
+  );
+  const exclude = poolPrefix ? subtract(prefixOf(poolPrefix), subnets).map(formatPrefix) : [];
   const allocated = await allocate(
     { host: nodeHost, root: runDir, network: probeNetwork },
-    { attachment: namespace.id, pools, waitMs: 0 },
+    { attachment: namespace.id, pools, exclude, waitMs: exclude.length > 0 ? blockWaitMs : 0 },
   );
+  if (!allocated.ok && exclude.length > 0)
+    return refuse(
+      'subnet-full',
+      `this host has no free address in its subnet ${subnets.map(formatPrefix)}, which is only a part of its pool`,
+    );
   if (!allocated.ok) return refuse('no-address', allocated.error.message);
   const addresses = allocated.value.map(({ address }) => address);
   const ipBatchCommand = ['ip', '-batch', '-'];

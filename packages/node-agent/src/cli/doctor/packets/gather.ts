@@ -1,7 +1,10 @@
 /** The packet probe: it attaches a short-lived namespace to each network, and sends what a container would send. */
+import type { Refusal } from '@hedgerow/core';
 import { forwardingSysctls } from '../../../host/machine/forwarding.ts';
 import { publishedState } from '../../../host/network/index.ts';
 import { familyOf } from '../../../support/addresses.ts';
+import { shellQuote } from '../../../support/text.ts';
+import { poolsWithoutAddress } from '../../../wording/conditions.ts';
 import type { Host } from '../../system/host.ts';
 import { installAdvice } from '../../system/packages.ts';
 import type { Facts } from '../facts.ts';
@@ -12,7 +15,9 @@ import { probedNetworks } from './networks.ts';
 import { type ProbeTargets, tracePaths } from './paths.ts';
 import type { PacketFacts, ProbedNetwork } from './types.ts';
 
-type ProbeOutcome = Partial<PacketFacts>;
+type ProbeOutcome = Partial<PacketFacts> & { readonly isSubnetFull?: boolean };
+
+const noAddressText = 'no address is available for the packet probe';
 
 /** How many networks are probed together. Each costs a process and an address for some seconds. */
 const maxParallelProbes = 4;
@@ -52,7 +57,17 @@ async function examineNetwork(
     : await runPacketProbe(network, dirs, targets, facts.lookup !== undefined).catch(
         ({ message }: Error) => ({ skipped: message }),
       );
+  // The check of the agent reports a host that has no address in the whole pool.
+  if (outcome.isSubnetFull && !allocatesFrom(facts, network))
+    return { label: network.label, repair: network.repair, paths: [], skipped: noAddressText };
   return { label: network.label, repair: network.repair, paths: [], ...outcome };
+}
+
+function allocatesFrom({ agent: { status }, pools }: Facts, network: ProbedNetwork): boolean {
+  if (status?.state !== 'ready') return false;
+  const disabled = pools.filter((pool) => pool.disabled).map(({ name }) => name);
+  const unusable = [...disabled, ...poolsWithoutAddress(status.waiting, status)];
+  return !network.pools.some((pool) => unusable.includes(pool));
 }
 
 function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
@@ -73,6 +88,18 @@ function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): stri
   return isForwardingOff ? 'forwarding is off' : undefined;
 }
 
+function refusedOutcome(
+  { bridge = '', poolPrefix }: ProbedNetwork,
+  { code, message: failure }: Refusal,
+): ProbeOutcome {
+  if (code === 'no-address') return { skipped: noAddressText };
+  if (code === 'bridge-down')
+    return { failure, repair: `run: ip link set ${shellQuote(bridge)} up` };
+  if (code !== 'subnet-full') return { failure };
+  const repair = `remove some of its containers, or create the network again on each host with --subnet ${poolPrefix}`;
+  return { failure, repair, isSubnetFull: true };
+}
+
 async function runPacketProbe(
   network: ProbedNetwork,
   dirs: ProbeDirectories,
@@ -83,10 +110,7 @@ async function runPacketProbe(
   let sources: readonly string[] = [];
   try {
     const attached = await attach(namespace, network, dirs);
-    if (!attached.ok)
-      return attached.error.code === 'no-address'
-        ? { skipped: 'no address is available for the packet probe' }
-        : { failure: attached.error.message };
+    if (!attached.ok) return refusedOutcome(network, attached.error);
     sources = attached.value;
     return {
       paths: await Promise.all(sources.map((each) => tracePaths(namespace, each, targets))),

@@ -4,6 +4,7 @@ import type { ProbeOrigin } from './namespace.ts';
 
 interface Link {
   readonly mtu: number;
+  readonly flags: readonly string[];
   readonly addr_info: readonly {
     readonly local?: string;
     readonly prefixlen?: number;

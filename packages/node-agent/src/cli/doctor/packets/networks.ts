@@ -47,7 +47,13 @@ function fromRuntimeNetwork(
   }
   const pool = used.find(({ prefix }) => familyOf(prefix) === 4);
   if (pool === undefined) return [];
-  const commonFields = { label, isInternal, pools: [pool.name], bridge: link.bridge };
+  const commonFields = {
+    label,
+    isInternal,
+    pools: [pool.name],
+    poolPrefix: pool.prefix,
+    bridge: link.bridge,
+  };
   if (id === 'docker')
     return [{ ...commonFields, repair: `restart ${name}, which recreates its bridge` }];
   return [

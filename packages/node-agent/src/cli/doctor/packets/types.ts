@@ -16,6 +16,8 @@ export interface ProbedNetwork {
   readonly pools: readonly string[];
   readonly plugin?: InterfacePluginConfig | undefined;
   readonly bridge?: string | undefined;
+  /** The prefix of the pool of a runtime's bridge. The bridge has only a part of it if the pool has grown since. */
+  readonly poolPrefix?: string;
   /** True if the network's containers are not meant to reach outside addresses. */
   readonly isInternal?: boolean;
   /** True if the runtime creates `bridge` only with the network's first container. */

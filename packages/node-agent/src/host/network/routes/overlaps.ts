@@ -160,6 +160,8 @@ function networkOverlapWarning(
   const { device, prefix } = found;
   const args = { ...poolArgs(pool), network: formatPrefix(prefix), device };
   if (device.startsWith('docker')) return warning('overlap', 'docker', args);
+  if (isContainerBridge(found, routers) && /^br-[0-9a-f]{12}$/.test(device))
+    return warning('overlap', 'docker-network', args);
   if (isContainerBridge(found, routers))
     return warning('overlap', 'bridge', { ...args, removal: removalCommand(device) });
   return warning('overlap', 'network', { ...args, hasRanges: pool.range !== undefined });
