@@ -224,7 +224,7 @@ export const warningsIn = (say: Terms): Catalogue<WarningArguments, Wording> => 
       }),
       bridge: (args) => ({
         message: overlapImpactText(args),
-        remedy: `To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If the bridge is this host's LAN uplink, keep it; to put containers on that LAN, run: hedgerow pool set ${args.pool} routes=none. If nothing uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
+        remedy: `If it is a Docker network, run "hedgerow doctor", which prints the commands that create it again. To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If the bridge is this host's LAN uplink, keep it; to put containers on that LAN, run: hedgerow pool set ${args.pool} routes=none. If nothing uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
       }),
       'kept-bridge': (args) => ({
         message: `${overlapText(args)}, so this host cannot reach containers of other hosts inside that network`,

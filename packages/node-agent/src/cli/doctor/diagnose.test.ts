@@ -113,6 +113,10 @@ const back = {
   isInternal: false,
 } as const;
 
+function withDisabledUnit(unit: string, isMasked = false): Partial<Facts> {
+  return { services: { hasSystemd: true, isDriverDown: false, disabled: [{ unit, isMasked }] } };
+}
+
 /** The check, what is different on the host, and what is said of it. */
 const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
@@ -156,6 +160,29 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^warning birch is unreachable/,
   ],
   ['names', { lookup: { failure: 'ETIMEOUT' } }, /^problem .*ETIMEOUT.*restart hedgerow-dns/],
+  [
+    'services',
+    { services: { hasSystemd: false, isDriverDown: true, disabled: [] } },
+    /^problem Hedgerow's driver .* do: run: hedgerow docker$/,
+  ],
+  [
+    'services',
+    withDisabledUnit('hedgerow-docker.service', true),
+    /^problem .* do: run: systemctl unmask hedgerow-docker.service$/,
+  ],
+  [
+    'services',
+    withDisabledUnit('docker.service'),
+    /^warning .*restart policy.* do: run: systemctl enable --now docker.service$/,
+  ],
+  [
+    'agent',
+    {
+      ...withDisabledUnit('hedgerow.service'),
+      agent: { startCommand: 'systemctl start hedgerow' },
+    },
+    /^problem .*not running.*"systemctl enable --now hedgerow.service"/,
+  ],
   [
     'modules',
     { modules: [{ module: 'vxlan', use: 'tunnel', remedy: 'reboot' }] },
