@@ -2,11 +2,11 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { Feed } from './feed/feed.ts';
+import { conflictsOf, forgottenMembers } from './hosts/conflicts.ts';
 import { HostsView } from './hosts/hostsView.tsx';
 import { noListing } from './hosts/listing.ts';
 import { useListing } from './hosts/useListing.ts';
 import { assignColours, type Colours } from './map/colours.ts';
-import { conflictsOf, forgottenMembers } from './map/conflicts.ts';
 import { withReportedBlocks } from './map/reportedUsage.ts';
 import { type Scene, sceneOf } from './map/scene.ts';
 import { Details } from './panels/details.tsx';

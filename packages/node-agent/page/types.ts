@@ -4,7 +4,6 @@ import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { RecentTransfer } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
-import type { Conflict } from './map/conflicts.ts';
 import type { Scene } from './map/scene.ts';
 
 /** What the main area shows. */
@@ -14,6 +13,12 @@ export type View = 'hosts' | 'addresses';
 export interface MapSelection {
   readonly place?: Prefix;
   readonly member?: MemberId;
+}
+
+/** An address that needs an operator, and why. */
+export interface Conflict {
+  readonly place: Prefix;
+  readonly text: string;
 }
 
 /** What the map is given. */

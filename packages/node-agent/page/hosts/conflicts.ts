@@ -1,15 +1,10 @@
 /** The addresses of a pool that are in use twice, or that a forgotten host still uses. Pure. */
-import { type Prefix, prefixOf } from '@hedgerow/core/address';
+import { prefixOf } from '@hedgerow/core/address';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { withPrefixLength } from '../../src/support/addresses.ts';
-import type { Listing } from '../hosts/listing.ts';
 import { nameOf } from '../text/names.ts';
-
-/** An address that needs an operator, and why. */
-export interface Conflict {
-  readonly place: Prefix;
-  readonly text: string;
-}
+import type { Conflict } from '../types.ts';
+import type { Listing } from './listing.ts';
 
 /** The members that were forgotten, but are still connected. */
 export function forgottenMembers({ members }: Snapshot): readonly string[] {
