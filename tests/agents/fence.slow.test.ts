@@ -208,7 +208,7 @@ it('the CLI begins, shows and ends a migration, and the plugin names the fence i
   const refused = await node.cni('ADD', 'early', { waitMs: 0 });
   expect(JSON.stringify(refused)).toMatch(/addresses of pool default are fenced/);
   const { stdout } = await node.cli('status');
-  expect(stdout).toMatch(/migration of pool default {2}open: 256 addresses are fenced/);
+  expect(stdout).toMatch(/migration of pool default {2}open: this host holds back 256 addresses/);
   expect(stdout).toMatch(/Import on alder\..*hedgerow migration end default/);
 
   await node.json('pool', 'add', 'lan=10.179.0.0/24', '--migrating', '--yes');

@@ -1,5 +1,4 @@
 /** Converts the refusal of an ADD to a CNI error, with everything that is known about the cause. */
-import { overlaps } from '@hedgerow/core/address';
 import {
   type Attachment,
   type AttachRefusal,
@@ -56,10 +55,10 @@ export function toAddError(
     case 'no-space': {
       const { pool = '', message } = refused;
       const why = whyNoSpace(port, place, pool, chains[0]?.[0]?.excluded ?? []);
-      const notes = limitNote(chains, pool, shortage) + noSpaceNotes(chains, pool, shortage);
+      const notes = noSpaceNotes(chains, pool, shortage);
       return cniError(
         'tryAgain',
-        noSpaceMessage(port, place, pool, message, shortage) + notes,
+        noSpaceMessage(port, place, chains, pool, message, shortage) + notes,
         why,
       );
     }
@@ -88,17 +87,4 @@ export function toAddError(
       return cniError('requestRefused', refused.message, details);
     }
   }
-}
-
-/** Qualifies "pool full" for a network that may use only a part of the pool. */
-function limitNote(
-  chains: readonly (readonly PoolRequest[])[],
-  name: string,
-  shortage: string | undefined,
-): string {
-  const isLimited = ({ pool, excluded = [] }: PoolRequest): boolean =>
-    pool.name === name && excluded.some((prefix) => overlaps(prefix, pool.prefix));
-  return shortage === 'full' && chains.flat().some(isLimited)
-    ? ', within the limits of this network'
-    : '';
 }

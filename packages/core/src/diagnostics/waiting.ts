@@ -233,7 +233,8 @@ function addAddresses(say: Terms, args: ShortageArgs): string {
 }
 
 function shortageText({ free }: ShortageArgs): string {
-  return free === 0 ? 'no free address on this host' : 'few free addresses on this host';
+  if (free === 0) return 'no free address on this host';
+  return `only ${freeAddressesText(free)} left on this host`;
 }
 
 function spaceRequestText(say: Terms, args: SpaceRequestArgs): string {
@@ -352,9 +353,9 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       'no-quorum': () =>
         'the agent cannot finish starting until it reaches a quorum of its guardians. Start their agents or repair the network',
       'earlier-start': ({ waitMs }) =>
-        `the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this host, they wait three heartbeats (${durationText(waitMs)}) after its last one`,
+        `the agent is starting: the other hosts first make sure that its previous run has ended. This takes up to ${durationText(waitMs)} after a crash or power cut, and needs no action`,
       'write-refused': () =>
-        "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this host's key, stop the copy",
+        "the agent cannot finish starting: other hosts are connected, but do not confirm its start. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this host's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
         `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and ${joinNames(members)} can no longer vote for it. ${say.Run('doctor')} for the recovery steps`,
       doubted: ({ members }) =>
@@ -507,7 +508,7 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
     messages: {
       requesting: (args) => spaceRequestText(say, args),
       full: (args) =>
-        `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. ${say.either('Stop containers', 'Release addresses')}, or ${addAddresses(say, args)}`,
+        `${args.isRestricted ? 'the network is full: every address of the pool that it may use' : 'the pool is full: every address'} is allocated. ${say.either('Stop containers', 'Release addresses')}, or ${addAddresses(say, args)}`,
       stranded: (args) => strandedAddressesText(say, args),
       'named-range': (args) => namedRangeText(say, args),
       'range-unreachable': ({ prefix, member }) =>
@@ -524,7 +525,7 @@ export const waitingCatalogueIn = (say: Terms): Catalogue<WaitingArguments> => (
       'no-quorum': ({ free }) =>
         `the open blocks of this host are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. ${say.Run('doctor')} for the recovery steps`,
       migration: (args) =>
-        `${shortageText(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run ${say.cli('migration status')}`,
+        `${shortageText(args)}; the pool is being migrated, and addresses that the old allocator may use are held back: run ${say.cli('migration status')}`,
       storage: (args) =>
         `${shortageText(args)}, and it cannot open a block because its database rejects writes. ${say.Run('status')} for the cause, such as a full disk`,
     },

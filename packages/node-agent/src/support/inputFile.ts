@@ -2,7 +2,7 @@
  * Reads the files and streams that a user names. Reading stops at a size limit, so a device or an endless pipe is refused at
  * once. Failures are thrown like those of `readFileSync`, for `fileErrorText` to describe.
  */
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
@@ -39,6 +39,7 @@ export type InputKind =
 export function readInputBytes(path: string, kind: InputKind): Buffer {
   const file = openSync(path, 'r');
   try {
+    checkFileSize(file, kind);
     const buffer = Buffer.allocUnsafe(64 * kibibyte);
     const chunks: Buffer[] = [];
     let size = 0;
@@ -68,9 +69,10 @@ export async function readInputStream(
 
 /** The bytes of a stream such as standard input. Rejects if it exceeds the limit. */
 export async function readStreamBytes(
-  stream: AsyncIterable<Uint8Array>,
+  stream: AsyncIterable<Uint8Array> & { readonly fd?: number },
   kind: InputKind,
 ): Promise<Buffer> {
+  if (stream.fd !== undefined) checkFileSize(stream.fd, kind);
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of stream) {
@@ -98,6 +100,12 @@ export function unicodeEncodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'ut
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && Boolean(second));
   return isBigEndian ? 'utf-16be' : 'utf-8';
+}
+
+/** Refuses a regular file before any of it is read. Only reading shows the size of a pipe or device. */
+function checkFileSize(file: number, kind: InputKind): void {
+  const stats = fstatSync(file);
+  if (stats.isFile()) checkSize(stats.size, kind);
 }
 
 function checkSize(size: number, kind: InputKind): void {

@@ -63,20 +63,29 @@ function whyAgentSilent(host: Host, root: string): string {
 
 /**
  * The first line of the refusal of an ADD that found no address. It replaces `message`, which suggests a full pool, if the agent is
- * not ready or cannot open blocks. `shortage`: see `readShortage`.
+ * not ready or cannot open blocks. `chains`: see `noSpaceNotes`. `shortage`: see `readShortage`.
  */
 export function noSpaceMessage(
   host: Host,
   place: RunPlace,
+  chains: readonly (readonly PoolRequest[])[],
   pool: string,
   message: string,
   shortage?: string,
 ): string {
-  if (shortage === 'full') return `pool full: no free address in pool ${pool} on any host`;
+  if (shortage === 'full')
+    return chains.flat().some((request) => request.pool.name === pool && isLimited(request))
+      ? `network full: no free address in the part of pool ${pool} that this network may use`
+      : `pool full: no free address in pool ${pool} on any host`;
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
   const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
   return isBlocked ? `cannot allocate an address of pool ${pool}` : message;
+}
+
+/** True if the request may use only a part of its pool. */
+function isLimited({ pool, excluded = [] }: PoolRequest): boolean {
+  return excluded.some((prefix) => overlaps(prefix, pool.prefix));
 }
 
 /**

@@ -287,6 +287,9 @@ describe('a configuration error names its source:', () => {
 
   test.each([
     ['not YAML', 'a: [', /is not valid YAML/],
+    ['an alias that contains itself', 'peer: &a [*a]', /peer in .* has a nested list or mapping/],
+    ['full of keys', 'key: 1\n'.repeat(90_000), /too many entries/],
+    ['deeply nested', `peer: ${'['.repeat(900_000)}`, /too many entries/],
     ['a list', '- a', /must contain "key: value" lines/],
   ])('a file that is %s', (_name, text, expected) => {
     writeFileSync(file, text);

@@ -7,7 +7,7 @@
  */
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { parseDuration } from '@hedgerow/core/internal/pool';
-import { parse } from 'yaml';
+import { Lexer, parse } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
@@ -115,7 +115,12 @@ function readConfigLayer(
 export function parseConfigFile(text: string, path: string): Result<RawValues> {
   // Replace bare CRs, which the parser does not take for line ends, so that a first comment cannot hide the whole file.
   // Also replace the no-break spaces of text that was copied from a web page.
-  const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');
+  const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/^\s*-?\u00a0*|:\u00a0/gm, (blanks) => blanks.replaceAll('\u00a0', ' '));
+  if (hasTooManyTokens(yaml))
+    return refuse(
+      'config',
+      `${path} has too many entries for a configuration file (over ${maxYamlTokens} YAML tokens). Check that it is the right file.`,
+    );
   let data: unknown;
   let valuesAsStrings: RawValues;
   try {
@@ -140,11 +145,29 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
     if (known === undefined) return { ok: false, error: unknownKeyRefusal(key, path) };
     const { option } = known;
     if (value === null) continue;
+    if ([value].flat().some((item) => typeof item === 'object' && item !== null))
+      return refuse(
+        'config',
+        `${known.key} in ${path} has a nested list or mapping. Write a plain value, or a list of plain values.`,
+      );
     if (known.key in raw) return refuse('config', `${path} sets ${known.key} twice. Remove one.`);
     const rawValue = option.kind === 'count' ? value : (valuesAsStrings[key] ?? value);
     raw[known.key] = option.kind === 'list' && typeof rawValue === 'string' ? [rawValue] : rawValue;
   }
   return ok(raw);
+}
+
+/** The parser's time and memory grow faster than its input. This many tokens hold a list of 4,000 items. */
+const maxYamlTokens = 20_000;
+
+/** Counts the tokens other than comments and white space, and stops at the limit. */
+function hasTooManyTokens(yaml: string): boolean {
+  let count = 0;
+  for (const token of new Lexer().lex(yaml)) {
+    if (!/^\s*(#|$)/.test(token)) count += 1;
+    if (count > maxYamlTokens) return true;
+  }
+  return false;
 }
 
 /** Normalizes an option's key, so that `log-level`, `log_level` and `logLevel` are the same. */

@@ -99,10 +99,10 @@ function removalFindings({ alarms }: Status): readonly Finding[] {
 function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
   const risk = riskOf('waiting', entry);
   const refusesNames = entry.code === 'names' && entry.cause !== 'leaving';
-  const poolLabel = entry.code === 'space' && entry.pool ? ` (pool ${entry.pool})` : '';
+  const label = entry.code === 'space' && entry.pool ? `pool ${entry.pool}` : 'waiting';
   return toFinding(refusesNames ? 'problem' : 'warning', {
     ...entry,
-    message: `waiting${poolLabel}: ${entry.message}`,
+    message: `${label}: ${entry.message}`,
     ...(risk && { risk }),
   });
 }

@@ -550,7 +550,7 @@ test("doctor's collapsed warnings say how to replace a dead host, unless the rec
 test('doctor names the pool that is short of addresses', () => {
   const short = waitingFor('space', 'full', { pool: 'default', free: 3, isRestricted: false });
   const agent = { status: { ...status, waiting: [short] } };
-  expect(JSON.stringify(diagnose({ ...well, agent }))).toContain('waiting (pool default): ');
+  expect(JSON.stringify(diagnose({ ...well, agent }))).toContain('"pool default: the pool is full');
 });
 
 test('doctor reports a full pool once, with advice to grow it', () => {

@@ -18,15 +18,18 @@ export function migrationsText(reports: readonly MigrationReport[]): string {
 /** Text of one migration, without a final newline. */
 export function migrationText(report: MigrationReport): string {
   const { pool, state, range, fencedAddresses, members } = report;
-  const fencedCountText =
-    fencedAddresses === 1 ? '1 address is' : `${formatCount(fencedAddresses)} addresses are`;
-  const fencedText = fencedAddresses === 0 ? 'nothing is' : fencedCountText;
+  const countText =
+    fencedAddresses === 1 ? '1 address' : `${formatCount(fencedAddresses)} addresses`;
+  const fencedText =
+    fencedAddresses === 0
+      ? 'this host holds back no address'
+      : `this host holds back ${countText} that old containers may use`;
   const isOpen = state === 'open';
   const rows = members
     .filter(({ held }) => isOpen || held.length > 0)
     .map((each) => memberRow(each, isOpen));
   return [
-    `migration of pool ${pool}  ${state}: ${fencedText} fenced on this host`,
+    `migration of pool ${pool}  ${state}: ${fencedText}`,
     ...(isOpen ? [`  The old allocator may still use ${formatList(range)}.`] : []),
     ...(rows.length === 0 ? [] : [table(rows)]),
     ...adviceFor(report).map((line) => `  ${line}`),
