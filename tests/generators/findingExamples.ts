@@ -44,6 +44,8 @@ export const findingExamples: Examples<FindingArguments> = {
     isolated: [{}],
     unreachable: [{ target, detail }],
     'not-connected': [{ target, detail: undefined }],
+    unresponsive: [{ name: 'birch' }],
+    'port-closed': [{ name: 'birch', address: '192.0.2.2', port: 4710 }],
   },
   clock: {
     skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }],

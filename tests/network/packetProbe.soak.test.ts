@@ -132,6 +132,23 @@ describe.skipIf(requires(needs))("doctor's packet probe", () => {
       todo: expect.stringContaining('--tunnel-mtu 1350'),
     };
     expect(await faults()).toMatchObject([expected, expected]);
+    await restart(a, 'vxlan', '--forwarding', 'on', '--tunnel-mtu', '1350');
+    await untilConnected(a);
+    expect(await faults()).toEqual([]);
+    expect(await shellIn(a.host, 'sysctl -n net.ipv4.tcp_mtu_probing')).toMatch(/^1/);
+  });
+
+  test('names a connected member whose firewall drops new connections, until the port is open', async () => {
+    const peerFaults = async () => {
+      const all: FindingWithCheckName[] = JSON.parse(
+        await shellIn(a.host, `${doctor} || :`),
+      ).findings;
+      return all.filter(({ code }) => code === 'peer');
+    };
+    await filter(b.host, 'input', 'iifname "eth0" tcp flags == syn drop');
+    expect(await peerFaults()).toMatchObject([{ cause: 'port-closed', args: { name: 'b' } }]);
+    await shellIn(b.host, 'nft insert rule inet broken test tcp dport 4710 accept');
+    expect(await peerFaults()).toEqual([]);
   });
 
   test('leaves no interface or address behind when doctor is killed', async () => {

@@ -52,6 +52,8 @@ export interface FindingArguments extends ContainerFindingArguments {
     isolated: NoArguments;
     unreachable: Detail & { readonly target: string };
     'not-connected': { readonly target: string; readonly detail: string | undefined };
+    unresponsive: { readonly name: string };
+    'port-closed': { readonly name: string; readonly address: string; readonly port: number };
   };
   clock: {
     skewed: { readonly offsets: readonly string[]; readonly isOwn: boolean };
@@ -357,6 +359,14 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: `${target} answers, but is not connected`,
         remedy: detail ?? 'run "hedgerow status" for the reason',
       }),
+      unresponsive: ({ name }) => ({
+        message: `${name} counts as connected, but does not answer`,
+        remedy: `check that ${name} is on, and that its agent is not hung or overloaded. If so, the path drops large packets: run on both hosts, now and at each boot: sysctl -w net.ipv4.tcp_mtu_probing=1`,
+      }),
+      'port-closed': ({ name, address, port }) => ({
+        message: `${name} accepts no new connection at ${address}, TCP port ${port}. Unless it can connect to this host, the two lose contact at the next restart`,
+        remedy: `open that port in the firewall of ${name}, and in any between the hosts. With ufw, run there: ufw allow ${port}/tcp`,
+      }),
     },
   },
   clock: {
@@ -497,7 +507,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       'ufw-blocks': ({ name, port }) => ({
         message: `no answer from ${name} through the tunnel: ufw on this host blocks UDP port ${port}`,
-        remedy: `delete any ufw rule that denies the port, and run on this host: ufw allow ${port}/udp`,
+        remedy: `delete any ufw rule that denies the port, and run on this host: ufw allow ${port}`,
       }),
       'no-answer': ({ name, addresses, mode, hint }) => ({
         message: `no answer from ${addresses.join(', ')} on ${name} through ${mode}`,

@@ -313,7 +313,8 @@ async function explainRefusal(
       if (refused.advice !== undefined) return refuse(code, `${message}: ${refused.advice}`);
       const chains = requests.map(requestChain);
       const noSpaceText =
-        noSpaceMessage(host, place, chains, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);
+        noSpaceMessage(host, place, chains, pool, message, shortage) +
+        noSpaceNotes(chains, pool, shortage);
       const excluded = requests[0]?.excluded ?? [];
       // Call the pool full only if the request excluded nothing, because excluded addresses may be free.
       if (shortage === 'full' && excluded.length === 0) {

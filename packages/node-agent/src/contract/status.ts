@@ -319,6 +319,8 @@ export interface NodeReport {
   readonly state: 'here' | 'connected' | 'silent' | 'gone' | 'apart';
   /** The multiaddrs that the member advertises. */
   readonly dial: readonly string[];
+  /** The remote addresses of this node's connections to the member. Absent without a connection. */
+  readonly connectedAt?: readonly string[];
   /** The host addresses through which the member's containers are reached. */
   readonly nodeAddresses: readonly string[];
   /** How many addresses the member owns in each pool, according to this node. Capped at 2^53 - 1. */

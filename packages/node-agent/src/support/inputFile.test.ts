@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -32,6 +32,15 @@ it('an input file of exactly the size limit is read, and one byte more is refuse
   expect(readInputText(path, 'configuration file')).toHaveLength(2 ** 20);
   writeFileSync(path, 'x', { flag: 'a' });
   expect(() => readInputText(path, 'configuration file')).toThrow(/too large.*at most 1 MiB/);
+});
+
+it('a file that is too large is refused unread, also as standard input', async () => {
+  writeFileSync(path, '');
+  truncateSync(path, 600 * 2 ** 20);
+  const fd = openSync(path, 'r');
+  const stream = { fd, [Symbol.asyncIterator]: () => expect.unreachable('the file was read') };
+  await expect(readInputStream(stream, 'address list')).rejects.toThrow('at most 500 MiB');
+  closeSync(fd);
 });
 
 it('input from an endless device or an endless stream is refused', async () => {

@@ -49,7 +49,17 @@ async function nodeReport(parts: Parts, member: MemberId): Promise<NodeReport> {
   const summary = isSelf
     ? { ...ownSummary(parts), clockAheadMs: 0 }
     : await queryNode(parts, member);
-  const baseReport = { member, name, zone, state, dial, nodeAddresses, owned };
+  const connectedAt = parts.transport.remoteAddresses().get(member);
+  const baseReport = {
+    member,
+    name,
+    zone,
+    state,
+    dial,
+    ...(connectedAt && { connectedAt }),
+    nodeAddresses,
+    owned,
+  };
   return summary === undefined ? baseReport : { ...baseReport, told: summary };
 }
 

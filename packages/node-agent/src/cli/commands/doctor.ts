@@ -50,13 +50,14 @@ export const doctor: CommandSpec = {
       binDirs: flags.binDir ?? (inContainer ? mountedDirs(binDirs) : binDirs),
       confDirs: flags.confDir ?? (inContainer ? mountedDirs(confDirs) : confDirs),
     };
-    const { diagnose, doctorText, gatherFacts, withComparison } = await import(
+    const { diagnose, doctorText, findClosedPorts, gatherFacts, withComparison } = await import(
       '../doctor/index.ts'
     );
     const { hostToDiagnose } = await import('./up/realHost.ts');
     const facts = await gatherFacts(context.config, cniDirs, hostToDiagnose(context));
     const { status } = facts.agent;
-    const diagnosis = diagnose(await withComparison(facts));
+    const closedPorts = await findClosedPorts(facts.agent.nodes);
+    const diagnosis = diagnose(await withComparison({ ...facts, closedPorts }));
     const recoverySteps = status && !context.config.json ? await stepsToShow(context, status) : [];
     const report = recoverySteps.length > 0 ? { ...diagnosis, recovery: recoverySteps } : diagnosis;
     const printed = printResult(context, report, (all) =>

@@ -115,7 +115,9 @@ function readConfigLayer(
 export function parseConfigFile(text: string, path: string): Result<RawValues> {
   // Replace bare CRs, which the parser does not take for line ends, so that a first comment cannot hide the whole file.
   // Also replace the no-break spaces of text that was copied from a web page.
-  const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/^\s*-?\u00a0*|:\u00a0/gm, (blanks) => blanks.replaceAll('\u00a0', ' '));
+  const yaml = text
+    .replace(/\r(?!\n)/g, '\n')
+    .replace(/^\s*-?\u00a0*|:\u00a0/gm, (blanks) => blanks.replaceAll('\u00a0', ' '));
   if (hasTooManyTokens(yaml))
     return refuse(
       'config',

@@ -7,6 +7,7 @@ import { familyOf } from '../../support/addresses.ts';
 import { formatList, plural, roundedDurationText } from '../../support/text.ts';
 import { isRemoved, poolsWithoutAddress, servesContainers } from '../../wording/conditions.ts';
 import { overlapOutage } from '../../wording/overlapOutage.ts';
+import { checkConnections } from './connections.ts';
 import { isDriverlessOverlap } from './driverlessNetworks.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, faultFinding, okFinding, skippedFinding, toFinding } from './findings.ts';
@@ -166,8 +167,16 @@ export function checkForgottenHosts({ overlaps }: Facts): readonly Finding[] {
     .map((each) => toFinding('warning', each));
 }
 
+/** Checks the connections to the other members. */
+export function checkPeers(facts: Facts): readonly Finding[] {
+  const findings = checkUnconnectedPeers(facts);
+  const faults = checkConnections(facts);
+  if (faults.length === 0) return findings;
+  return [...findings.filter(({ level }) => level !== 'ok'), ...faults];
+}
+
 /** Reports members that are not connected. A connection in either direction is enough. */
-export function checkPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
+function checkUnconnectedPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
   if (agent.status === undefined && dialAttempts.length === 0) {
     return [skippedFinding('the addresses of other hosts are known only while the agent runs')];

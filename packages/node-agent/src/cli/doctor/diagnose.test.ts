@@ -732,3 +732,19 @@ test.each([
   });
   expect(findings.flatMap(({ code }) => code ?? [])).toEqual([cause.code]);
 });
+
+test('a connected host is reported only if it answers neither of two queries', () => {
+  const { told: _, ...mute } = node('birch', 'connected', 0);
+  const causes = (missing: readonly string[]) => {
+    const members = missing.map((name) => ({ member: name, name, reason: 'unreachable' as const }));
+    const value = { duplicates: [], compared: 1, missing: members };
+    const facts: Facts = {
+      ...well,
+      agent: { status, nodes: [mute] },
+      comparison: { ok: true, value },
+    };
+    return diagnose(facts).findings.flatMap(({ cause }) => cause ?? []);
+  };
+  expect(causes(['birch'])).toEqual(['unresponsive']);
+  expect(causes([])).toEqual([]);
+});

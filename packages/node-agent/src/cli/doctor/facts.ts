@@ -50,6 +50,8 @@ export interface Facts {
   readonly ports: readonly PortFacts[];
   /** Attempts to reach members that are not connected. */
   readonly dialAttempts: readonly DialAttempt[];
+  /** The connected members that accept no new connection. `up` omits this. */
+  readonly closedPorts?: readonly ClosedPort[];
   readonly cni: CniFacts;
   /** The installed container runtimes. Undefined unless `up` has set up this host. */
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
@@ -153,6 +155,13 @@ export interface PortFacts {
   readonly answers: boolean;
   /** True if the port is on all IPv6 addresses, and IPv6 is off on the loopback interface, where it is tried. */
   readonly lacksIpv6?: boolean;
+}
+
+/** The agent port of a member, which accepts no new connection. */
+export interface ClosedPort {
+  readonly name: string;
+  readonly address: string;
+  readonly port: number;
 }
 
 /** The result of connecting to one of a member's addresses. */

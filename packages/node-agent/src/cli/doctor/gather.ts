@@ -1,8 +1,6 @@
 /** Collects the facts for the checks. A source that fails does not affect the others. */
 
 import { existsSync } from 'node:fs';
-import { connect } from 'node:net';
-import type { Refusal } from '@hedgerow/core';
 import { dnsProbePath } from '@hedgerow/core/internal/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
@@ -20,6 +18,7 @@ import { type Host, hasService } from '../system/host.ts';
 import { neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
+import { endpointOf, tryConnect } from './dial.ts';
 import { gatherDriverlessNetworks } from './driverlessNetworks.ts';
 import type { AgentFacts, DialAttempt, Facts, PortFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
@@ -222,41 +221,4 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
     return { ...report.value, name: name || member, answered };
   });
   return (await Promise.all(probes)).flat();
-}
-
-const connectTimeoutMs = 1500;
-
-const connectErrorTexts: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'nothing listens there',
-  EHOSTUNREACH: 'no host answers there',
-  ENETUNREACH: 'there is no route to it',
-  ENOTFOUND: 'the host name does not resolve',
-};
-
-/** The host and port of a multiaddr; undefined without a port. A wildcard address becomes loopback. */
-function endpointOf(
-  multiaddr: string,
-): { readonly host: string; readonly port: number } | undefined {
-  const [, family, host = '', port = '0'] = /^\/(\w+)\/([^/]+)\/tcp\/(\d+)/.exec(multiaddr) ?? [];
-  if (family === undefined || port === '0') return undefined;
-  const loopback = { '0.0.0.0': '127.0.0.1', '::': '::1' }[host];
-  return { host: loopback ?? host, port: Number(port) };
-}
-
-/** Opens a connection and sends nothing. Resolves to the reason for a failure, or undefined on success. */
-function tryConnect(host: string, port: number): Promise<Refusal | undefined> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: connectTimeoutMs });
-    const finish = (problem: Refusal | undefined): void => {
-      socket.destroy();
-      resolve(problem);
-    };
-    socket.once('connect', () => finish(undefined));
-    socket.once('timeout', () =>
-      finish({ code: 'ETIMEDOUT', message: 'no answer; a firewall may be dropping the port' }),
-    );
-    socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) =>
-      finish({ code, message: connectErrorTexts[code] ?? message }),
-    );
-  });
 }

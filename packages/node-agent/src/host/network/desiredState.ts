@@ -33,6 +33,9 @@ export function desiredState(inputs: KernelInputs): KernelState {
     ...routeModeOf(options).desired(inputs),
     ...forwarding,
     bridges: containerBridges(inputs),
+    // A path that is too small for the tunnel's packets also drops those between the agents.
+    ...(forwarding.forwarded.length > 0 &&
+      options.tunnelMtu !== undefined && { probesTcpMtu: true }),
     ...(forwarding.firewall && { clamp: mssClampRules(mssClampedPools) }),
     tables: [
       ...(preserveSource === undefined

@@ -7,7 +7,7 @@ import { planFirewalld } from './firewall/firewalld/plan.ts';
 import { planFirewall } from './firewall/iptables/plan.ts';
 import type { AgentEnabledForwarding } from './firewall/ownForwarding.ts';
 import { IncompleteFilterError, planPacketFilter, sectionsOf } from './firewall/packetFilter.ts';
-import { planSysctls } from './firewall/sysctls.ts';
+import { planMtuProbing, planSysctls } from './firewall/sysctls.ts';
 import { type KernelAccess, realKernel } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
 import { planTables } from './kernel/nftables.ts';
@@ -155,8 +155,16 @@ const kernelParts: readonly KernelPart[] = [
     name: 'forwarding settings',
     scope: 'routing',
     idleRounds: 0,
-    inputs: ({ forwarded, bridges, looseBridges }) => [forwarded, bridges, looseBridges],
-    plan: planSysctls,
+    inputs: ({ forwarded, bridges, looseBridges, probesTcpMtu }) => [
+      forwarded,
+      bridges,
+      looseBridges,
+      probesTcpMtu,
+    ],
+    plan: async (kernel, state) => [
+      ...(await planSysctls(kernel, state)),
+      ...planMtuProbing(kernel, state),
+    ],
   },
   {
     name: 'firewalld policy',

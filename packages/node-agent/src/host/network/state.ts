@@ -79,6 +79,8 @@ export interface KernelState extends RoutingState {
   readonly bridges?: readonly string[];
   /** The bridges on which a strict `rp_filter` would drop the replies of a container that is on two of them. */
   readonly looseBridges?: readonly string[];
+  /** True if the host's own TCP connections, such as the agent's, must find out what size of packet a path carries. */
+  readonly probesTcpMtu?: boolean;
   /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
   readonly firewall: Firewall | undefined;
   /** The address families to forward. */

@@ -101,7 +101,7 @@ function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): str
   if (device !== agent.status?.tunnel?.device)
     return `lower the MTU on both hosts, now and at each boot: ip link set ${device} mtu ${mtu}`;
   return runtimes === undefined
-    ? `restart the agents of both hosts with --tunnel-mtu ${mtu}`
+    ? `restart the agents of both hosts with --tunnel-mtu ${mtu}. Without --forwarding on, also set the sysctl net.ipv4.tcp_mtu_probing=1 there`
     : `on both hosts, run: hedgerow up --tunnel-mtu ${mtu}`;
 }
 

@@ -70,6 +70,19 @@ export async function planSysctls(
   return repairs;
 }
 
+/** Turns on TCP's search for a path's MTU after losses. It covers IPv6, and connections that have already stalled. */
+export function planMtuProbing(kernel: KernelAccess, state: KernelState): readonly Repair[] {
+  const path = 'net/ipv4/tcp_mtu_probing';
+  if (!state.probesTcpMtu || readSysctlValue(kernel, path) !== '0') return [];
+  const repair: Repair = {
+    changes: [`sysctl ${path}=1`],
+    async apply() {
+      kernel.writeFile(`/proc/sys/${path}`, '1');
+    },
+  };
+  return [repair];
+}
+
 function readSysctlValue(kernel: KernelAccess, path: string): string {
   return kernel.readFile(`/proc/sys/${path}`).trim();
 }
