@@ -166,6 +166,9 @@ Add others within 24 h:    hedgerow join TOKEN, with the token on the next line 
 ${token}`;
 }
 
+/** A genesis holds no more pools. Checking that first saves comparing thousands of them in pairs. */
+const maxFirstPools = 256;
+
 /** The pools of a new cluster, as people write them. Codes: `usage`, `bad-pool`, `pools-overlap`. */
 export function parsePools(specs: readonly string[]): Result<readonly Pool[]> {
   if (specs.length === 0) {
@@ -174,6 +177,8 @@ export function parsePools(specs: readonly string[]): Result<readonly Pool[]> {
       'A cluster needs an address pool. Add one with --pool NAME=CIDR, as in --pool default=10.244.0.0/16.',
     );
   }
+  if (specs.length > maxFirstPools)
+    return refuse('usage', `A new cluster takes at most ${maxFirstPools} pools. Name fewer.`);
   const pools = parseNewPools(specs);
   return pools.ok ? checkPools(pools.value) : pools;
 }

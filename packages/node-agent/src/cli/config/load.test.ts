@@ -290,6 +290,8 @@ describe('a configuration error names its source:', () => {
     ['an alias that contains itself', 'peer: &a [*a]', /peer in .* has a nested list or mapping/],
     ['full of keys', 'key: 1\n'.repeat(90_000), /too many entries/],
     ['deeply nested', `peer: ${'['.repeat(900_000)}`, /too many entries/],
+    ['full of blank lines', '\n'.repeat(900_000), /too many entries or lines/],
+    ['one endless list', `peer: ${'a,'.repeat(9000)}`, /peer in .* is too long/],
     ['a list', '- a', /must contain "key: value" lines/],
   ])('a file that is %s', (_name, text, expected) => {
     writeFileSync(file, text);

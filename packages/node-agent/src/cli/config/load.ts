@@ -121,7 +121,7 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
   if (hasTooManyTokens(yaml))
     return refuse(
       'config',
-      `${path} has too many entries for a configuration file (over ${maxYamlTokens} YAML tokens). Check that it is the right file.`,
+      `${path} has too many entries or lines for a configuration file (over ${maxYamlTokens} YAML tokens). Check that it is the right file.`,
     );
   let data: unknown;
   let valuesAsStrings: RawValues;
@@ -152,6 +152,11 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
         'config',
         `${known.key} in ${path} has a nested list or mapping. Write a plain value, or a list of plain values.`,
       );
+    if (isTooLong(value))
+      return refuse(
+        'config',
+        `${known.key} in ${path} is too long. Check that it is the right file.`,
+      );
     if (known.key in raw) return refuse('config', `${path} sets ${known.key} twice. Remove one.`);
     const rawValue = option.kind === 'count' ? value : (valuesAsStrings[key] ?? value);
     raw[known.key] = option.kind === 'list' && typeof rawValue === 'string' ? [rawValue] : rawValue;
@@ -162,14 +167,24 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
 /** The parser's time and memory grow faster than its input. This many tokens hold a list of 4,000 items. */
 const maxYamlTokens = 20_000;
 
-/** Counts the tokens other than comments and white space, and stops at the limit. */
+/** Counts the tokens, including comments and line ends, and stops at the limit. */
 function hasTooManyTokens(yaml: string): boolean {
   let count = 0;
-  for (const token of new Lexer().lex(yaml)) {
-    if (!/^\s*(#|$)/.test(token)) count += 1;
+  for (const _token of new Lexer().lex(yaml)) {
+    count += 1;
     if (count > maxYamlTokens) return true;
   }
   return false;
+}
+
+const maxValueLength = 256 * 1024;
+const maxListItems = 4096;
+
+/** A few tokens can hold a huge value: aliases repeat text, and lists are also split at commas. */
+function isTooLong(value: unknown): boolean {
+  const items = [value].flat().map(String);
+  const length = items.reduce((sum, item) => sum + item.length, 0);
+  return length > maxValueLength || items.join(',').split(',').length > maxListItems;
 }
 
 /** Normalizes an option's key, so that `log-level`, `log_level` and `logLevel` are the same. */

@@ -79,7 +79,7 @@ function withShortagesMerged(
     .map((each) => {
       const reason = reasonFor(each);
       if (reason === undefined) return each;
-      const todo = reason.message.replace(/^waiting[^:]*: /, '');
+      const todo = reason.message.replace(/^(waiting|pool [^:]*): /, '');
       return { ...each, todo, ...(reason.risk && { risk: reason.risk }) };
     });
 }
