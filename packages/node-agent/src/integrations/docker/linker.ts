@@ -9,7 +9,7 @@ import { readServedNames } from '../../host/dns/hostsFiles.ts';
 import { addressesOf } from '../../host/dns/plainNames.ts';
 import { callEngine, driverSubnets, getFromEngine, type Network } from './engine.ts';
 import type { UnnamedContainers } from './previous.ts';
-import { findMissingLinks, type MissingLinks } from './projectLinks.ts';
+import { finalName, findMissingLinks, type MissingLinks } from './projectLinks.ts';
 
 /** What a `ProjectLinker` needs. */
 export interface LinkerOptions {
@@ -27,8 +27,9 @@ interface EndpointSettings {
   readonly MacAddress?: string;
   readonly DriverOpts?: object | null;
   readonly GwPriority?: number;
-  /** Empty unless the container runs. */
+  /** The addresses are empty unless the container runs. */
   readonly IPAddress?: string;
+  readonly GlobalIPv6Address?: string;
 }
 
 interface InspectedContainer {
@@ -39,6 +40,7 @@ interface InspectedContainer {
 /** A container that has left a network, with the settings that it must return with. */
 interface Detached {
   readonly id: string;
+  readonly name: string;
   readonly endpoint: EndpointSettings;
 }
 
@@ -114,62 +116,66 @@ export class ProjectLinker {
     if (inspected === undefined || endpoint === undefined) return undefined;
     const Links = [...new Set([...(endpoint.Links ?? []), ...links])];
     if (Links.length === endpoint.Links?.length) return inspected.Id;
-    await this.#disconnect(inspected.Id, network);
-    return { id: inspected.Id, endpoint: { ...endpoint, Links } };
+    const disconnected = await this.#disconnect(inspected.Id, network);
+    if (!disconnected.ok) throw new Error(disconnected.error.message);
+    return { id: inspected.Id, name: finalName(container), endpoint: { ...endpoint, Links } };
   }
 
   /** Connects a container again, until it has its former address. Returns its id. */
   async #attach(
     { container, network, links }: MissingLinks,
-    { id, endpoint }: Detached,
+    detached: Detached,
     signal: AbortSignal,
   ): Promise<string> {
-    const { unnamedContainers, log } = this.#options;
-    const { IPAMConfig, Aliases, MacAddress = '', DriverOpts, GwPriority, Links } = endpoint;
-    const settings = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
-    const connect = () => this.#connect(id, network, settings, signal);
-    const reconnect = () =>
-      unnamedContainers?.whileReconnecting(container, MacAddress, connect) ?? connect();
+    const { id, endpoint } = detached;
     for (let count = 1; ; count++) {
-      this.#lastReconnection = this.#lastReconnection.then(reconnect, reconnect);
-      await this.#lastReconnection;
+      await this.#connect(detached, network, signal);
       const address = (await this.#inspect(id))?.NetworkSettings?.Networks?.[network]?.IPAddress;
       if (!address || !endpoint.IPAddress || address === endpoint.IPAddress) break;
       if (count === maxReconnections) break;
       await sleep(count * retryDelayMs, undefined, { signal });
-      await this.#disconnect(id, network);
+      if (!(await this.#disconnect(id, network)).ok) break;
     }
-    log.info({ links }, `linked ${container} to its own project on ${network}`);
+    this.#options.log.info({ links }, `linked ${container} to its own project on ${network}`);
     return id;
   }
 
-  async #disconnect(Container: string, network: string): Promise<void> {
-    const path = `/networks/${network}/disconnect`;
-    const disconnected = await callEngine(this.#options.engine, path, { Container });
-    if (!disconnected.ok) throw new Error(disconnected.error.message);
+  #disconnect(Container: string, network: string): ReturnType<typeof callEngine> {
+    return callEngine(this.#options.engine, `/networks/${network}/disconnect`, { Container });
   }
 
-  /** Tries until the container is connected or removed. Throws if the driver stops before that. */
-  async #connect(
-    id: string,
-    network: string,
-    EndpointConfig: object,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { engine, log } = this.#options;
+  /** Tries until the container is connected with these settings, or removed. Throws if the driver stops before that. */
+  async #connect(detached: Detached, network: string, signal: AbortSignal): Promise<void> {
+    const { id } = detached;
     for (let attempt = 0; ; attempt++) {
-      const body = { Container: id, EndpointConfig };
-      const connected = await callEngine(engine, `/networks/${network}/connect`, body);
+      const connecting = this.#lastReconnection.then(() => this.#connectOnce(detached, network));
+      this.#lastReconnection = connecting.catch(() => undefined);
+      const connected = await connecting;
       if (connected.ok) return;
       const inspected = await this.#inspect(id).catch((): InspectedContainer => ({ Id: id }));
-      if (inspected === undefined || inspected.NetworkSettings?.Networks?.[network]) return;
+      const endpoint = inspected?.NetworkSettings?.Networks?.[network];
+      if (inspected === undefined || endpoint?.Links?.length) return;
+      // Docker connects a container that starts without any network to its first one, but without its settings.
+      if (endpoint && (await this.#disconnect(id, network)).ok) continue;
       if (attempt === 0)
-        log.warn(
+        this.#options.log.warn(
           {},
           `cannot reconnect ${id} to ${network}, and will retry: ${connected.error.message}`,
         );
       await sleep(retryDelayMs, undefined, { signal });
     }
+  }
+
+  #connectOnce({ id, name, endpoint }: Detached, network: string): ReturnType<typeof callEngine> {
+    const { engine, unnamedContainers } = this.#options;
+    const { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links } = endpoint;
+    const EndpointConfig = { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links };
+    const connect = () =>
+      callEngine(engine, `/networks/${network}/connect`, { Container: id, EndpointConfig });
+    const addresses = [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap(
+      (each) => each || [],
+    );
+    return unnamedContainers?.whileReconnecting(name, addresses, connect) ?? connect();
   }
 
   async #inspect(container: string): Promise<InspectedContainer | undefined> {

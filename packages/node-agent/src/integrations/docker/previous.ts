@@ -35,7 +35,8 @@ export class UnnamedContainers {
   #timer: NodeJS.Timeout | undefined;
   #pauseMs = 0;
   #isInBurst = false;
-  #reconnecting: { readonly name: string; readonly mac: string } | undefined;
+  /** The name of the container that the driver itself is connecting. */
+  #reconnecting: string | undefined;
   #lastAnswerMs = 0;
 
   /** Also looks for the names of running containers, because an earlier driver may not have recorded them. */
@@ -61,17 +62,21 @@ export class UnnamedContainers {
       new Set(this.#previous.filterKnown(pool, names));
     const isOnNetwork = (address: string, holder: string): boolean =>
       this.#macAt(address, network) === holder;
-    const hints = { select: selectKnownNames, isOnNetwork, connecting: reconnecting?.name };
+    const hints = { select: selectKnownNames, isOnNetwork, connecting: reconnecting };
     const caller = await findCaller(engine, hints, signal);
     this.#isInBurst = caller === 'unknown';
-    if (typeof caller !== 'object') return mac;
-    return caller.name === reconnecting?.name ? reconnecting.mac : caller.name;
+    return typeof caller === 'object' ? caller.name : mac;
   }
 
-  /** While `work` runs, the running container `name` gets the addresses back that it had with this MAC address. */
-  async whileReconnecting(name: string, mac: string, work: () => Promise<void>): Promise<void> {
-    this.#reconnecting = mac === '' ? undefined : { name, mac };
-    await work().finally(() => {
+  /** While `work` runs, the container `name` gets these addresses back, or else its previous ones, even if it runs. */
+  whileReconnecting<T>(
+    name: string,
+    addresses: readonly string[],
+    work: () => Promise<T>,
+  ): Promise<T> {
+    for (const address of addresses) this.#previous.record(address, [name]);
+    this.#reconnecting = name;
+    return work().finally(() => {
       this.#reconnecting = undefined;
     });
   }

@@ -43,6 +43,10 @@ it.each([
   ["the other project's service is private", [container('shop-db-1', ['shop']), app, privateDb]],
   ['the name means only itself', [container('shop-app-1', ['hedgerow']), app]],
   [
+    'the name means only itself and its replacement',
+    [container('shop-app-1', ['hedgerow']), app, { ...app, name: '3c40415a6a27_wiki-app-1' }],
+  ],
+  [
     'it has a link for the name',
     [
       shopDb,

@@ -46,6 +46,11 @@ export function findMissingLinks(
   });
 }
 
+/** While Compose replaces a container, both exist, and the new one has the old one's name with a prefix. */
+export function finalName(container: string): string {
+  return container.replace(/^[\da-f]{12}_/, '');
+}
+
 /** Maps "NETWORK NAME" to the projects of the containers that have the name there, whether or not they run. */
 function indexProjects(containers: readonly DockerContainer[]): ReadonlyMap<string, string[]> {
   const index = new Map<string, string[]>();
@@ -66,7 +71,9 @@ function isOnlyHolder(
   members: readonly DockerContainer[],
 ): boolean {
   const holders = members.filter((each) => namesOf(each).includes(name));
-  return holders.length === 1 && holders[0] === client;
+  return (
+    holders.length > 0 && holders.every((each) => finalName(each.name) === finalName(client.name))
+  );
 }
 
 function linkTarget(
@@ -84,6 +91,6 @@ function linkTarget(
   // No container has this name, so Docker answers from the other network, with all replicas.
   if (client.networks.some((each) => each.name !== network && holderOn(each.name)))
     return `${name}.${client.project}.${dnsDomain}`;
-  // While Compose replaces a container, the new one has a prefix. A service that is not here yet will get the default name.
-  return holderOn(network)?.name.replace(/^[\da-f]{12}_/, '') ?? `${client.project}-${name}-1`;
+  // A service that is not here yet will get the default name.
+  return finalName(holderOn(network)?.name ?? `${client.project}-${name}-1`);
 }
