@@ -57,7 +57,7 @@ export class ProjectLinker {
   readonly #pending = new Map<string, Promise<void>>();
   /** Resolves when the running containers that lack links have left their network, and so cannot get a wrong answer. */
   detached: Promise<unknown> = Promise.resolve();
-  /** The driver reconnects one container at a time, so that it can tell whose request it gets. */
+  /** The driver reconnects one running container at a time, so that it can tell whose request it gets. */
   #lastReconnection: Promise<unknown> = Promise.resolve();
 
   /** `onDone` gets the id of a container that has its links now, or undefined after a failure. */
@@ -147,10 +147,10 @@ export class ProjectLinker {
   /** Tries until the container is connected with these settings, or removed. Throws if the driver stops before that. */
   async #connect(detached: Detached, network: string, signal: AbortSignal): Promise<void> {
     const { id } = detached;
+    const connect = () => this.#connectOnce(detached, network);
     for (let attempt = 0; ; attempt++) {
-      const connecting = this.#lastReconnection.then(() => this.#connectOnce(detached, network));
-      this.#lastReconnection = connecting.catch(() => undefined);
-      const connected = await connecting;
+      // A container that does not run must not wait, because it may start at any time, without this network.
+      const connected = await (detached.endpoint.IPAddress ? this.#inTurn(connect) : connect());
       if (connected.ok) return;
       const inspected = await this.#inspect(id).catch((): InspectedContainer => ({ Id: id }));
       const endpoint = inspected?.NetworkSettings?.Networks?.[network];
@@ -166,6 +166,12 @@ export class ProjectLinker {
     }
   }
 
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#lastReconnection.then(work, work);
+    this.#lastReconnection = result;
+    return result;
+  }
+
   #connectOnce({ id, name, endpoint }: Detached, network: string): ReturnType<typeof callEngine> {
     const { engine, unnamedContainers } = this.#options;
     const { IPAMConfig, Aliases, MacAddress, DriverOpts, GwPriority, Links } = endpoint;
@@ -175,7 +181,10 @@ export class ProjectLinker {
     const addresses = [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap(
       (each) => each || [],
     );
-    return unnamedContainers?.whileReconnecting(name, addresses, connect) ?? connect();
+    return (
+      unnamedContainers?.whileReconnecting({ name, mac: MacAddress, addresses }, connect) ??
+      connect()
+    );
   }
 
   async #inspect(container: string): Promise<InspectedContainer | undefined> {
