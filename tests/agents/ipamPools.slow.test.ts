@@ -1,8 +1,10 @@
 // A program changes the pools of its replicas, and monitors them.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { refuse } from '@hedgerow/core';
 import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import * as changing from '../../packages/node-agent/src/library/setPool.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { freePort } from '../support/freePort.ts';
 import { requires } from '../support/requires.ts';
@@ -89,6 +91,41 @@ it('openIpam refuses an edit of `pools` that it cannot apply, and unsets a setti
   });
   const requested = ['10.218.0.2'];
   expect(must(await a.allocate('laptop', { requested }))).toMatchObject([{ pool: 'vpn' }]);
+});
+
+it('a refused edit of `pools` applies none of its parts', async () => {
+  const [vpn, six] = ['vpn=10.218.0.0/24', 'six=fd00:8::/112'];
+  const first = await found(vpn);
+  must(await first.allocate('laptop'));
+  const before = first.agent.pools();
+  await first.close();
+  for (const [pools, cause] of [
+    [[vpn, six, 'bad=10.218.0.0/25'], 'overlap'],
+    [[vpn, six, 'bad=fd00:8::/120'], 'overlap'],
+    [[six, 'vpn=10.218.0.0/23', 'more=10.218.1.0/24'], 'overlap'],
+    [[six, `${vpn},gateway=10.218.0.2`], '"laptop" holds it'],
+  ] as const)
+    expect(await openIpam({ stateDir: join(home, 'a'), listen: [], pools })).toMatchObject({
+      error: { message: expect.stringContaining(cause) },
+    });
+  expect((await open('a', { pools: [vpn] })).agent.pools()).toEqual(before);
+});
+
+it('an edit of `pools` that fails halfway names the part that stays in effect', async () => {
+  const [vpn, six] = ['vpn=10.218.0.0/24', 'six=fd00:8::/112'];
+  await (await found(vpn)).close();
+  const { setPool } = changing;
+  const spy = vi
+    .spyOn(changing, 'setPool')
+    .mockImplementationOnce(setPool)
+    .mockResolvedValueOnce(refuse('aborted', 'The call was aborted. Nothing was changed.'));
+  const pools = [vpn, six, 'more=10.219.0.0/24'];
+  const opened = await openIpam({ stateDir: join(home, 'a'), listen: [], pools });
+  spy.mockRestore();
+  const message = opened.ok ? '' : opened.error.message;
+  expect(message).toContain(`has applied "${six}"`);
+  expect(message).not.toContain('Nothing was changed');
+  expect((await open('a', { pools })).agent.pools()).toHaveLength(3);
 });
 
 it('setPool() refuses an invalid or inapplicable definition, and changes nothing', async () => {

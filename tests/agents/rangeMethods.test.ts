@@ -301,6 +301,12 @@ it('a first start refuses if no pool serves its zone', async () => {
   );
 });
 
+it('the refusal of an unknown option lists `ranges` and `value` too', async () => {
+  expect(await tryOpen('a', { range: [] } as object)).toMatchObject({
+    error: { message: expect.stringMatching(/Available options: .*\branges, value\./) },
+  });
+});
+
 it('the last peer cannot leave or remove itself', async () => {
   const a = await found(pods);
   expect(await a.leave()).toMatchObject(refused('cannot-remove'));

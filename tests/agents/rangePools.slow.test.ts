@@ -47,7 +47,12 @@ it('simultaneous changes all hold, and a peer without a majority changes nothing
 
   await stop(c, b);
   expect(await b.setPool(`${pods},static+=10.244.220.0/24`)).toMatchObject({
-    error: { code: 'not-ready', message: expect.stringMatching(/do not answer: (a, c|c, a)\./) },
+    error: {
+      code: 'not-ready',
+      message: expect.stringMatching(
+        /do not answer: (a, c|c, a)\. .*remove\(\['[ac]', '[ac]'\], \{ force: true \}\)/,
+      ),
+    },
   });
   const signal = AbortSignal.timeout(200);
   expect(await b.setPool(`${pods},static+=${subnets[2]}`, { signal })).toMatchObject(

@@ -1,4 +1,5 @@
 // A peer of `openRanges` whose state directory is restored has the ranges that it had last, and no others.
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must, type Ranges } from '@hedgerow/node-agent';
@@ -14,7 +15,7 @@ import {
   useRangePeers,
 } from '../support/rangePeers.ts';
 
-const { dirOf, open, found, add } = useRangePeers();
+const { dirOf, tryOpen, open, found, add } = useRangePeers();
 const eightRanges = 'pods=10.244.0.0/21,block=24';
 
 async function takeAll(peer: Ranges) {
@@ -56,6 +57,26 @@ it.each([
     expect(own(await open('b'))).toEqual(later);
   },
 );
+
+it('a founder that was restored from before a later peer joined is refused, with steps that work', async () => {
+  const a = await found(eightRanges);
+  const restore = backUp.copy(dirOf('a'));
+  const b = await add('b', a);
+  await stop(a, b);
+  restore();
+  const opened = await tryOpen('a', { peers: b.agent.listening });
+  const message = opened.ok ? '' : opened.error.message;
+  expect(message).toContain('call remove(id, { force: true })');
+  expect(message).toContain(`id is ${a.id}.`);
+  expect(message).not.toContain('close()');
+
+  rmSync(dirOf('a'), { recursive: true });
+  const replacement = await add('a', b);
+  must(await b.remove(a.id, { force: true }));
+  await expect.poll(() => listed(b)).toEqual([b, replacement].flatMap(own).sort());
+  must(await b.remove(a.id, { now: true }));
+  must(await replacement.requestRange(patiently));
+});
 
 it('a peer whose disk was reverted within one run chooses no address once its peers show a later range', async () => {
   const a = await found(eightRanges);

@@ -34,7 +34,9 @@ it.each(['files', 'export'])(
     restoreFiles();
     const first = await openReplica(name, { create: true });
     if (source === 'export') must(await first.import(file));
-    expect(await first.allocate('phone')).toMatchObject(unverified('complete: true'));
+    expect(await first.allocate('phone')).toMatchObject(
+      unverified('complete: true }). `data` is JSON or CSV text'),
+    );
     await first.close();
 
     const second = await openReplica(name);

@@ -87,7 +87,7 @@ const checkPeerAdvice = (say: Terms, member: string): string =>
   `Check whether ${member} was cloned or restored from a snapshot. If it cannot be trusted, run ${say.cli(`member revoke ${member} --authority-key FILE`)}`;
 
 const rolledBackMessage = (say: Terms, evidence: string): string =>
-  `this host's state was rolled back: ${evidence}. It allocates no new addresses. Stop ${say.itsUsers}, ${say.joinAsNew}; then force-forget its old id on another host`;
+  `this host's state was rolled back: ${evidence}. It allocates no new addresses. Stop ${say.itsUsers}, ${say.joinAsNew}; then ${say.either('force-forget its old id on another host', `call remove(id, { force: true }) with its old id on another ${say.kind}`)}`;
 
 const replaceRestoredAdvice = (say: Terms): string =>
   `${say.either("Stop the restored host's containers and agent", `On the restored host, stop ${say.itsUsers}`)}, ${say.joinAsNew}`;

@@ -79,6 +79,6 @@ function libraryTerms(kind: LibraryKind, itsUsers: string): Terms {
 /** The wording of each kind. */
 export const termsByKind: Readonly<Record<MemberKind, Terms>> = {
   host: hostTerms,
-  replica: libraryTerms('replica', 'the replica with close()'),
-  peer: libraryTerms('peer', 'what uses its ranges, call close()'),
+  replica: libraryTerms('replica', 'the replica if it is open'),
+  peer: libraryTerms('peer', 'what uses its ranges, close the peer if it is open'),
 };

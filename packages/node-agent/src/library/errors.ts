@@ -50,7 +50,7 @@ function messageOfCode(code: string, kind: LibraryKind): string | undefined {
     'not-allowed': noKey,
     'not-authority': noKey,
     unverified:
-      'The pools may lack their latest allocations after a restore or a lost majority, so devices may use addresses that seem free. Pass the devices that list() lacks to import(data, { complete: true }). If it lacks none, `data` is "[]".',
+      'The pools may lack their latest allocations after a restore or a lost majority, so devices may use addresses that seem free. Pass the devices that list() lacks to import(data, { complete: true }). `data` is JSON or CSV text, as export() writes it, or "[]" if list() lacks none.',
     self: `A ${kind} cannot remove itself by force. Nothing was changed. Instead ${run('leave')}.`,
     'token-expired': `Cannot join: the invitation has expired. If that is unexpected, correct the clocks of the ${kind}s. ${invite}`,
     'token-issuer': `Cannot join: the member that created the invitation may no longer admit others. ${invite}`,

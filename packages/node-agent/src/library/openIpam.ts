@@ -8,7 +8,7 @@ import { ipamHandle } from './handle.ts';
 import { openMember } from './openMember.ts';
 import { parseSettings } from './options.ts';
 import { durablePoolKind, parseFoundingPools } from './poolSpecs.ts';
-import { setPool } from './setPool.ts';
+import { checkSetPool, setPool } from './setPool.ts';
 import type { RunningMember } from './startMember.ts';
 
 /**
@@ -38,6 +38,8 @@ function applyPools(
   const { agent } = running;
   return applyEditedPools(running, pools.map(withoutFallbackMark), {
     kind: durablePoolKind,
+    check: async (spec) =>
+      withPublicCode(await checkSetPool(running, durablePoolKind, spec, signal), 'cannot-start'),
     setPool: async (spec) =>
       withPublicCode(await setPool(running, durablePoolKind, spec, signal), 'cannot-start'),
     catchUp: () => agent.findDurable({ name: agent.member, allowStale: true, signal }),

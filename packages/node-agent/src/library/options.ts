@@ -1,14 +1,14 @@
 /** Checks all options of `openIpam` and `openRanges` before they change anything. */
 
 import { resolve } from 'node:path';
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
 import { checkAgentOptions } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
-import { checkStrictOptions } from '../support/strictOptions.ts';
+import { checkOptionNames } from '../support/strictOptions.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
@@ -47,11 +47,15 @@ const optionKinds: OptionKinds<IpamOptions> = {
   alone: 'true or false?',
 };
 
-/** Parses the options, and refuses unknown ones. `extraKinds` admits further options of the agent. */
+/**
+ * Parses the options, and refuses unknown ones. `extraKinds` admits further options of the agent. `callerOptions` names
+ * those that the caller has taken out, so that a refusal lists them too.
+ */
 export function parseSettings(
   options: IpamOptions,
   parsePools: (specs: readonly string[]) => Result<readonly Pool[]>,
   extraKinds: Partial<OptionKinds<AgentOptions>> = {},
+  callerOptions: readonly string[] = [],
 ): Result<Omit<Settings, 'role'>> {
   // The general check would quote the value.
   if (options?.secret !== undefined && typeof options.secret !== 'string')
@@ -61,8 +65,11 @@ export function parseSettings(
       'bad-option',
       '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
     );
-  const checked = checkStrictOptions(options, { ...extraKinds, ...optionKinds });
-  if (!checked.ok) return checked;
+  const kinds = { ...optionKinds, ...extraKinds };
+  const kindsCheck = checkOptions(options, kinds);
+  if (!kindsCheck.ok) return kindsCheck;
+  const namesCheck = checkOptionNames(options, [...Object.keys(kinds), ...callerOptions]);
+  if (!namesCheck.ok) return namesCheck;
   const {
     pools: specs = [],
     join,

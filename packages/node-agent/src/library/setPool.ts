@@ -26,7 +26,7 @@ interface CallContext {
 
 /** See `Ipam.setPool` and `Ranges.setPool`. */
 export async function setPool(
-  { agent, membership }: RunningMember,
+  running: RunningMember,
   kind: PoolKind,
   spec: string,
   signal: AbortSignal,
@@ -35,12 +35,10 @@ export async function setPool(
     return refuse('bad-pool', 'Pass the pool as a string, such as "vpn=10.8.0.0/19".');
   const parsed = kind.parse(spec);
   if (!parsed.ok) return parsed;
-  if (signal.aborted) return refuseAborted();
-  const key = becomeOperator(agent, membership);
-  if (!key.ok) return key;
-  if (key.value === undefined)
-    return refuse('not-allowed', 'A change of pools needs the authority key.');
-  const call = { agent, signer: signerOf(key.value), signal };
+  const context = beginCall(running, signal);
+  if (!context.ok) return context;
+  const call = context.value;
+  const { agent } = call;
   const pool = parsed.value;
   const current = agent.pools().find(({ name }) => name === pool.name);
   if (current !== undefined) return changePool(call, current, pool, spec);
@@ -54,6 +52,61 @@ export async function setPool(
   return plan.value === undefined ? added : changeProperties(call, pool.name, spec);
 }
 
+/** Returns the refusal of `setPool` that this member can foresee, and changes no pool. */
+export async function checkSetPool(
+  running: RunningMember,
+  kind: PoolKind,
+  spec: string,
+  signal: AbortSignal,
+): Promise<Result<unknown>> {
+  const parsed = kind.parse(spec);
+  if (!parsed.ok) return parsed;
+  const context = beginCall(running, signal);
+  if (!context.ok) return context;
+  const { agent, signer } = context.value;
+  const pool = parsed.value;
+  const current = agent.pools().find(({ name }) => name === pool.name);
+  if (current === undefined)
+    return checkAddition(agent.planAddition(kind.complete(spec), signer.member));
+  const definitionCheck = checkDefinitionFits(current, pool, spec);
+  if (!definitionCheck.ok) return definitionCheck;
+  if (!hasHadPrefix(current, pool))
+    return checkAddition(agent.planGrowth(pool.name, pool.prefix, signer.member));
+  const plan = planProperties(context.value, pool.name, spec);
+  const mayBeReleased = !plan.ok && plan.error.code === 'taken';
+  return mayBeReleased ? planWithCurrentNames(context.value, pool.name, spec) : plan;
+}
+
+function beginCall({ agent, membership }: RunningMember, signal: AbortSignal): Result<CallContext> {
+  if (signal.aborted) return refuseAborted();
+  const key = becomeOperator(agent, membership);
+  if (!key.ok) return key;
+  if (key.value === undefined)
+    return refuse('not-allowed', 'A change of pools needs the authority key.');
+  return ok({ agent, signer: signerOf(key.value), signal });
+}
+
+/** Passes the two codes that `addOrGrowPool` does not treat as refusals. */
+function checkAddition(plan: Result<AdditionPlan>): Result<unknown> {
+  return !plan.ok && ['same', 'version-unknown'].includes(plan.error.code) ? ok(undefined) : plan;
+}
+
+/** Refuses a definition that the existing pool can never have. */
+function checkDefinitionFits(current: PoolReport, pool: Pool, spec: string): Result<void> {
+  const isResized = specifiesBlockLength(spec) && pool.blockLength !== current.blockLength;
+  if (pool.durable !== current.durable || isResized || pool.subnet !== current.subnet)
+    return refuse(
+      'bad-pool',
+      `Pool ${pool.name} exists with another \`durable\`, \`block\` or \`subnet\`, which cannot change. Add a pool with another name.`,
+    );
+  if (!hasHadPrefix(current, pool) && !covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
+    return refuse(
+      'bad-pool',
+      `Pool ${pool.name} can only grow, and ${pool.prefix} does not contain its prefix ${current.prefix}. Add a pool with another name.`,
+    );
+  return ok(undefined);
+}
+
 async function changePool(
   call: CallContext,
   current: PoolReport,
@@ -61,12 +114,8 @@ async function changePool(
   spec: string,
 ): Promise<Result<void>> {
   const { agent, signer } = call;
-  const isResized = specifiesBlockLength(spec) && pool.blockLength !== current.blockLength;
-  if (pool.durable !== current.durable || isResized || pool.subnet !== current.subnet)
-    return refuse(
-      'bad-pool',
-      `Pool ${pool.name} exists with another \`durable\`, \`block\` or \`subnet\`, which cannot change. Add a pool with another name.`,
-    );
+  const definitionCheck = checkDefinitionFits(current, pool, spec);
+  if (!definitionCheck.ok) return definitionCheck;
   const plan = planProperties(call, pool.name, spec);
   // An earlier prefix is no error, so that a program can repeat its calls after the pool has grown further.
   if (hasHadPrefix(current, pool)) {
@@ -78,11 +127,6 @@ async function changePool(
     if (isGatewayMoved && pool.durable) return moveGateway(call, pool.name, spec);
     return changeProperties(call, pool.name, spec);
   }
-  if (!covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
-    return refuse(
-      'bad-pool',
-      `Pool ${pool.name} can only grow, and ${pool.prefix} does not contain its prefix ${current.prefix}. Add a pool with another name.`,
-    );
   // Between the growth and the change, a replica could allocate an address that the change excludes.
   if (!plan.ok || plan.value !== undefined)
     return refuse(
@@ -115,23 +159,30 @@ async function changeProperties(
 /** Makes a change that moves the gateway, unless a name holds the new one. */
 async function moveGateway(call: CallContext, name: string, spec: string): Promise<Result<void>> {
   const { agent, signal } = call;
-  const scope = { pools: [name], signal };
-  // The plan checks this replica's copy of the names, which any lookup brings up to date.
-  const current = await agent.findDurable({ ...scope, name: agent.member });
-  if (!current.ok) return current;
-  const plan = planProperties(call, name, spec);
+  const plan = await planWithCurrentNames(call, name, spec);
   if (!plan.ok) return plan;
   const changed = await changeProperties(call, name, spec);
   if (!changed.ok || plan.value === undefined) return changed;
   // Pool changes are not in the name log, so an allocation that was under way may have got the address.
   const { gateway: address } = plan.value.after;
-  const recheck = await agent.findDurable({ ...scope, address });
+  const recheck = await agent.findDurable({ pools: [name], signal, address });
   const [holder] = recheck.ok ? recheck.value.allocations : [];
   if (holder === undefined) return ok(undefined);
   return refuse(
     'taken',
     `${address} is now the gateway of pool ${name}, but ${JSON.stringify(holder.name)} got it at the same moment. Move that name with update() before the gateway uses the address.`,
   );
+}
+
+/** A plan checks this replica's copy of the names, which any lookup brings up to date. */
+async function planWithCurrentNames(
+  call: CallContext,
+  name: string,
+  spec: string,
+): Promise<Result<PoolPlan | undefined>> {
+  const { agent, signal } = call;
+  const current = await agent.findDurable({ pools: [name], signal, name: agent.member });
+  return current.ok ? planProperties(call, name, spec) : current;
 }
 
 /** Plans the change to the properties that `spec` lists. Returns undefined if the pool already has them. */

@@ -16,6 +16,8 @@ interface AdviceTexts {
   changePool(pool: string, prefix: string, settings: readonly string[]): string;
   grow(pool: string, prefix: string): string;
   forget(member: string): string;
+  /** For lost members without which the others have no quorum. */
+  forgetMajority(members: readonly string[]): string;
 }
 
 const cliAdvice: AdviceTexts = {
@@ -33,6 +35,7 @@ const cliAdvice: AdviceTexts = {
   changePool: (pool, _, settings) => `run "hedgerow pool set ${pool} ${settings.join(' ')}"`,
   grow: (pool, prefix) => `run "hedgerow pool grow ${pool} ${prefix}"`,
   forget: (member) => `run "hedgerow forget ${member}"`,
+  forgetMajority: () => 'follow the steps of "hedgerow doctor"',
 };
 
 const libraryAdvice: AdviceTexts = {
@@ -60,6 +63,8 @@ const libraryAdvice: AdviceTexts = {
   changePool: (pool, prefix, settings) => `call setPool('${pool}=${prefix},${settings.join(',')}')`,
   grow: (pool, prefix) => `call setPool('${pool}=${prefix}')`,
   forget: (member) => `call remove('${member}')`,
+  forgetMajority: (members) =>
+    `call remove([${members.map((each) => `'${each}'`).join(', ')}], { force: true })`,
 };
 
 /** Who reads a message: the program of a library member, or else an operator. */

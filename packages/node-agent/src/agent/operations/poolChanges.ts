@@ -144,8 +144,10 @@ function describeObstacle(parts: Parts, silent: readonly MemberId[]): string {
   const advice = adviceTexts(parts);
   if (first === undefined)
     return `no majority of the members could store it. Look for a full disk in ${advice.status}, and repeat the change.`;
+  if (names.length === 1)
+    return `it needs a majority of the members, and ${first} does not answer. Start it, or ${advice.forget(first)} if it is permanently off. Then repeat the change.`;
   const more = names.length > maxNamedMembers ? ` and ${names.length - maxNamedMembers} more` : '';
-  return `it needs a majority of the members, and these do not answer: ${names.slice(0, maxNamedMembers).join(', ')}${more}. Start them, or ${advice.forget(first)} if that one is permanently off. Then repeat the change.`;
+  return `it needs a majority of the members, and these do not answer: ${names.slice(0, maxNamedMembers).join(', ')}${more}. Start them, and repeat the change. Only if all of them are permanently off, first ${advice.forgetMajority(names)}.`;
 }
 
 /** See `Agent.confirmPool`. */

@@ -1,8 +1,9 @@
 /** Classifies this host's interfaces: which are uplinks, and which belong to containers. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
+import { endianness, type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import type { Address } from '@hedgerow/core/address';
 import { validAddresses } from '../../support/addresses.ts';
 import { listDirectory } from '../../support/files.ts';
 
@@ -91,6 +92,21 @@ export function lanAddresses(
         : { device, address, length: Number(cidr.split('/')[1]) },
     ),
   );
+}
+
+/** The next hops of the routes that leave through this interface. */
+export function routersOf(device: string, root = '/'): readonly Address[] {
+  const ipv4 = readTable(join(root, 'proc/net/route'))
+    .filter(([name]) => name === device)
+    .map(([, , hex = '']) => {
+      // This table has addresses in the CPU's byte order.
+      const bytes = Buffer.from(hex, 'hex');
+      return (endianness() === 'LE' ? bytes.reverse() : bytes).join('.');
+    });
+  const ipv6 = readTable(join(root, 'proc/net/ipv6_route'))
+    .filter((row) => row[9] === device)
+    .map(([, , , , hex = '']) => hex.match(/.{4}/g)?.join(':') ?? '');
+  return validAddresses([...ipv4, ...ipv6]).filter(({ value }) => value !== 0n);
 }
 
 /** The interfaces that have a default route in a routing table of /proc. `columns` gives the table's column numbers. */

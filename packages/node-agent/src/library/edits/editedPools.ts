@@ -1,6 +1,6 @@
 /** Applies the option `pools` to a cluster that exists. An unchanged option needs no other member. */
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { checkPools, type Pool } from '@hedgerow/core/internal/pool';
 import { foundingPools } from '../foundingPools.ts';
 import type { PoolKind } from '../poolSpecs.ts';
 import type { RunningMember } from '../startMember.ts';
@@ -10,6 +10,8 @@ import { planPoolEdit } from './poolDifference.ts';
 /** How one of the two handles changes pools. */
 interface PoolEditor {
   readonly kind: PoolKind;
+  /** Returns the refusal that `setPool` would give for `spec` after the `earlier` ones, if it can be foreseen. */
+  check(spec: string, earlier: readonly string[]): Promise<Result<unknown>>;
   setPool(spec: string): Promise<Result<void>>;
   /** Gives a member that has just started time to learn of the changes that it missed. */
   catchUp?(): Promise<unknown>;
@@ -19,8 +21,9 @@ interface PoolEditor {
 export async function applyEditedPools(
   running: RunningMember,
   specs: readonly string[],
-  { kind, setPool, catchUp }: PoolEditor,
+  editor: PoolEditor,
 ): Promise<Result<void>> {
+  const { kind, catchUp } = editor;
   if (specs.length === 0) return ok(undefined);
   return applyIfEdited(running, 'pools', specs, async (lastSpecs = []) => {
     const plan = (): Result<readonly string[]> => planEdits(running, kind, specs, lastSpecs);
@@ -29,12 +32,42 @@ export async function applyEditedPools(
     await catchUp?.();
     const steps = plan();
     if (!steps.ok) return steps;
-    for (const step of steps.value) {
-      const applied = await setPool(step);
-      if (!applied.ok) return applied;
-    }
-    return steps;
+    const checked = await checkEdit(editor, specs, steps.value);
+    return checked.ok ? applySteps(editor, steps.value) : checked;
   });
+}
+
+/** Checks the whole edit first, because an added or widened pool is permanent. */
+async function checkEdit(
+  { kind, check }: PoolEditor,
+  specs: readonly string[],
+  steps: readonly string[],
+): Promise<Result<unknown>> {
+  for (const [at, step] of steps.entries()) {
+    const checked = await check(step, steps.slice(0, at));
+    if (!checked.ok) return checked;
+  }
+  // Each step fits the cluster's pools, but two steps may still conflict.
+  const together = checkPools(specs.map((spec) => must(kind.parse(spec))));
+  if (together.ok) return together;
+  return refuse(together.error.code, `${together.error.message}. Nothing was changed.`);
+}
+
+/** A step can still fail, for example without a quorum. Its refusal then names the steps that stay in effect. */
+async function applySteps(
+  { setPool }: PoolEditor,
+  steps: readonly string[],
+): Promise<Result<void>> {
+  for (const [at, step] of steps.entries()) {
+    const applied = await setPool(step);
+    if (applied.ok) continue;
+    if (at === 0) return applied;
+    const done = steps.slice(0, at).map((each) => `"${each}"`);
+    const cause = applied.error.message.replace(' Nothing was changed.', '');
+    const message = `The cluster has applied ${done.join(' and ')}, and keeps that even if you undo the edit. "${step}" failed: ${cause}`;
+    return { ok: false, error: { ...applied.error, message } };
+  }
+  return ok(undefined);
 }
 
 function planEdits(

@@ -8,7 +8,7 @@ import { checkClusterAvoidsLan } from './lan.ts';
 import type { Peer, WaitOptions } from './peer.ts';
 import { rangePoolKind } from './pools.ts';
 import { requestRanges } from './request.ts';
-import { setRangePool } from './setPool.ts';
+import { checkSetRangePool, setRangePool } from './setPool.ts';
 
 /** Applies the edits of `pools`. A new peer then checks the pools against its LAN. Codes: those of `setPool`. */
 export async function applyPools(
@@ -18,6 +18,7 @@ export async function applyPools(
 ): Promise<Result<void>> {
   const applied = await applyEditedPools(peer, specs, {
     kind: rangePoolKind,
+    check: (spec, earlier) => checkSetRangePool(peer, spec, earlier, signal),
     setPool: (spec) => setRangePool(peer, spec, signal),
   });
   if (!applied.ok || !peer.ranges.isNew) return applied;

@@ -1,7 +1,6 @@
 /** Keeps the host's own LAN from becoming a range. Its peer would allocate the addresses of hosts, and others would route them away. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
-  contains,
   covers,
   enclosingPrefix,
   formatPrefix,
@@ -10,29 +9,32 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import { bookPool, withheldSpans } from '@hedgerow/core/internal/book';
-import { type Pool, parseProperties, withProperties } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/internal/pool';
 import { prefixesOf } from '@hedgerow/core/internal/spans';
-import { lanAddresses } from '../../host/machine/interfaces.ts';
+import { lanAddresses, routersOf } from '../../host/machine/interfaces.ts';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
-import { changeableSettings } from '../poolSpecs.ts';
+import { poolAfter } from './pools.ts';
 
 /** Addresses of this host's LAN that a peer could get without asking for them. */
 interface Exposure {
-  readonly cidr: string;
+  readonly area: Prefix;
   readonly device: string;
 }
 
 /** Checks the option `pools` before a cluster is founded with it. Code: `bad-pool`. */
 export function checkFoundingAvoidsLan(pools: readonly Pool[]): Result<void> {
-  return checkPools(pools, (_, cidr) => `Append ",exclude=${cidr}" to it in \`pools\`.`);
+  return checkPools(
+    pools,
+    (_, exposures) => `Append "${exclusions('exclude=', exposures)}" to it in \`pools\`.`,
+  );
 }
 
 /** Checks the pools of the cluster that a new peer has joined. Code: `bad-pool`. */
 export function checkClusterAvoidsLan(pools: readonly Pool[]): Result<void> {
   return checkPools(
     pools,
-    ({ name, prefix }, cidr) =>
-      `Call setPool('${name}=${prefix},exclude+=${cidr}') on a running peer, and open this one again.`,
+    ({ name, prefix }, exposures) =>
+      `Call setPool('${name}=${prefix}${exclusions('exclude+=', exposures)}') on a running peer, and open this one again.`,
   );
 }
 
@@ -42,59 +44,85 @@ export function checkChangeAvoidsLan(
   defined: Pool,
   spec: string,
 ): Result<void> {
-  const adviseExclusion = (cidr: string): string => `Append ",exclude+=${cidr}" to its definition.`;
-  if (current === undefined) return checkPools([defined], (_, cidr) => adviseExclusion(cidr));
-  const properties = parseProperties(current, changeableSettings(spec));
-  // `setPool` refuses such settings itself.
-  if (!properties.ok) return ok(undefined);
-  const isGrowth = !covers(prefixOf(current.prefix), prefixOf(defined.prefix));
-  const prefix = isGrowth ? defined.prefix : current.prefix;
-  const changed = withProperties({ ...current, prefix }, properties.value);
-  const earlier = exposuresOf(current).map(({ cidr }) => cidr);
-  const exposure = exposuresOf(changed).find(({ cidr }) => !earlier.includes(cidr));
-  if (exposure === undefined) return ok(undefined);
-  const advice = isGrowth
-    ? 'Add a pool with another name instead of widening this one.'
-    : adviseExclusion(exposure.cidr);
-  return refuseExposure(changed, exposure, advice);
+  const adviseExclusion = (_: Pool, exposures: readonly Exposure[]): string =>
+    `Append "${exclusions('exclude+=', exposures)}" to its definition.`;
+  if (current === undefined) return checkPools([defined], adviseExclusion);
+  const changed = poolAfter(current, defined, spec);
+  const earlier = exposuresOf(current).map(cidrOf);
+  const exposures = exposuresOf(changed).filter((each) => !earlier.includes(cidrOf(each)));
+  if (exposures.length === 0) return ok(undefined);
+  const advice =
+    changed.prefix === current.prefix
+      ? adviseExclusion(changed, exposures)
+      : 'Add a pool with another name instead of widening this one.';
+  return refuseExposures(changed, exposures, advice);
 }
 
 function checkPools(
   pools: readonly Pool[],
-  advise: (pool: Pool, cidr: string) => string,
+  advise: (pool: Pool, exposures: readonly Exposure[]) => string,
 ): Result<void> {
   for (const pool of pools) {
-    const [exposure] = exposuresOf(pool);
-    if (exposure !== undefined) return refuseExposure(pool, exposure, advise(pool, exposure.cidr));
+    const exposures = exposuresOf(pool);
+    if (exposures.length > 0) return refuseExposures(pool, exposures, advise(pool, exposures));
   }
   return ok(undefined);
 }
 
-/** If a pool is only part of a LAN, its operator may have set that part aside, so only the host's own address counts. */
+function cidrOf({ area }: Exposure): string {
+  return formatPrefix(area);
+}
+
+function exclusions(key: 'exclude=' | 'exclude+=', exposures: readonly Exposure[]): string {
+  return exposures.map((each) => `,${key}${cidrOf(each)}`).join('');
+}
+
+/** If a pool is only part of a LAN, its operator may have set that part aside, so only the host and its routers count. */
 function exposuresOf(pool: Pool): readonly Exposure[] {
   const poolPrefix = prefixOf(pool.prefix);
   const withheld = withheldBlocks(pool);
-  return lanAddresses().flatMap(({ device, address: text, length }) => {
-    const [address] = validAddresses([text]);
-    if (address === undefined || !contains(poolPrefix, address)) return [];
-    const area =
-      length >= poolPrefix.length ? enclosingPrefix(address, length) : hostPrefix(address);
-    return subtract(area, withheld).length === 0 ? [] : { cidr: formatPrefix(area), device };
-  });
+  const exposures: Exposure[] = [];
+  for (const { device, address, length } of lanAddresses()) {
+    const ownAreas = validAddresses([address]).map((own) =>
+      length >= poolPrefix.length ? enclosingPrefix(own, length) : hostPrefix(own),
+    );
+    for (const area of [...ownAreas, ...routersOf(device).map(hostPrefix)]) {
+      const isExposed = covers(poolPrefix, area) && subtract(area, withheld).length > 0;
+      const isListed = exposures.some((each) => covers(each.area, area));
+      if (isExposed && !isListed) exposures.push({ area, device });
+    }
+  }
+  return exposures;
 }
 
 /** The blocks that become ranges never, or only on request. */
 function withheldBlocks(pool: Pool): readonly Prefix[] {
   const layout = bookPool(pool);
-  return [...(layout.excluded ?? []), ...withheldSpans(layout).flatMap(prefixesOf)].map((each) =>
-    enclosingPrefix(each, Math.min(each.length, pool.blockLength)),
-  );
+  return blocksAround(pool, [
+    ...(layout.excluded ?? []),
+    ...withheldSpans(layout).flatMap(prefixesOf),
+  ]);
 }
 
-function refuseExposure({ name, prefix }: Pool, exposure: Exposure, advice: string): Result<never> {
-  const step = exposure.cidr === prefix ? 'Use a pool with other addresses.' : advice;
+function blocksAround({ blockLength }: Pool, areas: readonly Prefix[]): readonly Prefix[] {
+  return areas.map((each) => enclosingPrefix(each, Math.min(each.length, blockLength)));
+}
+
+function refuseExposures(
+  pool: Pool,
+  exposures: readonly Exposure[],
+  advice: string,
+): Result<never> {
+  const { name, prefix } = pool;
+  const lostBlocks = blocksAround(
+    pool,
+    exposures.map(({ area }) => area),
+  );
+  const hasOtherBlocks = subtract(prefixOf(prefix), lostBlocks).length > 0;
+  const step = hasOtherBlocks ? advice : 'Use a pool with other addresses.';
+  const devices = [...new Set(exposures.map(({ device }) => device))];
   return refuse(
     'bad-pool',
-    `Pool ${name} (${prefix}) contains ${exposure.cidr}, which is on this host's ${exposure.device}, so a peer could get those addresses as its range. ${step}`,
+    `Pool ${name} (${prefix}) contains ${exposures.map(cidrOf).join(' and ')}, in use on this host's ${devices.join(' and ')} by the host, its routers or its LAN. A peer could get those addresses as its range. ${step}`,
   );
 }

@@ -30,7 +30,10 @@ export async function openRanges<Value = unknown>(
 
 async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const { ranges: cidrs, value, ...options } = { ...allOptions };
-  const settings = parseSettings(options, parseRangePools, { nodeAddresses: 'a list of texts?' });
+  const settings = parseSettings(options, parseRangePools, { nodeAddresses: 'a list of texts?' }, [
+    'ranges',
+    'value',
+  ]);
   if (!settings.ok) return settings;
   const rangesCheck = checkFirstRanges(allOptions, settings.value);
   if (!rangesCheck.ok) return rangesCheck;

@@ -37,8 +37,10 @@ export function checkActiveMember(peer: Peer): Result<void> {
   const alarms = quarantined ? agent.status().alarms : [];
   const isRemoved = alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
   if (isRemoved || agent.leaving().state !== 'no') return refusePeerRemoved();
-  if (quarantined) return refuse('quarantined', alarms.map(({ message }) => message).join(' '));
-  return ok(undefined);
+  if (!quarantined) return ok(undefined);
+  // A refused `openRanges` returns no handle that could tell the id.
+  const causes = alarms.map(({ message }) => `${message}. `).join('');
+  return refuse('quarantined', `${causes}This peer's id is ${agent.member}.`);
 }
 
 /** Returns the stored ranges if the program may use them all. Codes: `not-ready`, and those of `checkActiveMember`. */

@@ -1,10 +1,16 @@
 /** Reads the pool definitions of `openRanges`, and selects the pools of a call. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { parseRangePool, splitSettings } from '@hedgerow/core/internal/pool';
+import {
+  parseProperties,
+  parseRangePool,
+  splitSettings,
+  withProperties,
+} from '@hedgerow/core/internal/pool';
 import { checkRangeSettings, rangePools } from '../../agent/runtime/poolKinds.ts';
 import { withPeerCode } from '../errors.ts';
-import type { PoolKind } from '../poolSpecs.ts';
+import { changeableSettings, type PoolKind } from '../poolSpecs.ts';
 import type { Peer } from './peer.ts';
 
 /** The pools of `openRanges`, whose `subnet` defaults to `block`. */
@@ -29,6 +35,15 @@ export function parseRangePools(specs: readonly string[]): Result<readonly Pool[
     pools.push(pool.value);
   }
   return ok(pools);
+}
+
+/** The pool as `setPool(spec)` would leave it. `defined` is the parsed `spec`. Invalid settings change nothing. */
+export function poolAfter(current: Pool, defined: Pool, spec: string): Pool {
+  const properties = parseProperties(current, changeableSettings(spec));
+  if (!properties.ok) return current;
+  const isGrowth = !covers(prefixOf(current.prefix), prefixOf(defined.prefix));
+  const prefix = isGrowth ? defined.prefix : current.prefix;
+  return withProperties({ ...current, prefix }, properties.value);
 }
 
 /** Returns the pools with these names, or all that can have ranges. Codes: `bad-option`, `unknown-pool`. */
