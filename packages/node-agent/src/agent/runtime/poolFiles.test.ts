@@ -49,7 +49,7 @@ function published(spec: string, found: Found): string {
     findings: {
       readAddresses: () => undefined,
       addresses: own.map(addressOf),
-      localNetwork: { routers: routers.map(addressOf) },
+      localNetwork: { networks: [], routers: routers.map(addressOf) },
       foreign: { machines: foreign.map(finding) },
       held: held.map(finding),
     },

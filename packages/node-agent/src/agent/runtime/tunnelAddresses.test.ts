@@ -19,7 +19,7 @@ it.each([
       options: { runDir: '/nonexistent' },
       bootId: 'boot',
       pools: [{ name: 'default', prefix: '10.0.0.0/24' }],
-      shell: { state: { isLeaving: true, register } },
+      shell: { state: { isLeaving: true, register, blocks: new Map() } },
     } as unknown as Parameters<typeof tunnelAddresses>[0];
     expect(await tunnelAddresses(node)).toEqual({ addresses: [], isComplete: !isNeeded });
   },
@@ -50,7 +50,7 @@ function boot(bootId: string) {
     options: { runDir: run.runDir },
     bootId,
     pools: [run.pool],
-    shell: { state: { booted: true, register } },
+    shell: { state: { booted: true, register, blocks: new Map() } },
   } as unknown as Parameters<typeof tunnelAddresses>[0];
   const store = (): void =>
     runAllSteps(record.update(run.pool, runAllSteps(blocksByClaimedAddress(nodeFiles, place))));

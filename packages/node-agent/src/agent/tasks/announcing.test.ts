@@ -41,7 +41,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     transport: { addresses: () => [] },
     events: new EventEmitter(),
     pools: [],
-    host: { poolFiles: { write: () => true }, routes: { update: () => world.rounds++ } },
+    host: { pools: [], poolFiles: { write: () => true }, routes: { update: () => world.rounds++ } },
   } as unknown as Parts;
   const task = announceAddresses(
     parts,

@@ -48,7 +48,7 @@ test('a file that is too large to parse at once reaches the agent unchanged', as
   const env = await serve({ importDurable });
   const piped = Buffer.from('"bü\\ro\x01😀",10.8.0.2\n'.repeat(100_000));
   const args = ['addr', 'import', '-', '--no-complete', '--column', 'name=DNS name'];
-  expect((await runCommand(args, env, { piped })).out).toContain('stays suspended');
+  expect((await runCommand(args, env, { piped })).out).toContain('allocation is suspended');
   const [data, options] = importDurable.mock.lastCall ?? [];
   expect(piped.equals(data as Buffer)).toBe(true);
   expect(options).toMatchObject({ complete: false, columns: { name: 'DNS name' } });
