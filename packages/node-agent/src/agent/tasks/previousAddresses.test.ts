@@ -92,7 +92,9 @@ it('after a power cut, new containers do not get the addresses of those that sta
   cpSync(join(home, 'state'), disk, { recursive: true });
   const unrecorded = await startAll(numbered('site', 10));
   await agent?.stop();
-  // Overwrite the files in place, or the state directory would count as a copy.
+  // Overwrite the files in place and drop the later marker, or the state directory would count as a restore.
+  for (const file of readdirSync(join(home, 'state')).filter((name) => name.startsWith('marker.')))
+    rmSync(join(home, 'state', file));
   for (const file of readdirSync(disk).filter((name) => name.startsWith('hedgerow.db')))
     writeFileSync(join(home, 'state', file), readFileSync(join(disk, file)));
   await boot();
