@@ -23,7 +23,8 @@ it('`status --json` and `map --json` have the fields that programs rely on', asy
   const node = (name: string, state: string) => {
     const owned = [{ pool: 'default', addresses: count }];
     const addresses = { dial: expect.any(Array), nodeAddresses: expect.any(Array) };
-    return { member: text, name, zone: '', state, ...addresses, owned, told };
+    const link = state === 'connected' && { connectedAt: ['127.0.0.1'] };
+    return { member: text, name, zone: '', state, ...addresses, ...link, owned, told };
   };
   await until('the first sees the second, which has taken what it gave', async () => {
     const { peers, waiting } = await first.status();
