@@ -261,10 +261,11 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 900
     const [pa, pb] = await Promise.all([startPod(site.subnets, a), startPod(site.subnets, b)]);
     site.keepSending(pa, pb.addresses);
     await untilDelivered(pa, pb);
-    expect(await site.sawPayload()).toBe(true);
 
     a.node.install(thisBuild);
     await restart(a, 'wireguard');
+    // Until this switch, the traffic was in clear text.
+    expect(await site.sawPayload()).toBe(true);
     await until('b drops its routes to a', async () =>
       (await statusOf(b)).waiting.some(({ cause }) => cause === 'encryption'),
     );

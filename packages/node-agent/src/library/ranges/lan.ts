@@ -11,6 +11,7 @@ import {
 import { bookPool, withheldSpans } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { prefixesOf } from '@hedgerow/core/internal/spans';
+import { checkCanListInterfaces } from '../../host/machine/host.ts';
 import { lanAddresses, routersOf } from '../../host/machine/interfaces.ts';
 import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 import { poolAfter } from './pools.ts';
@@ -21,8 +22,10 @@ interface Exposure {
   readonly device: string;
 }
 
-/** Checks the option `pools` before a cluster is founded with it. Code: `bad-pool`. */
+/** Checks the option `pools` before a cluster is founded with it. Codes: `bad-pool`, `interfaces`. */
 export function checkFoundingAvoidsLan(pools: readonly Pool[]): Result<void> {
+  const interfaces = checkCanListInterfaces();
+  if (!interfaces.ok) return interfaces;
   return checkPools(
     pools,
     (_, exposures) => `Append "${exclusions('exclude=', exposures)}" to it in \`pools\`.`,
