@@ -2,7 +2,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import { routeToLeader } from './calls.ts';
 import { isCensusPermitted, needsCensus } from './census.ts';
-import { awaitedWitnesses } from './confirmation.ts';
+import { awaitedWitnesses, isSuspensionDue } from './confirmation.ts';
 import { rivalsOf } from './forks.ts';
 import { maxVoters } from './limits.ts';
 import {
@@ -32,6 +32,7 @@ export function statusOf(replica: Replica): NameLogStatus {
     hasJoined: isSelfVoter || hasAllVoters(replica),
     mayLeave: replica.view.isLeaving && !isSelfVoter && isVoterListStored(replica),
     isUnverified: table.isUnverified,
+    isSuspensionDue: isSuspensionDue(replica),
     unconfirmedBy: awaitedWitnesses(replica),
     rivals: rivalsOf(replica),
     discarded: head.hasLostFork ? replica.storage.discarded.length : undefined,

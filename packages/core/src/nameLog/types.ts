@@ -177,6 +177,8 @@ export interface NameLogStatus {
   readonly mayLeave: boolean;
   /** True while automatic allocation is suspended. */
   readonly isUnverified: boolean;
+  /** True while this replica or a reachable one has yet to suspend it. */
+  readonly isSuspensionDue: boolean;
   /** The members for which a copied store waits before it votes. The list is empty once the store is confirmed. */
   readonly unconfirmedBy: readonly MemberId[];
   /** The reachable members whose history contradicts this replica's. */

@@ -2,6 +2,7 @@
  * Decides what an import means for a name log that may lack names whose devices still use their addresses. That is so after a
  * lost majority, and after the import of a backup. Only the caller can say that no name is missing.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
@@ -45,6 +46,7 @@ export async function withNameLogRecovery(
     return work();
   const nameLogResult = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
   if (!nameLogResult.ok) return nameLogResult;
+  if (complete) await untilReplicasHaveSuspended(parts, signal);
   // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported
   // names, and must not resume allocation.
   let isSuspended = sharedNames.status()?.isUnverified;
@@ -62,6 +64,22 @@ export async function withNameLogRecovery(
   if (dryRun) return report;
   const resumeResult = await sharedNames.call({ type: 'resume' }, { signal });
   return resumeResult.ok ? report : resumeResult;
+}
+
+/** How often, and at what interval in milliseconds, a complete import looks for replicas that have yet to suspend allocation. */
+const [maxSuspensionChecks, suspensionCheckMs] = [100, 100];
+
+/** Each restored replica suspends allocation itself. One that did so after the import would undo the confirmation. */
+async function untilReplicasHaveSuspended(
+  { sharedNames }: Parts,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  for (let checks = 0; checks < maxSuspensionChecks; checks++) {
+    if (!sharedNames.status()?.isSuspensionDue) return;
+    await sleep(suspensionCheckMs);
+    // The replies to a read carry the other replicas' current state.
+    if (!(await sharedNames.call({ type: 'read' }, { signal })).ok) return;
+  }
 }
 
 /** True if a row of the file is in a `durable=only` pool. An empty file counts too: it is the export of an empty table. */
