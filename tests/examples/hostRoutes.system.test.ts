@@ -184,7 +184,7 @@ describe.skipIf(requires(needs))('five hosts with a range each', () => {
   it("give the destroyed founder's range to its replacement", async () => {
     const [lost, survivor] = [peers.shift(), peers[0]] as [Peer, Peer];
     await powerOff(lost);
-    must(await survivor.program.call('remove', lost.name));
+    must(await survivor.program.call('remove', lost.name, { now: true }));
     expect((await add(6, survivor)).ranges).toEqual(lost.ranges);
     await expectTraffic(peers);
   });
