@@ -33,7 +33,7 @@ export function storedState(stateDir: string): string {
 
 /** The test's own containers, which start and end during an attack, change these notes. */
 function isPreviousAddress({ name }: Record<string, unknown>): boolean {
-  return typeof name === 'string' && name.startsWith('previous ');
+  return typeof name === 'string' && /^(previous|upcoming) /.test(name);
 }
 
 /** Ignores promises to the owner, whose periodic reads of its register raise the promised ballot. */
