@@ -57,7 +57,6 @@ const proposerDelayMs = 5_000;
  */
 const proposerDelaysPerRound = 6;
 
-
 const noDeadline = Number.POSITIVE_INFINITY;
 
 /**

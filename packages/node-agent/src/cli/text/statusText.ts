@@ -364,7 +364,6 @@ function offlineValidityText({ state, until }: OfflineStatus): string {
   }
 }
 
-
 /**
  * The paragraph on checkpoints in `hedgerow status`. There is none before the first checkpoint, unless that is offered,
  * or is due and waits for members.
