@@ -1,9 +1,8 @@
 /**
- * `Result`, refusals and option checks, which all of core uses. Import the rest by subpath, such as
+ * `Result` and refusals, which all of core uses. Import the rest by subpath, such as
  * `@hedgerow/core/address`, so that a program loads only what it needs.
  *
  * @module
  */
 export { issueText } from './issueText.ts';
-export { checkOptions, type OptionKind, type OptionKinds } from './options.ts';
 export { must, ok, type Refusal, RefusalError, type Result, refuse } from './result.ts';

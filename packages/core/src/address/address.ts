@@ -1,7 +1,7 @@
 // Parses, formats and compares single addresses. Parsing never throws: a refusal says what is wrong and what to write.
 
-import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 import { explainAddress } from './explain.ts';
 import { readIpv4, writeIpv4 } from './ipv4.ts';
 import { readIpv6, writeIpv6 } from './ipv6.ts';
@@ -18,7 +18,7 @@ export function bitsOf(family: Family): 32 | 128 {
  */
 export function parseAddress(text: string): Result<Address, Refusal<'bad-address'>> {
   if (typeof text !== 'string')
-    return refuse('bad-address', wrongTypeMessage('address', 'a text', text));
+    return refuse('bad-address', wrongTypeMessage('address', 'a string', text));
   const address = readAddress(text, text.length);
   return address ? ok(address) : refuse('bad-address', explainAddress(text));
 }

@@ -1,8 +1,8 @@
 // CIDR prefixes: text, order, bounds. Every Prefix made here has its host bits clear.
 
 import { memoized } from '../memoized.ts';
-import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 import { bitsOf, compareAddress, formatAddress, readAddress } from './address.ts';
 import { explainAddress, quote } from './explain.ts';
 import type { Address, Cidr, Prefix } from './types.ts';
@@ -16,7 +16,7 @@ export type PrefixRefusal = Refusal<'bad-prefix' | 'host-bits'>;
  */
 export function parsePrefix(text: string): Result<Prefix, PrefixRefusal> {
   if (typeof text !== 'string')
-    return refuse('bad-prefix', wrongTypeMessage('prefix', 'a text', text));
+    return refuse('bad-prefix', wrongTypeMessage('prefix', 'a string', text));
   const slash = text.indexOf('/');
   if (slash < 0)
     return refuse('bad-prefix', `${quote(text)} has no prefix length, as in 10.0.0.0/24`);

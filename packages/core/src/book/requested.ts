@@ -10,9 +10,9 @@ import {
   quote,
 } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { formatSpan, parseSpan, prefixesOf } from '../spans/spans.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 import { reservedReason } from './candidates.ts';
 import { blockOf } from './subnet.ts';
 import type { BookPool, Place, ReservedReason } from './types.ts';
@@ -41,7 +41,7 @@ export function parseExcluded(
  */
 export function parseRequested(text: string): Result<Address, Refusal<'bad-request'>> {
   if (typeof text !== 'string')
-    return refuse('bad-request', wrongTypeMessage('requested address', 'a text', text));
+    return refuse('bad-request', wrongTypeMessage('requested address', 'a string', text));
   const [head = '', length, rest] = text.split('/', 3);
   const parsed = parseAddress(head);
   if (!parsed.ok) return refuse('bad-request', `requested address: ${parsed.error.message}`);

@@ -9,9 +9,9 @@ import {
   subtract,
 } from '../address/index.ts';
 import type { Cidr } from '../address/types.ts';
-import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { parseSpan, prefixesOf, splitList } from '../spans/spans.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 
 /** Maximum excluded prefixes per pool. The plugin reads them all at every ADD. */
 export const maxExcludedPrefixes = 64;

@@ -13,8 +13,8 @@ import {
   quote,
   specialRange,
 } from '../address/index.ts';
-import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 import {
   containersOnlyMessage,
   fragmentationProblem,
@@ -70,7 +70,7 @@ function findConflict(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined 
 /** Validates one pool, which may be untrusted input. Does not compare it with other pools. */
 export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
-    return refuse('bad-pool', wrongTypeMessage('pool.name', 'a text', pool?.name));
+    return refuse('bad-pool', wrongTypeMessage('pool.name', 'a string', pool?.name));
   if (!/^[a-z0-9-]{1,63}$/.test(pool.name)) {
     return refuseBadPool(
       pool.name,

@@ -8,9 +8,9 @@ import {
   prefixOf,
   quote,
 } from '../address/index.ts';
-import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { parseSpan, prefixesOf } from '../spans/spans.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 import { autoBlockLength, largeBlockLength } from './blockSize.ts';
 import { checkPool, type PoolRefusal, refuseBadPool } from './pool.ts';
 import {
@@ -105,7 +105,8 @@ type ParsedSpec = Omit<Pool, 'blockLength' | 'subnet'> &
   Partial<Pick<Pool, 'blockLength' | 'subnet'>>;
 
 function readSpec(text: string): Result<ParsedSpec, PoolRefusal> {
-  if (typeof text !== 'string') return refuse('bad-pool', wrongTypeMessage('pool', 'a text', text));
+  if (typeof text !== 'string')
+    return refuse('bad-pool', wrongTypeMessage('pool', 'a string', text));
   const [head = '', ...tail] = text.split(',');
   const [name = '', cidr] = head.split(/=(.*)/s, 2).map((part) => part.trim());
   if (cidr === undefined)

@@ -3,7 +3,6 @@
  * that keep the form and the order in which they were written: `FIRST-LAST`, a prefix or one address.
  */
 import { formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';
-import { wrongTypeMessage } from '../options.ts';
 import { must, ok, type Result, refuse } from '../result.ts';
 import {
   formatSpan,
@@ -14,6 +13,7 @@ import {
   splitList,
   withoutSpans,
 } from '../spans/spans.ts';
+import { wrongTypeMessage } from '../wrongType.ts';
 
 /** Most items in `range`, and in `static`. The plugin reads them at every ADD. */
 export const maxRanges = 32;

@@ -5,7 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Address, Prefix } from '@hedgerow/core/address';
 import { addAddressesAdvice, checkRequested, parseExcluded } from '@hedgerow/core/internal/book';
 import {
@@ -45,8 +45,8 @@ import type {
   AllocationRequest,
 } from '../contract/allocator.ts';
 import { nameToLabel } from '../support/holderNames.ts';
+import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
 import { isSocketListening } from '../support/sockets.ts';
-import { checkStrictOptions } from '../support/strictOptions.ts';
 import { checkFallbackPools, readPoolsWithFallbacks } from './chains.ts';
 import {
   type AllocatorContext,
@@ -84,21 +84,21 @@ interface ValidatedRequest {
 }
 
 /** The types of the fields of `AddressOptions`, for validation at run time. */
-export const addressOptionKinds: OptionKinds<AddressOptions> = {
-  requested: 'a list of texts?',
-  exclude: 'a list of texts?',
-  waitMs: 'a number?',
-  signal: 'an AbortSignal?',
+export const addressOptionSchemas: OptionSchemas<AddressOptions> = {
+  requested: optional.strings,
+  exclude: optional.strings,
+  waitMs: optional.number,
+  signal: optional.signal,
 };
-const optionKinds: OptionKinds<AllocationRequest> = {
-  ...addressOptionKinds,
-  attachment: 'a text or an object',
-  pools: 'a list of texts',
-  fallbackPools: 'an object?',
-  stickyName: 'a text?',
-  previousName: 'a text?',
-  pod: 'a text?',
-  netns: 'a text?',
+const optionSchemas: OptionSchemas<AllocationRequest> = {
+  ...addressOptionSchemas,
+  attachment: required.stringOrObject,
+  pools: required.strings,
+  fallbackPools: optional.object,
+  stickyName: optional.string,
+  previousName: optional.string,
+  pod: optional.string,
+  netns: optional.string,
 };
 
 /** See `Allocator.allocate`. */
@@ -106,7 +106,7 @@ export async function allocate(
   context: AllocatorContext,
   options: AllocationRequest,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
-  const checked = checkStrictOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionSchemas);
   if (!checked.ok) return checked;
   const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = options;
   const attachment = attachmentOf(context, options.attachment);

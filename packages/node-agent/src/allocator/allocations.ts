@@ -3,7 +3,7 @@
  * works even if the pools cannot be read.
  */
 
-import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
   contains,
@@ -44,7 +44,7 @@ import type {
   Holder,
   OpenPoolInfo,
 } from '../contract/allocator.ts';
-import { checkStrictOptions } from '../support/strictOptions.ts';
+import { checkOptions, checkStrictOptions, optional, required } from '../support/options.ts';
 import {
   type AllocatorContext,
   allocationOf,
@@ -141,13 +141,13 @@ export function release(
   context: AllocatorContext,
   held: Parameters<Allocator['release']>[0],
 ): AllocatorResult<readonly Held[]> {
-  const attachmentKind =
-    held?.address === undefined ? 'a text or an object' : 'a text or an object?';
+  const attachmentSchema =
+    held?.address === undefined ? required.stringOrObject : optional.stringOrObject;
   // An entry of `list` is a valid argument, and has further fields.
   const check = 'cidr' in Object(held) ? checkOptions : checkStrictOptions;
   const checked = check<ReleaseTarget>(held, {
-    attachment: attachmentKind,
-    address: 'a text?',
+    attachment: attachmentSchema,
+    address: optional.string,
   });
   if (!checked.ok) return checked;
   const { attachment: name, address } = checked.value;

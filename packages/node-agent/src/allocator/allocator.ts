@@ -13,7 +13,7 @@ import {
 } from '@hedgerow/core/internal/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
-import { checkStrictOptions } from '../support/strictOptions.ts';
+import { checkStrictOptions, optional, required } from '../support/options.ts';
 import { allocate } from './allocate.ts';
 import {
   holderOf,
@@ -34,9 +34,9 @@ export function openAllocator(
   options: AllocatorOptions,
 ): Result<Allocator, Refusal<'bad-option' | 'bad-name' | 'relative-path'>> {
   const checked = checkStrictOptions(options, {
-    network: 'a text',
-    runDir: 'a text?',
-    isAdopting: 'true or false?',
+    network: required.string,
+    runDir: optional.string,
+    isAdopting: optional.boolean,
   });
   if (!checked.ok) return checked;
   const { network, runDir = defaultRunDir, isAdopting = false } = options;

@@ -1,7 +1,7 @@
 /** Builds the methods of `Ipam` from those of the agent. They refuse unknown options, and use only `durable=only` pools. */
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { exportOptionKinds } from '../agent/operations/durableExport.ts';
-import { importOptionKinds } from '../agent/operations/durableFiles.ts';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { exportOptionSchemas } from '../agent/operations/durableExport.ts';
+import { importOptionSchemas } from '../agent/operations/durableFiles.ts';
 import type { Agent } from '../contract/agent.ts';
 import type {
   Ipam,
@@ -14,7 +14,13 @@ import type {
 import type { PoolReport } from '../contract/pools.ts';
 import { withoutFallbackMark } from '../support/durableFile/poolDefinitions.ts';
 import { checkHolderName } from '../support/holderNames.ts';
-import { checkStrictOptions } from '../support/strictOptions.ts';
+import {
+  checkOptions,
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../support/options.ts';
 import { allocateInDefaultPools } from './defaultPools.ts';
 import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from './errors.ts';
 import { foundingPools } from './foundingPools.ts';
@@ -26,30 +32,30 @@ import type { RunningMember } from './startMember.ts';
 import { watchChanges } from './watchChanges.ts';
 import { withoutUndefined } from './withoutUndefined.ts';
 
-const scopeOptionKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
+const scopeOptionSchemas = { pools: optional.strings, signal: optional.signal } as const;
 
 /** The option types of the methods that accept more options than those of `IpamScope`. */
-const optionKinds = {
+const optionSchemas = {
   allocate: {
-    ...scopeOptionKinds,
-    requested: 'a list of texts?',
-    adopt: 'true or false?',
-    fallbackPools: 'an object?',
-    waitMs: 'a number?',
-    value: 'any value?',
+    ...scopeOptionSchemas,
+    requested: optional.strings,
+    adopt: optional.boolean,
+    fallbackPools: optional.object,
+    waitMs: optional.number,
+    value: optional.value,
   },
   update: {
-    name: 'a text?',
-    value: 'any value?',
-    requested: 'a list of texts?',
-    ifRevision: 'a number?',
-    waitMs: 'a number?',
-    signal: 'an AbortSignal?',
+    name: optional.string,
+    value: optional.value,
+    requested: optional.strings,
+    ifRevision: optional.number,
+    waitMs: optional.number,
+    signal: optional.signal,
   },
-  release: { ...scopeOptionKinds, ifRevision: 'a number?' },
-  list: { ...scopeOptionKinds, allowStale: 'true or false?' },
-  export: exportOptionKinds,
-  import: importOptionKinds,
+  release: { ...scopeOptionSchemas, ifRevision: optional.number },
+  list: { ...scopeOptionSchemas, allowStale: optional.boolean },
+  export: exportOptionSchemas,
+  import: importOptionSchemas,
 } as const;
 
 /**
@@ -59,7 +65,7 @@ const optionKinds = {
 type NamedAllocationResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 
 /** Refuses invalid options, and any call once the replica is closed. */
-type OptionCheck = <T extends object>(options: T, expected: OptionKinds<T>) => Result<T>;
+type OptionCheck = <T extends object>(options: T, expected: OptionSchemas<T>) => Result<T>;
 
 /** Creates the object that `openIpam` returns. */
 export function ipamHandle(running: RunningMember): Ipam {
@@ -67,7 +73,7 @@ export function ipamHandle(running: RunningMember): Ipam {
   const closeController = new AbortController();
   const currentPools = trackPools(agent);
 
-  function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
+  function check<T extends object>(options: T, expected: OptionSchemas<T>): Result<T> {
     return closeController.signal.aborted ? refuseClosed() : checkStrictOptions(options, expected);
   }
 
@@ -81,7 +87,7 @@ export function ipamHandle(running: RunningMember): Ipam {
     agent,
     ...addressMethods(agent, membership, currentPools, check),
     watch(options = {}) {
-      const checked = check(options, scopeOptionKinds);
+      const checked = check(options, scopeOptionSchemas);
       if (!checked.ok) return withPublicCode(checked);
       const pools = selectPools(currentPools(), options);
       return pools.ok
@@ -89,7 +95,7 @@ export function ipamHandle(running: RunningMember): Ipam {
         : withPublicCode(pools);
     },
     async setPool(spec, options = {}) {
-      const checked = check(options, { signal: 'an AbortSignal?' });
+      const checked = check(options, { signal: optional.signal });
       if (!checked.ok) return withPublicCode(checked);
       const signal = AbortSignal.any([
         closeController.signal,
@@ -99,13 +105,13 @@ export function ipamHandle(running: RunningMember): Ipam {
       return withPublicCode(await setPool(running, durablePoolKind, definition, signal));
     },
     async invite(options = {}) {
-      const checked = check(options, { ttlMs: 'a number?' });
+      const checked = check(options, { ttlMs: optional.number });
       return withPublicCode(
         checked.ok ? createInvitation(agent, membership, withoutUndefined(options)) : checked,
       );
     },
     async remove(replica, options = {}) {
-      const checked = check(options, { signal: 'an AbortSignal?', force: 'true or false?' });
+      const checked = check(options, { signal: optional.signal, force: optional.boolean });
       if (!checked.ok) return withPublicCode(checked);
       const operator = becomeOperator(agent, membership);
       if (!operator.ok) return withPublicCode(operator, 'not-allowed');
@@ -120,7 +126,7 @@ export function ipamHandle(running: RunningMember): Ipam {
 /** Checks a call's options, and runs it on the pools that they select. */
 type PoolCallRunner = <T extends IpamScope, Value>(
   options: T,
-  expected: OptionKinds<T>,
+  expected: OptionSchemas<T>,
   call: (pools: readonly string[]) => Promise<Result<Value>>,
 ) => Promise<IpamResult<Value>>;
 
@@ -151,7 +157,7 @@ function addressMethods(
   const runInPools = createPoolCallRunner(agent, currentPools, check);
   return {
     allocate: (name, options = {}) =>
-      runInPools(options, optionKinds.allocate, async (pools) => {
+      runInPools(options, optionSchemas.allocate, async (pools) => {
         const fallbacks = checkFallbacks(currentPools(), options);
         if (!fallbacks.ok) return fallbacks;
         const request = { ...withoutUndefined(options), name, pools };
@@ -161,12 +167,12 @@ function addressMethods(
         return allocated as NamedAllocationResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     update: (name, options) =>
-      runInPools(options, optionKinds.update, () => {
+      runInPools(options, optionSchemas.update, () => {
         const updated = agent.updateDurable({ ...options, name, newName: options.name });
         return updated as NamedAllocationResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     lookup: (name, options = {}) =>
-      runInPools(options, scopeOptionKinds, async (pools) => {
+      runInPools(options, scopeOptionSchemas, async (pools) => {
         const nameCheck = checkName(name);
         if (!nameCheck.ok) return nameCheck;
         const found = await (agent.findDurable({
@@ -177,7 +183,7 @@ function addressMethods(
         return found.ok ? ok(found.value.allocations) : found;
       }),
     release: (name, options = {}) =>
-      runInPools(options, optionKinds.release, async (pools) => {
+      runInPools(options, optionSchemas.release, async (pools) => {
         const nameCheck = checkName(name);
         return nameCheck.ok
           ? (agent.releaseDurable({ ...options, name, pools }) as NamedAllocationResult)
@@ -186,15 +192,15 @@ function addressMethods(
     list: (options = {}) =>
       runInPools(
         options,
-        optionKinds.list,
+        optionSchemas.list,
         (pools) => agent.findDurable({ ...options, pools }) as NamedAllocationResult<IpamList>,
       ),
     export: (options = {}) =>
-      runInPools(options, optionKinds.export, (pools) =>
+      runInPools(options, optionSchemas.export, (pools) =>
         agent.exportDurable({ ...options, pools }),
       ),
     import: (data, options = {}) =>
-      runInPools(options, optionKinds.import, (pools) =>
+      runInPools(options, optionSchemas.import, (pools) =>
         agent.importDurable(data, { ...options, pools }),
       ),
   };
@@ -225,7 +231,7 @@ function trackRemoval(agent: Agent): () => boolean {
 
 /** Refuses a missing name, which the agent would take to mean all names. */
 export function checkName(name: string): Result<unknown> {
-  const checked = checkOptions({ name }, { name: 'a text' });
+  const checked = checkOptions({ name }, { name: required.string });
   return checked.ok ? checkHolderName(name) : checked;
 }
 

@@ -1,14 +1,20 @@
 /** Checks all options of `openIpam` and `openRanges` before they change anything. */
 
 import { resolve } from 'node:path';
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
 import { checkAgentOptions } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import type { Log } from '../contract/log.ts';
-import { checkOptionNames } from '../support/strictOptions.ts';
+import {
+  checkOptionNames,
+  checkOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../support/options.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
@@ -24,37 +30,37 @@ export interface Settings {
   readonly list: ReplicaList | undefined;
 }
 
-const optionKinds: OptionKinds<IpamOptions> = {
-  stateDir: 'a text',
-  pools: 'a list of texts?',
-  replicas: 'a list of texts?',
-  secret: 'a text?',
-  create: 'true or false?',
-  join: 'a text?',
-  cluster: 'a text?',
-  signal: 'an AbortSignal?',
-  name: 'a text?',
-  zone: 'a text?',
-  listen: 'a list of texts?',
-  advertise: 'a list of texts?',
-  peers: 'a list of texts?',
-  api: 'true or false?',
-  runDir: 'a text?',
-  http: 'a text?',
-  log: 'an object?',
-  tuning: 'an object?',
-  adopt: 'true or false?',
-  alone: 'true or false?',
+const optionSchemas: OptionSchemas<IpamOptions> = {
+  stateDir: required.string,
+  pools: optional.strings,
+  replicas: optional.strings,
+  secret: optional.string,
+  create: optional.boolean,
+  join: optional.string,
+  cluster: optional.string,
+  signal: optional.signal,
+  name: optional.string,
+  zone: optional.string,
+  listen: optional.strings,
+  advertise: optional.strings,
+  peers: optional.strings,
+  api: optional.boolean,
+  runDir: optional.string,
+  http: optional.string,
+  log: optional.object,
+  tuning: optional.object,
+  adopt: optional.boolean,
+  alone: optional.boolean,
 };
 
 /**
- * Parses the options, and refuses unknown ones. `extraKinds` admits further options of the agent. `callerOptions` names
+ * Parses the options, and refuses unknown ones. `extraSchemas` admits further options of the agent. `callerOptions` names
  * those that the caller has taken out, so that a refusal lists them too.
  */
 export function parseSettings(
   options: IpamOptions,
   parsePools: (specs: readonly string[]) => Result<readonly Pool[]>,
-  extraKinds: Partial<OptionKinds<AgentOptions>> = {},
+  extraSchemas: Partial<OptionSchemas<AgentOptions>> = {},
   callerOptions: readonly string[] = [],
 ): Result<Omit<Settings, 'role'>> {
   // The general check would quote the value.
@@ -65,10 +71,10 @@ export function parseSettings(
       'bad-option',
       '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
     );
-  const kinds = { ...optionKinds, ...extraKinds };
-  const kindsCheck = checkOptions(options, kinds);
-  if (!kindsCheck.ok) return kindsCheck;
-  const namesCheck = checkOptionNames(options, [...Object.keys(kinds), ...callerOptions]);
+  const schemas = { ...optionSchemas, ...extraSchemas };
+  const schemasCheck = checkOptions(options, schemas);
+  if (!schemasCheck.ok) return schemasCheck;
+  const namesCheck = checkOptionNames(options, [...Object.keys(schemas), ...callerOptions]);
   if (!namesCheck.ok) return namesCheck;
   const {
     pools: specs = [],

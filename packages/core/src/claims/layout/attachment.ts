@@ -3,8 +3,8 @@
  * A name that passed the checks here is safe as part of a path and separates unambiguously.
  */
 import { quote } from '../../address/explain.ts';
-import { wrongTypeMessage } from '../../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';
+import { wrongTypeMessage } from '../../wrongType.ts';
 import { attachmentsPath, maxNameBytes, type RunPlace } from './paths.ts';
 
 /** CNI specification, section 2: network name, `CNI_CONTAINERID` and `CNI_IFNAME`. */
@@ -32,7 +32,7 @@ export function checkContainerId(name: string): Result<string, Refusal<'bad-name
 }
 
 function checkName(what: string, name: string): Result<string, Refusal<'bad-name'>> {
-  if (typeof name !== 'string') return refuse('bad-name', wrongTypeMessage(what, 'a text', name));
+  if (typeof name !== 'string') return refuse('bad-name', wrongTypeMessage(what, 'a string', name));
   if (name.length > maxNameBytes)
     return refuse('bad-name', `the ${what} has ${name.length} bytes; the limit is ${maxNameBytes}`);
   if (namePattern.test(name)) return ok(name);
@@ -44,7 +44,7 @@ function checkName(what: string, name: string): Result<string, Refusal<'bad-name
 /** Checks an interface name as Linux and CNI limit it. */
 export function checkIfname(name: string): Result<string, Refusal<'bad-name'>> {
   if (typeof name !== 'string')
-    return refuse('bad-name', wrongTypeMessage('interface name', 'a text', name));
+    return refuse('bad-name', wrongTypeMessage('interface name', 'a string', name));
   const problem = ifnameProblem(name);
   return problem === undefined
     ? ok(name)

@@ -1,11 +1,11 @@
 /** The operations that allocate, inspect and release addresses. */
 
-import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, bitsOf, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/internal/claims';
 import { holdDownLeftMs, stickyBindingAt } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { addressOptionKinds, allocate as allocateOn } from '../../allocator/allocate.ts';
+import { addressOptionSchemas, allocate as allocateOn } from '../../allocator/allocate.ts';
 import { release as releaseOn } from '../../allocator/allocations.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type {
@@ -18,7 +18,12 @@ import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { detach } from '../../support/bugs.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 import { runInTurns } from '../../support/turns.ts';
 import type { HeldAddress } from '../runtime/findings.ts';
 import { addressLocation } from '../runtime/locations.ts';
@@ -41,10 +46,9 @@ import { durableOnlyPoolCounts } from './sharedCounts.ts';
 export function addressMethods({ parts, stopSignal, guard }: MethodContext): AddressMethods {
   const { ranges } = parts;
   const runDirectory = parts.host?.runDirectory;
-  const optionalBooleanKind = 'true or false?';
   const guardedRelease = guard(
     (_, address: string, isForced?: boolean) => releaseAddress(parts, address, isForced),
-    { address: 'a text', force: optionalBooleanKind },
+    { address: required.string, force: optional.boolean },
   );
   return {
     addresses: () => (ranges ? rangeAddresses(ranges) : (runDirectory?.addresses() ?? [])),
@@ -56,7 +60,7 @@ export function addressMethods({ parts, stopSignal, guard }: MethodContext): Add
     ],
     async collectGarbage(options?: unknown) {
       const { dryRun = false } = must(
-        parseFlags<{ dryRun?: boolean }>([options], { dryRun: optionalBooleanKind }),
+        parseFlags<{ dryRun?: boolean }>([options], { dryRun: optional.boolean }),
       );
       return (
         runDirectory?.collect(dryRun) ?? { dryRun, leaks: [], swept: { entries: 0, leftovers: 0 } }
@@ -66,18 +70,18 @@ export function addressMethods({ parts, stopSignal, guard }: MethodContext): Add
     async acceptLoss(options?: unknown) {
       if (stopSignal.aborted) return refuseStopped();
       const result = parseFlags<{ ignoreBlind?: boolean }>([options], {
-        ignoreBlind: optionalBooleanKind,
+        ignoreBlind: optional.boolean,
       });
       if (!result.ok) return result;
       return runDirectory?.loss.accept(result.value.ignoreBlind) ?? ok({ lost: [] });
     },
-    showAddress: guard(showAddress, { address: 'a text' }),
-    showBlock: guard(showBlock, { block: 'a text' }),
+    showAddress: guard(showAddress, { address: required.string }),
+    showBlock: guard(showBlock, { block: required.string }),
     releaseAddress(address: string, options?: unknown) {
-      const result = parseFlags<{ force?: boolean }>([options], { force: optionalBooleanKind });
+      const result = parseFlags<{ force?: boolean }>([options], { force: optional.boolean });
       return result.ok ? guardedRelease(address, result.value.force) : result;
     },
-    dropName: guard(dropStickyName, { address: 'a text' }),
+    dropName: guard(dropStickyName, { address: required.string }),
     allocate: async (request) => {
       if (stopSignal.aborted) return refuseStopped();
       const result = await allocate(parts, request, stopSignal);
@@ -228,18 +232,18 @@ function dropStickyName(
 const libraryNetwork = 'library';
 
 type AllocateRequest = Parameters<Agent['allocate']>[0];
-const optionKinds: OptionKinds<AllocateRequest> = {
-  ...addressOptionKinds,
-  pool: 'a text',
-  attachment: 'a text or an object',
+const optionSchemas: OptionSchemas<AllocateRequest> = {
+  ...addressOptionSchemas,
+  pool: required.string,
+  attachment: required.stringOrObject,
 };
 
 /** `Agent.allocate` does not declare these options, but passes them on to the allocator. */
-const containerOptionKinds = {
-  fallbackPools: 'an object?',
-  stickyName: 'a text?',
-  pod: 'a text?',
-  netns: 'a text?',
+const containerOptionSchemas = {
+  fallbackPools: optional.object,
+  stickyName: optional.string,
+  pod: optional.string,
+  netns: optional.string,
 } as const;
 
 /** See `Agent.allocate`. `stopSignal`: aborted when the agent stops. */
@@ -248,7 +252,7 @@ async function allocate(
   options: AllocateRequest,
   stopSignal: AbortSignal,
 ): ReturnType<Agent['allocate']> {
-  const checked = checkStrictOptions(options, { ...optionKinds, ...containerOptionKinds });
+  const checked = checkStrictOptions(options, { ...optionSchemas, ...containerOptionSchemas });
   if (!checked.ok) return checked;
   const { pool, signal = stopSignal, ...request } = options;
   if (parts.env.replica.pools.current.get(pool)?.durable)
@@ -278,7 +282,7 @@ function release(
   { host }: Parts,
   request: Parameters<Agent['release']>[0],
 ): ReturnType<Agent['release']> {
-  const checked = checkStrictOptions(request, { attachment: 'a text or an object' });
+  const checked = checkStrictOptions(request, { attachment: required.stringOrObject });
   if (!checked.ok) return checked;
   const { attachment } = request;
   if (host === undefined) return ok(undefined);

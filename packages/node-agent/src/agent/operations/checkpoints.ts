@@ -1,10 +1,11 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkpointStatus, isCheckpointRefused } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
+import { checkOptions, required } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from '../status/peers.ts';
 import { type MethodContext, refuseStopped } from './guard.ts';
@@ -53,7 +54,7 @@ async function takeCheckpoint(
 }
 
 function checkId(id: string): Result<unknown> {
-  const checked = checkOptions({ id }, { id: 'a text' });
+  const checked = checkOptions({ id }, { id: required.string });
   if (!checked.ok || /^[0-9a-f]{64}$/.test(id)) return checked;
   return refuse(
     'bad-option',

@@ -11,7 +11,7 @@ import type {
   MissingMember,
 } from '../../contract/clusterView.ts';
 import { withPrefixLength } from '../../support/addresses.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions, optional, required } from '../../support/options.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { durablePools, rangePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -51,17 +51,21 @@ export function clusterViewMethods(
 ): ClusterViewMethods {
   const pollPoolTotals = createTotalsPoller(parts);
   return {
-    showClusterAddress: async (address) => guard(showOnOwner, { address: 'a text' })(address),
+    showClusterAddress: async (address) =>
+      guard(showOnOwner, { address: required.string })(address),
     listClusterAddresses: async (options = {}) => {
       if (stopSignal.aborted) return refuseStopped();
-      const checked = checkStrictOptions(options, { name: 'a text?', cursor: 'a text?' });
+      const checked = checkStrictOptions(options, {
+        name: optional.string,
+        cursor: optional.string,
+      });
       return checked.ok ? listPage(parts, options.name, options.cursor) : checked;
     },
     poolTotals: async () => (stopSignal.aborted ? refuseStopped() : ok(await pollPoolTotals())),
     findDuplicates: async () =>
       stopSignal.aborted ? refuseStopped() : ok(await duplicates.compareAll()),
     findLiveAddresses: async (prefixes) =>
-      guard(findLiveAddresses, { prefixes: 'a list of texts' })(prefixes),
+      guard(findLiveAddresses, { prefixes: required.strings })(prefixes),
   };
 }
 

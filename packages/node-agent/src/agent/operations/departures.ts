@@ -36,7 +36,7 @@ import type {
 } from '../../contract/departures.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
-import { checkOptionNames, checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkOptionNames, checkStrictOptions, optional, required } from '../../support/options.ts';
 import { formatList, plural, shortId } from '../../support/text.ts';
 import { alarmFor } from '../runtime/audience.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
@@ -61,12 +61,12 @@ export type LeaveTasks = Pick<Tasks, 'durable'>;
 const missingOrdersMessage =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a host. Nothing was changed. Sign an order for each lost host with `signGiveUp` of @hedgerow/core/entries.';
 
-const forgetOptionKinds = {
-  now: 'true or false?',
-  unsafe: 'an object?',
-  order: 'an object?',
-  releaseDurable: 'a number?',
-  isRetry: 'true or false?',
+const forgetOptionSchemas = {
+  now: optional.boolean,
+  unsafe: optional.object,
+  order: optional.object,
+  releaseDurable: optional.number,
+  isRetry: optional.boolean,
 } as const;
 
 /** Creates the agent's methods for `forget` and `leave`. */
@@ -74,12 +74,12 @@ export function departureMethods(
   { parts, guard }: MethodContext,
   tasks: LeaveTasks,
 ): DepartureMethods {
-  const guardedForget = guard(forget, { member: 'a text', ...forgetOptionKinds });
+  const guardedForget = guard(forget, { member: required.string, ...forgetOptionSchemas });
   return {
-    planRemoval: guard(planRemoval, { request: 'an object?' }),
-    aboutForget: guard(describeForget, { member: 'a text' }),
+    planRemoval: guard(planRemoval, { request: optional.object }),
+    aboutForget: guard(describeForget, { member: required.string }),
     forget(member: string, ...flags: readonly unknown[]) {
-      const parsedFlags = parseFlags<ForgetOptions>(flags, forgetOptionKinds);
+      const parsedFlags = parseFlags<ForgetOptions>(flags, forgetOptionSchemas);
       if (!parsedFlags.ok) return parsedFlags;
       const { now = false, unsafe, order, releaseDurable, isRetry } = parsedFlags.value;
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
@@ -89,9 +89,9 @@ export function departureMethods(
       return guardedForget(member, now, unsafe, order, releaseDurable, isRetry);
     },
     leave: guard((node: DepartureDeps, options?: LeaveOptions) => leave(node, tasks, options), {
-      options: 'an object?',
+      options: optional.object,
     }),
-    orderLeave: guard(orderLeave, { member: 'a text', order: 'an object?' }),
+    orderLeave: guard(orderLeave, { member: required.string, order: optional.object }),
     leaving: () => leaveReport(parts),
   };
 }
@@ -112,7 +112,7 @@ export function onForgotten(parts: DepartureDeps, event: ForgottenEvent): void {
 }
 
 function planRemoval(parts: DepartureDeps, request: RemovalRequest = {}): Result<RemovalReport> {
-  const optionsCheck = checkStrictOptions(request, { lost: 'a list of texts?' });
+  const optionsCheck = checkStrictOptions(request, { lost: optional.strings });
   return optionsCheck.ok ? ok(removalReport(parts, request)) : optionsCheck;
 }
 
@@ -281,7 +281,7 @@ export function leave(
   tasks: LeaveTasks,
   options: LeaveOptions = {},
 ): Result<LeaveReport> {
-  const optionsCheck = checkStrictOptions(options, { releaseDurable: 'a number?' });
+  const optionsCheck = checkStrictOptions(options, { releaseDurable: optional.number });
   if (!optionsCheck.ok) return optionsCheck;
   if (parts.ranges?.chosen.length)
     return refuse(

@@ -11,6 +11,7 @@ import type {
   RulingPlan,
 } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
+import { required } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedMember } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
@@ -21,7 +22,7 @@ import { checkAuthority } from './members.ts';
 export function disputeMethods({ parts, guard }: MethodContext): DisputeMethods {
   return {
     disputes: () => listDisputes(parts),
-    planRuling: guard(planResolution, { against: 'a list of texts', writer: 'a text' }),
+    planRuling: guard(planResolution, { against: required.strings, writer: required.string }),
   };
 }
 

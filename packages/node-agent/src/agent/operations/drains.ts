@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { maxDrainMembers } from '@hedgerow/core/internal/entries';
 import type { DrainMethods, DrainReport, DrainRequest } from '../../contract/drains.ts';
-import { checkOptionNames } from '../../support/strictOptions.ts';
+import { checkOptionNames, required } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { drainReport } from '../status/drains.ts';
 import type { MethodContext } from './guard.ts';
@@ -13,7 +13,7 @@ type Dependencies = Pick<Parts, 'env' | 'shell'>;
 /** Creates the agent's methods for drains. */
 export function drainMethods({ parts, guard }: MethodContext): DrainMethods {
   return {
-    orderDrains: guard(orderDrains, { request: 'an object' }),
+    orderDrains: guard(orderDrains, { request: required.object }),
     drains: () => drainReport(parts),
   };
 }

@@ -1,5 +1,5 @@
 /** The operations for durable allocations. `rundir/durable.ts` explains the order of their steps. */
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { contains, formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/internal/book';
 import {
@@ -17,7 +17,7 @@ import {
   maxDurableAddresses,
 } from '@hedgerow/core/internal/estate';
 import type { Pool } from '@hedgerow/core/internal/pool';
-import { addressOptionKinds } from '../../allocator/allocate.ts';
+import { addressOptionSchemas } from '../../allocator/allocate.ts';
 import { allocationOf } from '../../allocator/context.ts';
 import type {
   DurableAllocation,
@@ -26,7 +26,12 @@ import type {
   DurableSelector,
 } from '../../contract/durable.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { addressLocation } from '../runtime/locations.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -59,20 +64,20 @@ interface NameInPool {
 }
 
 /** The types of the fields of `DurableRequest`, for validation at run time. */
-export const durableRequestKinds: OptionKinds<DurableRequest> = {
-  ...addressOptionKinds,
-  name: 'a text',
-  pools: 'a list of texts',
-  fallbackPools: 'an object?',
-  adopt: 'true or false?',
-  value: 'any value?',
+export const durableRequestSchemas: OptionSchemas<DurableRequest> = {
+  ...addressOptionSchemas,
+  name: required.string,
+  pools: required.strings,
+  fallbackPools: optional.object,
+  adopt: optional.boolean,
+  value: optional.value,
 };
 /** The types of the fields of a selector. */
-export const durableSelectorKinds: OptionKinds<DurableSelector> = {
-  name: 'a text?',
-  pools: 'a list of texts?',
-  address: 'a text?',
-  signal: 'an AbortSignal?',
+export const durableSelectorSchemas: OptionSchemas<DurableSelector> = {
+  name: optional.string,
+  pools: optional.strings,
+  address: optional.string,
+  signal: optional.signal,
 };
 
 const notReadyMessage =
@@ -107,7 +112,7 @@ export function durableMethods(
   }
   return {
     async allocateDurable(request) {
-      const optionsCheck = checkStrictOptions(request, durableRequestKinds);
+      const optionsCheck = checkStrictOptions(request, durableRequestSchemas);
       if (!optionsCheck.ok) return optionsCheck;
       // Without `waitMs`, retry as long as the node makes progress, which any write of its register shows.
       for (let retriesLeft = request.waitMs === undefined ? 11 : 0; ; retriesLeft -= 1) {
@@ -120,7 +125,7 @@ export function durableMethods(
       }
     },
     async releaseDurable(selector) {
-      const optionsCheck = checkStrictOptions(selector, durableSelectorKinds);
+      const optionsCheck = checkStrictOptions(selector, durableSelectorSchemas);
       return optionsCheck.ok ? run((call) => release(call, selector), selector) : optionsCheck;
     },
     listDurable: () => run(list),

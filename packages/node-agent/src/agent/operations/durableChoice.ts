@@ -13,9 +13,9 @@ import { durableKey } from '@hedgerow/core/internal/estate';
 import { servesZone } from '@hedgerow/core/internal/pool';
 import { checkFallbackPools, readPoolsWithFallbacks } from '../../allocator/chains.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { durableRequestKinds } from './durable.ts';
+import { durableRequestSchemas } from './durable.ts';
 
 type Dependencies = Pick<Parts, 'durable' | 'env' | 'options'>;
 type DurableOutcome = ReturnType<DurableMethods['allocateDurable']>;
@@ -35,7 +35,7 @@ export function withPoolChoice(parts: Dependencies, methods: DurableMethods): Du
    */
   const allocationsInProgress = new Map<string, DurableOutcome>();
   async function allocateDurable(request: DurableRequest): DurableOutcome {
-    const optionsCheck = checkStrictOptions(request, durableRequestKinds);
+    const optionsCheck = checkStrictOptions(request, durableRequestSchemas);
     if (!optionsCheck.ok) return optionsCheck;
     const { name, pools, fallbackPools, adopt, requested = [], signal } = request;
     if (adopt && requested.length === 0)

@@ -1,5 +1,5 @@
 /** Writes durable allocations as a file that an import restores. */
-import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, compareAddress, parseAddress } from '@hedgerow/core/address';
 import { decodeGenesis } from '@hedgerow/core/internal/membership';
 import { chainPools } from '@hedgerow/core/internal/pool';
@@ -8,19 +8,19 @@ import type { DurableExportOptions } from '../../contract/durableFiles.ts';
 import { formatFile } from '../../support/durableFile/durableFile.ts';
 import { fallbackMark, formatDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import type { Row } from '../../support/durableFile/rows.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { findPools } from './durableRouting.ts';
 
 /** The options of an export. */
-export const exportOptionKinds: OptionKinds<DurableExportOptions> = {
-  pools: 'a list of texts?',
-  signal: 'an AbortSignal?',
-  format: 'a text?',
-  allowStale: 'true or false?',
-  discarded: 'true or false?',
+export const exportOptionSchemas: OptionSchemas<DurableExportOptions> = {
+  pools: optional.strings,
+  signal: optional.signal,
+  format: optional.string,
+  allowStale: optional.boolean,
+  discarded: optional.boolean,
 };
 
 /** See `Agent.exportDurable`. */
@@ -29,7 +29,7 @@ export async function exportFile(
   agent: DurableMethods,
   options: DurableExportOptions,
 ): Promise<Result<string>> {
-  const optionsCheck = checkStrictOptions(options, exportOptionKinds);
+  const optionsCheck = checkStrictOptions(options, exportOptionSchemas);
   if (!optionsCheck.ok) return optionsCheck;
   const { format = 'json' } = options;
   if (format !== 'json' && format !== 'csv')

@@ -1,5 +1,5 @@
 /** Imports durable allocations. An import changes nothing until it has checked every row. */
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxDurableAddresses } from '@hedgerow/core/internal/estate';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/internal/pool';
@@ -12,7 +12,7 @@ import type {
 } from '../../contract/durableFiles.ts';
 import { parseFile } from '../../support/durableFile/durableFile.ts';
 import type { Columns } from '../../support/durableFile/rows.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
 import { escapeInvisible, plural } from '../../support/text.ts';
 import { nextTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -40,21 +40,21 @@ interface ImportContext {
 }
 
 /** The options of an import. */
-export const importOptionKinds: OptionKinds<DurableImportOptions> = {
-  pools: 'a list of texts?',
-  signal: 'an AbortSignal?',
-  adopt: 'true or false?',
-  dryRun: 'true or false?',
-  complete: 'true or false?',
-  columns: 'an object?',
-  encoding: 'a text?',
+export const importOptionSchemas: OptionSchemas<DurableImportOptions> = {
+  pools: optional.strings,
+  signal: optional.signal,
+  adopt: optional.boolean,
+  dryRun: optional.boolean,
+  complete: optional.boolean,
+  columns: optional.object,
+  encoding: optional.string,
 };
-const columnKinds: OptionKinds<Columns> = {
-  name: 'a text?',
-  address: 'a text?',
-  pool: 'a text?',
-  value: 'a text?',
-  poolDefinitions: 'a text?',
+const columnSchemas: OptionSchemas<Columns> = {
+  name: optional.string,
+  address: optional.string,
+  pool: optional.string,
+  value: optional.string,
+  poolDefinitions: optional.string,
 };
 
 /** How many conflicts the message of a refusal lists. */
@@ -80,10 +80,10 @@ export function durableFileMethods(
 
 async function importFile(context: ImportContext, data: string | Uint8Array): ImportResult {
   const { parts, options } = context;
-  const optionsCheck = checkStrictOptions(options, importOptionKinds);
+  const optionsCheck = checkStrictOptions(options, importOptionSchemas);
   if (!optionsCheck.ok) return optionsCheck;
   const { columns = {}, encoding } = options;
-  const columnsCheck = checkStrictOptions(columns, columnKinds);
+  const columnsCheck = checkStrictOptions(columns, columnSchemas);
   if (!columnsCheck.ok) return columnsCheck;
   if (typeof data !== 'string' && !(data instanceof Uint8Array))
     return refuse('bad-option', 'Pass the content of the file, as a string or as bytes.');

@@ -1,5 +1,5 @@
 /** Validates durable calls, and passes each to the name log or to this node's register, by the kind of its pools. */
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { readPoolsWithFallbacks } from '../../allocator/chains.ts';
@@ -13,11 +13,11 @@ import type {
   DurableUpdateMethods,
 } from '../../contract/durable.ts';
 import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions, type OptionSchemas, optional } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
-import { durableRequestKinds, durableSelectorKinds } from './durable.ts';
+import { durableRequestSchemas, durableSelectorSchemas } from './durable.ts';
 import type { MethodContext } from './guard.ts';
 import {
   allocateDurableOnly,
@@ -30,13 +30,13 @@ import { updateDurableOnly } from './sharedUpdate.ts';
 type Dependencies = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
 type DurableOutcome = Promise<Result<readonly DurableAllocation[]>>;
 
-const durableQueryKinds: OptionKinds<DurableQuery> = {
-  ...durableSelectorKinds,
-  allowStale: 'true or false?',
+const durableQuerySchemas: OptionSchemas<DurableQuery> = {
+  ...durableSelectorSchemas,
+  allowStale: optional.boolean,
 };
-const durableReleaseKinds: OptionKinds<DurableRelease> = {
-  ...durableSelectorKinds,
-  ifRevision: 'a number?',
+const durableReleaseSchemas: OptionSchemas<DurableRelease> = {
+  ...durableSelectorSchemas,
+  ifRevision: optional.number,
 };
 
 const badPoolListRefusal = refuse('bad-option', 'Name at least one pool, and each only once.');
@@ -80,7 +80,7 @@ async function allocate(
   local: DurableMethods,
   request: DurableRequest,
 ): DurableOutcome {
-  const optionsCheck = checkStrictOptions(request, durableRequestKinds);
+  const optionsCheck = checkStrictOptions(request, durableRequestSchemas);
   if (!optionsCheck.ok) return optionsCheck;
   const parsedChains = readPoolsWithFallbacks(request);
   if (!parsedChains.ok) return parsedChains;
@@ -112,7 +112,7 @@ async function release(
   local: DurableMethods,
   request: DurableRelease,
 ): DurableOutcome {
-  const optionsCheck = checkStrictOptions(request, durableReleaseKinds);
+  const optionsCheck = checkStrictOptions(request, durableReleaseSchemas);
   if (!optionsCheck.ok) return optionsCheck;
   const { ifRevision, ...selector } = request;
   const split = splitByPoolKind(parts, selector);
@@ -142,7 +142,7 @@ async function find(
   local: DurableMethods,
   query: DurableQuery,
 ): Promise<Result<DurableList>> {
-  const optionsCheck = checkStrictOptions(query, durableQueryKinds);
+  const optionsCheck = checkStrictOptions(query, durableQuerySchemas);
   const split = optionsCheck.ok ? splitByPoolKind(parts, query) : optionsCheck;
   if (!split.ok) return split;
   const { shared, own } = split.value;

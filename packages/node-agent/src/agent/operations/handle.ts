@@ -2,7 +2,7 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions, optional } from '../../support/options.ts';
 import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allocatesWithoutQuorum, isAllocatingState } from '../status/readiness.ts';
@@ -62,7 +62,7 @@ export function agentHandle(
     ...drainMethods(context),
     ...departureMethods(context, parts.tasks),
     untilReady: async (options = {}) => {
-      const optionsCheck = checkStrictOptions(options, { signal: 'an AbortSignal?' });
+      const optionsCheck = checkStrictOptions(options, { signal: optional.signal });
       return optionsCheck.ok
         ? untilReady(parts, agent, stopController.signal, optionsCheck.value.signal)
         : optionsCheck;

@@ -19,6 +19,7 @@ import { isMemberId, verify } from '../../identity/keys/index.ts';
 import { decodeToken, readClusterEntry } from '../../identity/token/index.ts';
 import { openState } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
+import { optional, required } from '../../support/options.ts';
 import { checkFeatureLevel } from '../admission/levels.ts';
 import { addTokenKey, dialsPerSecond } from '../admission/preSharedKeys.ts';
 import { mergeTokenContacts, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
@@ -33,16 +34,16 @@ export function memberMethods({ parts, guard }: MethodContext): MemberMethods {
   return {
     members: () => listMembers(parts),
     authorities: () => listAuthorities(parts),
-    planRevocation: guard(planRevocation, { member: 'a text' }),
-    planAuthorities: guard(planAuthorities, { keys: 'a list of texts', voter: 'a text' }),
+    planRevocation: guard(planRevocation, { member: required.string }),
+    planAuthorities: guard(planAuthorities, { keys: required.strings, voter: required.string }),
     changeKey(...flags: readonly unknown[]) {
-      const kinds = { isEnd: 'true or false?', isForced: 'true or false?' } as const;
+      const kinds = { isEnd: optional.boolean, isForced: optional.boolean } as const;
       const parsedFlags = parseFlags<{ isEnd?: boolean; isForced?: boolean }>(flags, kinds);
       return parsedFlags.ok
         ? guard(changeKey, kinds)(parsedFlags.value.isEnd, parsedFlags.value.isForced)
         : parsedFlags;
     },
-    publishMembership: guard(publishMembership, { entries: 'a list' }),
+    publishMembership: guard(publishMembership, { entries: required.list }),
   };
 }
 

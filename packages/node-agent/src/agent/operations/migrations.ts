@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   contains,
   formatPrefix,
@@ -33,12 +33,12 @@ import type {
   MigrationStep,
 } from '../../contract/migrations.ts';
 import { hostPrefix } from '../../support/addresses.ts';
-import { checkOptionNames } from '../../support/strictOptions.ts';
+import { checkOptionNames, checkOptions, optional, required } from '../../support/options.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { migrationReport, migrationReports } from '../status/migrations.ts';
 import { withMemberNames } from '../status/reports.ts';
-import { type ArgumentKinds, type MethodContext, refuseStopped } from './guard.ts';
+import { type ArgumentSchemas, type MethodContext, refuseStopped } from './guard.ts';
 import { importedRangesAfter, storeImportedRanges } from './importedRanges.ts';
 import {
   checkMembersCanConfirm,
@@ -69,7 +69,7 @@ export function migrationMethods({ parts, stopSignal }: MethodContext): Migratio
   return {
     migrations: () => migrationReports(parts),
     migrate: async (step) => {
-      const optionsCheck = checkOptions({ step }, { step: 'an object' });
+      const optionsCheck = checkOptions({ step }, { step: required.object });
       if (!optionsCheck.ok) return optionsCheck;
       const namesCheck = checkOptionNames(step, stepFieldNames);
       if (!namesCheck.ok) return namesCheck;
@@ -229,19 +229,19 @@ function refuseLiftedFence({ pool, fence }: MigrationFacts): Result<never> {
   );
 }
 
-const fieldsByStep: Readonly<Record<MigrationStep['step'], ArgumentKinds>> = {
+const fieldsByStep: Readonly<Record<MigrationStep['step'], ArgumentSchemas>> = {
   begin: {
-    range: 'a list of texts?',
-    isNewPool: 'true or false?',
-    isPartial: 'true or false?',
-    isImport: 'true or false?',
-    subnets: 'a list of texts?',
+    range: optional.strings,
+    isNewPool: optional.boolean,
+    isPartial: optional.boolean,
+    isImport: optional.boolean,
+    subnets: optional.strings,
   },
-  imported: { own: 'a list of texts?', held: 'a list of texts?' },
-  hold: { held: 'a list of texts' },
-  release: { held: 'a list of texts' },
-  undo: { range: 'a list of texts', force: 'true or false?' },
-  end: { force: 'true or false?', abandon: 'true or false?', ignoreBlind: 'true or false?' },
+  imported: { own: optional.strings, held: optional.strings },
+  hold: { held: required.strings },
+  release: { held: required.strings },
+  undo: { range: required.strings, force: optional.boolean },
+  end: { force: optional.boolean, abandon: optional.boolean, ignoreBlind: optional.boolean },
 };
 
 /**
@@ -257,8 +257,8 @@ function readStep(
     return refuse('bad-option', `step must be one of ${Object.keys(fieldsByStep).join(', ')}.`);
   }
   const optionsCheck = checkOptions<Readonly<Record<string, unknown>>>(step, {
-    pool: 'a text',
-    step: 'a text',
+    pool: required.string,
+    step: required.string,
     ...fieldsByStep[step.step],
   });
   if (!optionsCheck.ok) return optionsCheck;

@@ -11,7 +11,7 @@ import type {
   PoolPlan,
   PreparedPoolChange,
 } from '../../contract/pools.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import { checkStrictOptions, optional, required } from '../../support/options.ts';
 import { adviceTexts } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { MethodContext } from './guard.ts';
@@ -40,18 +40,23 @@ export function poolChangeMethods({
   const prepare: PoolMethods['preparePool'] = guard(
     async (parts, name, changes, writer, options = {}) => {
       const checked = checkStrictOptions(options, {
-        isRetry: 'true or false?',
-        signal: 'an AbortSignal?',
+        isRetry: optional.boolean,
+        signal: optional.signal,
       });
       if (!checked.ok) return checked;
       const { isRetry = false, signal } = options;
       return prepareChange(parts, { name, changes, writer, isRetry, signal: withStop(signal) });
     },
-    { name: 'a text', changes: 'a list of texts', writer: 'a text', options: 'an object?' },
+    {
+      name: required.string,
+      changes: required.strings,
+      writer: required.string,
+      options: optional.object,
+    },
   );
   const confirm: PoolMethods['confirmPool'] = guard(
     (parts, attempt, signal) => confirmAttempt(parts, attempt, withStop(signal)),
-    { attempt: 'an object', signal: 'an AbortSignal?' },
+    { attempt: required.object, signal: optional.signal },
   );
   return {
     preparePool: async (...args) => prepare(...args),
@@ -157,10 +162,10 @@ async function confirmAttempt(
   signal: AbortSignal,
 ): Promise<Result<void>> {
   const checked = checkStrictOptions(published, {
-    attempt: 'a text',
-    pool: 'a text',
-    sequence: 'a number',
-    properties: 'a list of texts',
+    attempt: required.string,
+    pool: required.string,
+    sequence: required.number,
+    properties: required.strings,
   });
   if (!checked.ok) return checked;
   const { attempt, pool, sequence } = published;

@@ -56,6 +56,7 @@ import type {
   PoolReport,
 } from '../../contract/pools.ts';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
+import { required } from '../../support/options.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCountText, escapeInvisible } from '../../support/text.ts';
 import { adviceTexts } from '../../wording/advice.ts';
@@ -85,12 +86,16 @@ export function poolMethods({
   return {
     pools: guard(listPools, {}),
     planPool: guard(planPoolChange, {
-      name: 'a text',
-      changes: 'a list of texts',
-      writer: 'a text',
+      name: required.string,
+      changes: required.strings,
+      writer: required.string,
     }),
-    planAddition: guard(planPoolAddition, { pool: 'a text', writer: 'a text' }),
-    planGrowth: guard(planPoolGrowth, { name: 'a text', prefix: 'a text', writer: 'a text' }),
+    planAddition: guard(planPoolAddition, { pool: required.string, writer: required.string }),
+    planGrowth: guard(planPoolGrowth, {
+      name: required.string,
+      prefix: required.string,
+      writer: required.string,
+    }),
   };
 }
 

@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import type { ReconnectMethods, ReconnectReport, RosterMember } from '../../contract/tokens.ts';
 import { openState } from '../../store/index.ts';
+import { required } from '../../support/options.ts';
 import { mergeTokenContacts, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -31,8 +32,8 @@ export function reconnectMethods(
     return refuse('bad-option', '`member` and `address` must be strings in each of `members`.');
   }
   return {
-    reconnect: async (token) => guard(reconnect, { token: 'a text' })(token),
-    setRoster: guard(setRoster, { members: 'a list' }),
+    reconnect: async (token) => guard(reconnect, { token: required.string })(token),
+    setRoster: guard(setRoster, { members: required.list }),
   };
 }
 

@@ -1,27 +1,32 @@
 /** Validates an update of a name in the `durable=only` pools, and passes it to the name log as one command. */
 
 import { createHash } from 'node:crypto';
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
 import { checkRequested } from '@hedgerow/core/internal/book';
 import { maxRequestsPerBatch, withSortedKeys } from '@hedgerow/core/internal/nameLog';
 import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
 import { checkHolderName } from '../../support/holderNames.ts';
 import { encodeValue } from '../../support/nameValues.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 import { adviceTexts } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { parsePoolCached, submitValueCommand } from './sharedNames.ts';
 
-const updateOptionKinds: OptionKinds<DurableUpdate> = {
-  name: 'a text',
-  newName: 'a text?',
-  value: 'any value?',
-  requested: 'a list of texts?',
-  ifRevision: 'a number?',
-  waitMs: 'a number?',
-  signal: 'an AbortSignal?',
+const updateOptionSchemas: OptionSchemas<DurableUpdate> = {
+  name: required.string,
+  newName: optional.string,
+  value: optional.value,
+  requested: optional.strings,
+  ifRevision: optional.number,
+  waitMs: optional.number,
+  signal: optional.signal,
 };
 
 /** See `Agent.updateDurable`. */
@@ -68,7 +73,7 @@ export async function updateDurableOnly(
 }
 
 function checkUpdate(update: DurableUpdate): Result<unknown> {
-  const optionsCheck = checkStrictOptions(update, updateOptionKinds);
+  const optionsCheck = checkStrictOptions(update, updateOptionSchemas);
   if (!optionsCheck.ok) return optionsCheck;
   const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
   if (newName === undefined && value === undefined && requested.length === 0)

@@ -14,7 +14,7 @@ import {
   tokenText,
 } from '../../identity/token/index.ts';
 import type { KnownToken, OpenedState, Store, TokenUse } from '../../store/index.ts';
-import { checkOptionNames } from '../../support/strictOptions.ts';
+import { checkOptionNames, optional, required } from '../../support/options.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
@@ -24,11 +24,11 @@ import { revokedSelfMessage } from './members.ts';
 
 /** Creates the agent's methods for join tokens. */
 export function tokenMethods({ guard }: MethodContext): TokenMethods {
-  const create = guard(createToken, { options: 'an object?', prepared: 'an object?' });
+  const create = guard(createToken, { options: optional.object, prepared: optional.object });
   return {
     createToken: (options = {}, prepared) => create(options, prepared),
     tokens: guard(listTokens, {}),
-    revokeToken: guard(revokeToken, { id: 'a text' }),
+    revokeToken: guard(revokeToken, { id: required.string }),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Checks the options of `createAgent`, whose caller may have no type checker. */
 
-import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultTuning } from '@hedgerow/core/internal/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
@@ -8,43 +8,49 @@ import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
-import { checkOptionNames, checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkOptionNames,
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 
-const optionKinds: OptionKinds<AgentOptions> = {
-  stateDir: 'a text',
-  runDir: 'a text?',
-  api: 'true or false?',
-  http: 'a text?',
-  listen: 'a list of texts?',
-  advertise: 'a list of texts?',
-  peers: 'a list of texts?',
-  name: 'a text?',
-  zone: 'a text?',
-  nodeAddresses: 'a list of texts?',
-  ranges: 'a list of texts?',
-  routes: 'a text?',
-  tunnelPort: 'a number?',
-  tunnelMtu: 'a number?',
-  exportTable: 'a number?',
-  preserveSource: 'a text?',
-  dns: 'a text?',
-  forwarding: 'a text?',
-  masqueradeNetwork: 'a text?',
-  tuning: 'an object?',
-  restMs: 'a number?',
-  offlineBlocks: 'a number?',
-  autoOfflineBlocks: 'true or false?',
-  pinBlocks: 'a text?',
-  leakCollection: 'a text?',
-  probeAddresses: 'a text?',
-  holdDownProbe: 'a text?',
-  forgetAfterMs: 'a number?',
-  adopt: 'true or false?',
-  alone: 'true or false?',
-  bootId: 'a text?',
-  machine: 'an object?',
-  log: 'an object?',
-  reword: 'a function?',
+const optionSchemas: OptionSchemas<AgentOptions> = {
+  stateDir: required.string,
+  runDir: optional.string,
+  api: optional.boolean,
+  http: optional.string,
+  listen: optional.strings,
+  advertise: optional.strings,
+  peers: optional.strings,
+  name: optional.string,
+  zone: optional.string,
+  nodeAddresses: optional.strings,
+  ranges: optional.strings,
+  routes: optional.string,
+  tunnelPort: optional.number,
+  tunnelMtu: optional.number,
+  exportTable: optional.number,
+  preserveSource: optional.string,
+  dns: optional.string,
+  forwarding: optional.string,
+  masqueradeNetwork: optional.string,
+  tuning: optional.object,
+  restMs: optional.number,
+  offlineBlocks: optional.number,
+  autoOfflineBlocks: optional.boolean,
+  pinBlocks: optional.string,
+  leakCollection: optional.string,
+  probeAddresses: optional.string,
+  holdDownProbe: optional.string,
+  forgetAfterMs: optional.number,
+  adopt: optional.boolean,
+  alone: optional.boolean,
+  bootId: optional.string,
+  machine: optional.object,
+  log: optional.object,
+  reword: optional.function,
 };
 
 /** The keys that `tuning` accepts. */
@@ -54,7 +60,7 @@ const tuningNames: readonly string[] = [
 
 /** Validates the options of `createAgent`. Codes: `bad-option`, `relative-path`. */
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
-  const checked = checkStrictOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionSchemas);
   if (!checked.ok) return checked;
   const tuning = checkOptionNames(options.tuning ?? {}, tuningNames, 'tuning');
   if (!tuning.ok) return tuning;

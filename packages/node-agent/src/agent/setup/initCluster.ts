@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type OptionKinds, ok, type Result } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId, NetworkId } from '@hedgerow/core/internal/crypto';
 import { initialFences } from '@hedgerow/core/internal/fence';
@@ -31,7 +31,12 @@ import {
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { removeDurably } from '../../support/disk.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 import { type Born, createMember, readExistingMember } from './createMember.ts';
 
 /** Options of `initCluster`. */
@@ -63,15 +68,15 @@ export interface Founded extends Born {
   readonly authorityKey: string;
 }
 
-const optionKinds: OptionKinds<InitOptions> = {
-  stateDir: 'a text',
-  cluster: 'a text',
-  pools: 'a list',
-  founders: 'a list?',
-  authorityKey: 'a text?',
-  passphrase: 'a text?',
-  authorities: 'a list of texts?',
-  isMigrating: 'true or false?',
+const optionSchemas: OptionSchemas<InitOptions> = {
+  stateDir: required.string,
+  cluster: required.string,
+  pools: required.list,
+  founders: optional.list,
+  authorityKey: optional.string,
+  passphrase: optional.string,
+  authorities: optional.strings,
+  isMigrating: optional.boolean,
 };
 
 /**
@@ -84,7 +89,7 @@ export function initCluster(options: InitOptions): Result<Founded> {
 
 /** Like `initCluster`. With `authorityKey`, no key file is read or written. @internal */
 export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
-  const checked = checkStrictOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionSchemas);
   if (!checked.ok) return checked;
   const { stateDir, cluster, founders = [], authorities = [] } = options;
   const pathCheck = checkAbsolute('stateDir', stateDir);

@@ -1,6 +1,6 @@
 /** Joins an existing cluster through a sponsor. */
 import { existsSync } from 'node:fs';
-import { type OptionKinds, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { decodeGenesis, highestLevel, provesAdmission } from '@hedgerow/core/internal/membership';
 import { checkCanListInterfaces } from '../../host/machine/host.ts';
@@ -22,7 +22,12 @@ import {
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
 import type { Reader } from '../../wording/advice.ts';
 import { type Born, createMember } from './createMember.ts';
@@ -40,11 +45,11 @@ export interface JoinOptions {
   readonly signal?: AbortSignal;
 }
 
-const optionKinds: OptionKinds<JoinOptions> = {
-  stateDir: 'a text',
-  token: 'a text',
-  nowMs: 'a number?',
-  signal: 'an AbortSignal?',
+const optionSchemas: OptionSchemas<JoinOptions> = {
+  stateDir: required.string,
+  token: required.string,
+  nowMs: optional.number,
+  signal: optional.signal,
 };
 
 /** A request for the authority key. @internal */
@@ -133,7 +138,7 @@ export async function joinWithKeyRequest(
 }
 
 function checkJoin(options: JoinOptions): Result<unknown> {
-  const checked = checkStrictOptions(options, optionKinds);
+  const checked = checkStrictOptions(options, optionSchemas);
   if (!checked.ok) return checked;
   const pathCheck = checkAbsolute('stateDir', options.stateDir);
   return pathCheck.ok ? checkCanListInterfaces() : pathCheck;

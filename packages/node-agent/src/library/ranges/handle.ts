@@ -1,12 +1,18 @@
 /** Builds the methods of `Ranges`. They refuse unknown options, and return the error codes of `openIpam`. */
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, parseAddress, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Piece } from '@hedgerow/core/internal/cluster';
 import { chainPools } from '@hedgerow/core/internal/pool';
 import type { Allocations } from '../../agent/runtime/rangeAllocations.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';
 import type { AddressRange, RangeAllocation, RangeScope, Ranges } from '../../contract/ranges.ts';
-import { checkStrictOptions } from '../../support/strictOptions.ts';
+import {
+  checkOptions,
+  checkStrictOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../../support/options.ts';
 import { withPeerCode } from '../errors.ts';
 import { foundingPools } from '../foundingPools.ts';
 import { checkName } from '../handle.ts';
@@ -20,22 +26,22 @@ import { requestRanges } from './request.ts';
 import { setRangePool } from './setPool.ts';
 import { watchRanges } from './watch.ts';
 
-const signalOptionKind = { signal: 'an AbortSignal?' } as const;
-const requestOptionKinds = {
-  ...signalOptionKind,
-  pools: 'a list of texts?',
-  cidr: 'a text?',
-  waitMs: 'a number?',
+const signalOptionSchema = { signal: optional.signal } as const;
+const requestOptionSchemas = {
+  ...signalOptionSchema,
+  pools: optional.strings,
+  cidr: optional.string,
+  waitMs: optional.number,
 } as const;
-const scopeOptionKinds = {
-  pools: 'a list of texts?',
-  ranges: 'a list of texts?',
-  address: 'a text?',
+const scopeOptionSchemas = {
+  pools: optional.strings,
+  ranges: optional.strings,
+  address: optional.string,
 } as const;
-const removalOptionKinds = {
-  ...signalOptionKind,
-  force: 'true or false?',
-  now: 'true or false?',
+const removalOptionSchemas = {
+  ...signalOptionSchema,
+  force: optional.boolean,
+  now: optional.boolean,
 } as const;
 
 /** Creates the object that `openRanges` returns. */
@@ -51,16 +57,16 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
     agent,
     own: (options = {}) => callChecked(peer, options, {}, () => describeAll(usableRanges(peer))),
     requestRange: (options = {}) =>
-      callCheckedAsync(peer, options, requestOptionKinds, () =>
+      callCheckedAsync(peer, options, requestOptionSchemas, () =>
         requestRanges(peer, options).then(describeAll),
       ),
     returnRange: async (cidr, options = {}) =>
       callChecked(peer, options, {}, () => returnRange(peer, allocations, cidr)),
     list: (options = {}) => callChecked(peer, options, {}, () => ok(describeAllRanges(peer))),
     watch: (options = {}) =>
-      callChecked(peer, options, signalOptionKind, () => ok(watchRanges(peer, options.signal))),
+      callChecked(peer, options, signalOptionSchema, () => ok(watchRanges(peer, options.signal))),
     allocate: async (name, options = {}) =>
-      callChecked(peer, options, scopeOptionKinds, () =>
+      callChecked(peer, options, scopeOptionSchemas, () =>
         allocate(peer, allocations, name, options),
       ),
     release: async (name, options = {}) =>
@@ -96,7 +102,7 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
 
   return {
     setPool: (spec, options = {}) =>
-      callCheckedAsync(peer, options, signalOptionKind, () =>
+      callCheckedAsync(peer, options, signalOptionSchema, () =>
         setRangePool(
           peer,
           spec,
@@ -104,14 +110,14 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
         ),
       ),
     invite: async (options = {}) =>
-      callChecked(peer, options, { ttlMs: 'a number?' }, () =>
+      callChecked(peer, options, { ttlMs: optional.number }, () =>
         createInvitation(agent, membership, withoutUndefined(options)),
       ),
     remove: (names, options = {}) =>
       callCheckedAsync(
         peer,
         options,
-        removalOptionKinds,
+        removalOptionSchemas,
         () => removePeers(peer, [names].flat(), options),
         'cannot-remove',
       ),
@@ -119,7 +125,7 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
       callCheckedAsync(
         peer,
         options,
-        signalOptionKind,
+        signalOptionSchema,
         () => leave(options.signal),
         'cannot-remove',
       ),
@@ -132,12 +138,12 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
 function callChecked<Options extends object, T>(
   peer: Peer,
   options: Options,
-  kinds: OptionKinds<Options>,
+  schemas: OptionSchemas<Options>,
   method: () => Result<T>,
 ): IpamResult<T> {
   const openCheck = checkPeerOpen(peer);
   if (!openCheck.ok) return withPeerCode(openCheck);
-  const checked = checkStrictOptions(options, kinds);
+  const checked = checkStrictOptions(options, schemas);
   return withPeerCode(checked.ok ? method() : checked);
 }
 
@@ -145,11 +151,11 @@ function callChecked<Options extends object, T>(
 async function callCheckedAsync<Options extends object, T>(
   peer: Peer,
   options: Options,
-  kinds: OptionKinds<Options>,
+  schemas: OptionSchemas<Options>,
   method: () => Promise<Result<T>>,
   fallback?: IpamErrorCode,
 ): Promise<IpamResult<T>> {
-  const started = callChecked(peer, options, kinds, () => ok(method()));
+  const started = callChecked(peer, options, schemas, () => ok(method()));
   return started.ok ? withPeerCode(await started.value, fallback) : started;
 }
 
@@ -195,7 +201,7 @@ function release(allocations: Allocations, name: string): Result<readonly RangeA
 }
 
 function returnRange({ ranges }: Peer, allocations: Allocations, cidr: string): Result<void> {
-  const checked = checkOptions({ cidr }, { cidr: 'a text' });
+  const checked = checkOptions({ cidr }, { cidr: required.string });
   if (!checked.ok) return checked;
   const found = findRanges(ranges.stored, [cidr]);
   if (!found.ok) return found;

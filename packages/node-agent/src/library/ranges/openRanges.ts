@@ -7,6 +7,7 @@ import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
 import { encodeValue } from '../../support/nameValues.ts';
+import { optional } from '../../support/options.ts';
 import { withPeerCode } from '../errors.ts';
 import { openMember } from '../openMember.ts';
 import { parseSettings, type Settings } from '../options.ts';
@@ -30,7 +31,7 @@ export async function openRanges<Value = unknown>(
 
 async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const { ranges: cidrs, value, ...options } = { ...allOptions };
-  const settings = parseSettings(options, parseRangePools, { nodeAddresses: 'a list of texts?' }, [
+  const settings = parseSettings(options, parseRangePools, { nodeAddresses: optional.strings }, [
     'ranges',
     'value',
   ]);

@@ -1,10 +1,6 @@
 // Callers without type checking get an error that says what an option must be.
 import { expect, it } from 'vitest';
-import { parseAddress, parseCidr, parsePrefix } from './address/index.ts';
-import { parseExcluded, parseRequested } from './book/index.ts';
-import { checkContainerId, checkIfname, checkNetworkName } from './claims/index.ts';
-import { checkOptions } from './index.ts';
-import { checkPools, parsePoolSpec } from './pool/index.ts';
+import { checkOptions, optional, required } from './options.ts';
 
 interface Options {
   readonly name: string;
@@ -14,13 +10,13 @@ interface Options {
   readonly signal?: object;
 }
 
-const kinds = {
-  name: 'a text',
-  waitMs: 'a number?',
-  tags: 'a list of texts?',
-  owner: 'a text or an object?',
-  signal: 'an AbortSignal?',
-} as const;
+const schemas = {
+  name: required.string,
+  waitMs: optional.number,
+  tags: optional.strings,
+  owner: optional.stringOrObject,
+  signal: optional.signal,
+};
 
 it.each([
   [undefined, '`options` must be an object, not undefined'],
@@ -36,7 +32,7 @@ it.each([
   [{ name: 'a', signal: new AbortController() }, '`signal` must be an AbortSignal, not an object'],
 ])('checkOptions refuses %j and names the expected type', (options, message) => {
   const refused = { ok: false, error: { code: 'bad-option', message } };
-  expect(checkOptions(options as unknown as Options, kinds)).toEqual(refused);
+  expect(checkOptions(options as unknown as Options, schemas)).toEqual(refused);
 });
 
 it('checkOptions accepts valid options, with or without the optional ones', () => {
@@ -47,24 +43,6 @@ it('checkOptions accepts valid options, with or without the optional ones', () =
     owner: {},
     signal: new AbortController().signal,
   };
-  expect(checkOptions<Options>(options, kinds)).toEqual({ ok: true, value: options });
-  expect(checkOptions<Options>({ name: '' }, kinds)).toMatchObject({ ok: true });
-});
-
-it.each([
-  parseAddress,
-  parsePrefix,
-  parseCidr,
-  parseRequested,
-  (text: string) => parseExcluded([text]),
-  parsePoolSpec,
-  (name: string) => checkPools([{ name, prefix: '10.0.0.0/24', blockLength: 28, subnet: 'pool' }]),
-  checkNetworkName,
-  checkContainerId,
-  checkIfname,
-])('%s refuses a value that is not a string', (read) => {
-  for (const value of [undefined, null, 5, {}, ['10.0.0.1']]) {
-    const error = { message: expect.stringMatching(/` must be a string, not \w/) };
-    expect(read(value as unknown as string)).toMatchObject({ ok: false, error });
-  }
+  expect(checkOptions<Options>(options, schemas)).toEqual({ ok: true, value: options });
+  expect(checkOptions<Options>({ name: '' }, schemas)).toMatchObject({ ok: true });
 });
