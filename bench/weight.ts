@@ -154,7 +154,7 @@ try {
     return `| ${label} | ${now.toFixed(0)} | ${before.toFixed(0)} | ${(now / before).toFixed(2)} |`;
   };
   section.print(`\`npm run bench -- --only weight\` runs this build and ${release} in turns. CPU is user and system time, as the median of ${values.runs} runs
-after one that fills the [code cache](../docs/explanation/decisions/startUp.md). An empty Node script takes ${median(emptyScriptMs).toFixed(0)} ms.
+after one that fills the [code cache](../docs/explanation/decisions.md#the-program-starts-from-its-own-code-cache). An empty Node script takes ${median(emptyScriptMs).toFixed(0)} ms.
 A start is that of a one-node cluster. The two larger clusters grow side by side, one agent at a time, and their
 figures are medians over the agents.
 

@@ -1,5 +1,10 @@
 // Finds records that grant the same addresses from one predecessor, and the members that may hold them now. A record's
 // successors are indexed only once two of them may overlap, so honest owners cause no extra work.
+//
+// Records are compared at each address, where a record's parent is its highest predecessor that contains the address.
+// It is not enough to exempt a record's ancestors. Example: A grants half of P to B (R1), and B grants a quarter back (R2).
+// A then signs R3 over the whole half, with the predecessors P and R2. R1 is an ancestor of R3, but in B's remaining
+// quarter both have the parent P.
 import { comparePrefix, formatPrefix, mergePrefixes, sizeOf } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { ClaimList, type ClaimOverlap } from './claimList.ts';
