@@ -6,6 +6,7 @@ import {
   envVariableName,
 } from '../../packages/node-agent/src/cli/config/index.ts';
 import { exitCodes } from '../../packages/node-agent/src/cli/exitCodes.ts';
+import { propertiesByCommand } from '../../packages/node-agent/src/cli/helpPage.ts';
 import { createProgram, fullCommandName } from '../../packages/node-agent/src/cli/program.ts';
 
 /** As the parser has them. */
@@ -107,7 +108,11 @@ function commandEntry(command: Command, rows: readonly Row[], shared: readonly R
   const sharedFlagsText =
     flagSentence('[Takes](#shared-options)', rows.filter(isShared)) +
     flagSentence('[As for `agent`](#hedgerow-agent):', rows.filter(isAgentOption));
-  return `**${usage}**: ${help}.${sharedFlagsText}\n${own.length > 0 ? `\n${optionList(own)}` : ''}`;
+  const properties =
+    fullCommandName(command) in propertiesByCommand
+      ? ' See [pool properties](pools.md#pool-properties).'
+      : '';
+  return `**${usage}**: ${help}.${properties}${sharedFlagsText}\n${own.length > 0 ? `\n${optionList(own)}` : ''}`;
 }
 
 function rowsOfAgent(sibling: Command): readonly Row[] {
@@ -143,15 +148,7 @@ function rowOf({ flags, description, defaultValue }: Option): Row {
 }
 
 function shortenHelp(help: string): string {
-  return repeatedPhrases.reduce((text, phrase) => text.replace(phrase, ''), withoutPoolKeys(help));
-}
-
-/** Replaces the help's list of `key=FORM (meaning)` with a link to the table that has them. */
-function withoutPoolKeys(help: string): string {
-  return help.replace(
-    /(?:[\w-]+=\S+(?: or \S+)? \([^)]*\)(?:; )?){5,}/,
-    'see [pool properties](../how-to/pools.md#pool-properties)',
-  );
+  return repeatedPhrases.reduce((text, phrase) => text.replace(phrase, ''), help);
 }
 
 function optionList(rows: readonly Row[]): string {

@@ -27,7 +27,6 @@ export {
   checkListLengths,
   findSetting,
   poolSettings,
-  settingsHelp,
   splitSettings,
 } from './settings.ts';
 export type { PoolProperty } from './table.ts';

@@ -84,11 +84,6 @@ function usageText(settings: readonly Setting[]): string {
   return settings.map(({ key, placeholder }) => `${key}=${placeholder}`).join(', ');
 }
 
-/** Each setting with its meaning, for help texts. */
-export function settingsHelp(settings: readonly Setting[]): string {
-  return settings.map(({ key, placeholder, help }) => `${key}=${placeholder} (${help})`).join('; ');
-}
-
 /** The parsed settings, by field of `Pool`. Null stands for `KEY=default`. */
 type SettingValues = Partial<Record<keyof Pool, unknown>>;
 

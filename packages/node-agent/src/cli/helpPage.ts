@@ -1,4 +1,5 @@
 /** Lays out `--help`: examples first, then the common commands or flags, and tuning last. */
+import { poolProperties, poolSettings } from '@hedgerow/core/internal/pool';
 import type { Command, Help, Option } from 'commander';
 import { examples } from './helpExamples.ts';
 
@@ -49,6 +50,12 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** The pool properties that a command takes, by its full name. */
+export const propertiesByCommand: Readonly<Record<string, typeof poolSettings>> = {
+  'hedgerow pool add': poolSettings,
+  'hedgerow pool set': poolProperties,
+};
+
 /** One line of a list, before it is wrapped. */
 interface HelpListItem {
   readonly heading: string;
@@ -58,8 +65,12 @@ interface HelpListItem {
 
 /** The help of the command with this full name, such as `hedgerow token create`. */
 export function helpPage(name: string, command: Command, help: Help): string {
-  const termWidth = help.padWidth(command, help);
-  const items = [...commandItems(command, help), ...flagItems(command, help)];
+  const properties = propertyItems(name);
+  const termWidth = Math.max(
+    help.padWidth(command, help),
+    ...properties.map(({ term }) => term.length),
+  );
+  const items = [...commandItems(command, help), ...properties, ...flagItems(command, help)];
   const lists = [...new Set(items.map(({ heading }) => heading))].map((heading) => {
     const lines = items
       .filter((item) => item.heading === heading)
@@ -84,6 +95,14 @@ function commandItems(command: Command, help: Help): readonly HelpListItem[] {
     heading: each.helpGroup() || 'Commands',
     term: help.subcommandTerm(each).replace(' [options]', ''),
     description: help.subcommandDescription(each),
+  }));
+}
+
+function propertyItems(name: string): readonly HelpListItem[] {
+  return (propertiesByCommand[name] ?? []).map(({ key, placeholder, help }) => ({
+    heading: 'Properties',
+    term: `${key}=${placeholder}`,
+    description: help,
   }));
 }
 

@@ -122,6 +122,16 @@ describe('the help text', () => {
     expect(common?.match(/^ {2}--/gm)?.length).toBeLessThanOrEqual(10);
   });
 
+  test.each([
+    ['pool add', ['block=LEN', 'gateway=ADDRESS|none', 'reserve-blocks=N']],
+    ['pool set', ['gateway=ADDRESS|none', 'reserve-blocks=N']],
+  ])('of %s has a line for each property', async (command, terms) => {
+    const { out } = await hedgerow(`${command} --help`);
+    const listed = out.match(/(?<=^ {2})[a-z-]+=\S+(?= {2,}\w)/gm) ?? [];
+    expect(listed).toEqual(expect.arrayContaining(terms));
+    expect([listed[0], listed.at(-1)]).toEqual([terms[0], terms.at(-1)]);
+  });
+
   test('is the same by `help` and by `--help`, with defaults', async () => {
     const asked = await hedgerow('help token create');
     expect(asked).toEqual(await hedgerow('token create --help'));

@@ -7,10 +7,8 @@ import { addedPrefixes } from '@hedgerow/core/internal/entries';
 import {
   checkListLengths,
   type Pool,
-  poolSettings,
   poolWarnings,
   refuseDurableOnlyMigration,
-  settingsHelp,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
@@ -37,8 +35,6 @@ export const poolAdd: CommandSpec = {
   help: 'permanently add a pool on all hosts: NAME=CIDR[,KEY=VALUE...]',
   setUp: (command) => {
     command
-      .summary(command.description())
-      .description(`${command.description()}. Keys: ${settingsHelp(poolSettings)}`)
       .option('--yes', 'do not ask for confirmation, even after warnings')
       .option('--migrating', 'another allocator still uses it: fence it until `migration end`')
       .option(

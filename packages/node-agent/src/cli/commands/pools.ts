@@ -5,7 +5,6 @@ import {
   checkListLengths,
   type PoolProperty,
   poolProperties,
-  settingsHelp,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
@@ -60,7 +59,7 @@ const poolSet: CommandSpec = {
     command
       .summary(command.description())
       .description(
-        `${command.description()}: ${settingsHelp(poolProperties)}. KEY=default unsets a property. ` +
+        `${command.description()}. KEY=default unsets a property. ` +
           'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one. The same holds for range, static and zone.',
       );
   },
