@@ -1,8 +1,5 @@
-// The API documentation of all packages, out of the comments in their code: a page for each main entry point, and
-// a line for each protocol module. What is exported without a comment, or mentions a type that is not exported, is a warning.
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+// The API documentation of all packages, out of the comments in their code: a page for each public entry point.
+// What is exported without a comment, or mentions a type that is not exported, is a warning.
 import { fileURLToPath } from 'node:url';
 import {
   Application,
@@ -10,17 +7,16 @@ import {
   Logger,
   LogLevel,
   type ProjectReflection,
-  ReflectionGroup,
   ReflectionKind,
   type TypeDocOptions,
 } from 'typedoc';
-import type { PluginOptions } from 'typedoc-plugin-markdown';
+import { apiPage, commentOf, type Grouping } from './apiPage.ts';
 import { publicEntries } from './entries.ts';
 
 /** Where the pages lie. */
 export const folder: string = fileURLToPath(new URL('../../docs/api/', import.meta.url));
 
-/** What TypeDoc made, by path below `folder`, and what it misses. */
+/** The pages by their path below `folder`, and what TypeDoc misses in the code. */
 export interface ApiDocs {
   readonly pages: ReadonlyMap<string, string>;
   readonly warnings: readonly string[];
@@ -51,32 +47,20 @@ const IGNORED_WARNINGS = [
   /defined in @hedgerow\/core\/src\/(?!testing\/)\S+ is referenced by /,
 ];
 
-const options: TypeDocOptions & Partial<PluginOptions> = {
+const options: TypeDocOptions = {
   entryPoints: [...publicEntries().values()].sort(),
   tsconfig: fileURLToPath(new URL('tsconfig.json', import.meta.url)),
   // The build checks types.
   skipErrorChecking: true,
-  plugin: ['typedoc-plugin-markdown'],
   name: 'Hedgerow',
   logLevel: 'Warn',
   readme: 'none',
-  router: 'module',
-  // Readers start from a function, such as `createAgent`.
-  groupOrder: ['Functions', 'Classes', 'Constructors', 'Properties', 'Accessors', 'Methods', '*'],
+  // Members keep the order of the source, in which related ones are adjacent.
+  sort: ['source-order'],
   disableSources: true,
   excludeExternals: true,
   excludeInternal: true,
   excludePrivate: true,
-  hidePageHeader: true,
-  hideBreadcrumbs: true,
-  pageTitleTemplates: { index: 'API', module: '@hedgerow/{name}' },
-  indexFormat: 'table',
-  interfacePropertiesFormat: 'table',
-  classPropertiesFormat: 'table',
-  parametersFormat: 'table',
-  typeAliasPropertiesFormat: 'table',
-  typeDeclarationFormat: 'table',
-  useCodeBlocks: true,
   validation: { notExported: true, notDocumented: true, invalidLink: true },
   packagesRequiringDocumentation: ['@hedgerow/core', '@hedgerow/cni', '@hedgerow/node-agent'],
   requiredToBeDocumented: [
@@ -94,35 +78,36 @@ const options: TypeDocOptions & Partial<PluginOptions> = {
 
 /** Documents what the packages export. Takes seconds. */
 export async function apiPages(): Promise<ApiDocs> {
-  const out = mkdtempSync(join(tmpdir(), 'hedgerow-api-'));
-  try {
-    const outputs = [{ name: 'markdown', path: out }];
-    const app = await Application.bootstrapWithPlugins({ ...options, outputs } as TypeDocOptions);
-    const warnings = collectWarnings(app);
-    const project = await app.convert();
-    if (project === undefined)
-      throw new Error(`TypeDoc cannot read the code: ${[...warnings].join('\n')}`);
-    simplifyProject(project);
-    validate(app, project);
-    await app.generateOutputs(project);
-    return { pages: readPages(out), warnings: [...warnings] };
-  } finally {
-    rmSync(out, { recursive: true });
-  }
+  const app = await Application.bootstrap(options);
+  const warnings = collectWarnings(app);
+  const project = await app.convert();
+  if (project === undefined)
+    throw new Error(`TypeDoc cannot read the code: ${[...warnings].join('\n')}`);
+  const modules = orderedModules(project);
+  validate(app, project);
+  nameParameters(project);
+  const pages = new Map([['README.md', `${NOTE}\n${indexPage(modules)}`]]);
+  for (const module of modules)
+    pages.set(`${module.name}.md`, `${NOTE}\n${apiPage(module, { Agent: agentTasks })}`);
+  return { pages, warnings: [...warnings] };
 }
 
-/** Calls modules as programs import them. */
-function simplifyProject(project: ProjectReflection): void {
-  for (const module of project.children ?? [])
+/** Names the modules as programs import them, and sorts them for the index. */
+function orderedModules(project: ProjectReflection): readonly DeclarationReflection[] {
+  const modules = project.children ?? [];
+  for (const module of modules) {
     module.name = module.name.replace(/\/(src|signing)\b/g, '');
-  const types = project.getReflectionsByKind(ReflectionKind.Interface) as DeclarationReflection[];
-  // `Agent` extends one private interface for each area. Readers see its methods as its own.
-  for (const agent of types.filter((one) => one.getFullName() === 'node-agent.Agent')) {
-    agent.groups = groupsByTask(agent);
-    delete agent.extendedTypes;
-    delete agent.typeHierarchy;
-    for (const member of agent.children ?? [])
-      for (const part of [member, ...(member.signatures ?? [])]) delete part.inheritedFrom;
+    if (!MODULES.includes(module.name))
+      throw new Error(`Add ${module.name} to MODULES in tests/generators/pages.ts`);
+  }
+  return modules.toSorted((a, b) => MODULES.indexOf(a.name) - MODULES.indexOf(b.name));
+}
+
+/** TypeDoc prints a rest parameter without its dots, and a destructured one under a placeholder. */
+function nameParameters(project: ProjectReflection): void {
+  for (const parameter of project.getReflectionsByKind(ReflectionKind.Parameter)) {
+    if (parameter.name === '__namedParameters') parameter.name = 'input';
+    if (parameter.flags.isRest) parameter.name = `...${parameter.name}`;
   }
 }
 
@@ -143,16 +128,17 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
   'Resolve disputes and checkpoints': ['DisputeMethods', 'CheckpointMethods'],
 };
 
-function groupsByTask(agent: DeclarationReflection): ReflectionGroup[] {
-  const tasks = Object.keys(TASKS).map((title) => new ReflectionGroup(title, agent));
-  for (const method of agent.getChildrenByKind(ReflectionKind.Method)) {
-    const area = method.inheritedFrom?.name.split('.')[0] ?? 'Agent';
-    const task = tasks.find(({ title }) => TASKS[title]?.includes(area));
-    if (task === undefined) throw new Error(`Add ${area} to TASKS in tests/generators/pages.ts`);
-    task.children.push(method);
-  }
-  return [...(agent.groups ?? []).filter(({ title }) => title !== 'Methods'), ...tasks];
-}
+/** `Agent` extends one private interface for each area. Readers see its methods as its own. */
+const agentTasks: Grouping = {
+  titles: Object.keys(TASKS),
+  titleOf(member) {
+    if (!member.kindOf(ReflectionKind.Method)) return undefined;
+    const area = member.inheritedFrom?.name.split('.')[0] ?? 'Agent';
+    const title = Object.keys(TASKS).find((each) => TASKS[each]?.includes(area));
+    if (title === undefined) throw new Error(`Add ${area} to TASKS in tests/generators/pages.ts`);
+    return title;
+  },
+};
 
 /** TypeDoc looks for mentioned types without a page in one package: that of the project. */
 function validate(app: Application, project: ProjectReflection): void {
@@ -162,27 +148,20 @@ function validate(app: Application, project: ProjectReflection): void {
   }
 }
 
-function readPages(out: string): ReadonlyMap<string, string> {
-  const paths = globSync('**/*.md', { cwd: out }).sort();
-  return new Map(
-    paths.map((path) => {
-      const page = readFileSync(join(out, path), 'utf8');
-      return [path, `${NOTE}\n${path === 'README.md' ? indexPage(page) : page}`];
-    }),
-  );
-}
-
-/** Orders TypeDoc's alphabetical table of modules. */
-function indexPage(generated: string): string {
-  const rows = generated.split('\n').filter((line) => line.startsWith('| ['));
+function indexPage(modules: readonly DeclarationReflection[]): string {
+  const rows = modules.map((module) => {
+    const [summary = ''] = commentOf(module).split(/(?<=\.)\s/);
+    return `| [${module.name}](${module.name}.md) | ${summary.replaceAll('\n', ' ')} |`;
+  });
   return [
     '# API',
     '',
     'These are all public entry points. [Compatibility](../reference/compatibility.md#what-keeps-working) says which of their names are stable.',
+    'Editors show the same comments, and which properties are `readonly`.',
     '',
     '| module of `@hedgerow/` | contents |',
     '| --- | --- |',
-    ...MODULES.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`))),
+    ...rows,
     '',
   ].join('\n');
 }
