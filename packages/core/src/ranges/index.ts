@@ -10,6 +10,7 @@ export {
 } from './announced.ts';
 export { RangeKeeper, type RangeRecord } from './keeper.ts';
 export { announcesRanges, type ListedRange, listRanges, publishedRanges } from './list.ts';
+export { RangeListFollower } from './listChanges.ts';
 export { freesRanges } from './removal.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
 export { wantOfPools, wantOfPrefixes } from './want.ts';

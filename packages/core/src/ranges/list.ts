@@ -66,7 +66,12 @@ function inAddressOrder(ranges: readonly ListedRange[]): readonly ListedRange[] 
   return [...distinct].sort((a, b) => compareAddress(prefixOf(a.prefix), prefixOf(b.prefix)));
 }
 
-function isBlockOf({ pools, view }: Replica, member: MemberId, { pool, prefix }: Piece): boolean {
+/** True if this is a whole block that the ownership view assigns to the member. */
+export function isBlockOf(
+  { pools, view }: Replica,
+  member: MemberId,
+  { pool, prefix }: Piece,
+): boolean {
   const isWholeBlock = prefixOf(prefix).length === pools.current.get(pool)?.blockLength;
   return isWholeBlock && view.lookup(pool, prefix)?.owner === member;
 }

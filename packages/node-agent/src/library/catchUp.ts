@@ -2,17 +2,16 @@
  * Lets a reopened peer of `openRanges` update its list before the program reads it. The peers that it remembers may all
  * have been replaced. Its own ranges never depend on this wait.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { formatList, nameOrId } from '../support/text.ts';
+import { nextStep } from './ranges/peer.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
 const contactTimeoutMs = 5_000;
 /** The longest wait for the entries that this peer has missed, in milliseconds. */
 const syncTimeoutMs = 15_000;
-const pollIntervalMs = 25;
 const maxPeersInWarning = 8;
 
 /** Returns once the peer has synchronized with another one. Warns if it reaches none. */
@@ -31,7 +30,7 @@ export async function catchUp(
     const deadline = performance.now() + timeoutMs;
     while (!isDone() && !shell.state.quarantined && !signal?.aborted) {
       if (performance.now() >= deadline) return false;
-      await sleep(pollIntervalMs);
+      await nextStep({ ranges });
     }
     return true;
   }

@@ -174,13 +174,14 @@ export async function waitUntilRemoved(
   replica: string,
   signal: AbortSignal | undefined,
   step: AdvanceRemoval,
+  pause: () => Promise<void> = () => sleep(pollIntervalMs),
 ): Promise<Result<void>> {
   const deadline = performance.now() + removalTimeoutMs;
   for (;;) {
     const waiting = await step();
     if (!waiting.ok) return waiting;
     if (waiting.value === undefined) return ok(undefined);
-    await sleep(pollIntervalMs);
+    await pause();
     if (signal?.aborted || performance.now() > deadline)
       return refuse(
         'unconfirmed',

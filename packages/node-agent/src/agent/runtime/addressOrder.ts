@@ -1,5 +1,11 @@
 /** The order in which `allocate` tries addresses. It is lazy, because a range may have 2^64 of them. */
-import { type Address, compareAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
+import {
+  type Address,
+  compareAddress,
+  contains,
+  type Prefix,
+  parseAddress,
+} from '@hedgerow/core/address';
 import { autoAllocatableSpans, bookPool } from '@hedgerow/core/internal/book';
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/spans';
@@ -10,12 +16,20 @@ export function* addressesFromCursor(
   ranges: readonly Prefix[],
   cursorText = '',
 ): Iterable<Address> {
-  const spans = ranges.toSorted(compareAddress).flatMap((range) => spansOfRange(pool, range));
+  const sorted = ranges.toSorted(compareAddress);
   const cursor = parseAddress(cursorText);
-  const afterCursor = cursor.ok
-    ? withoutSpans(spans, [{ family: cursor.value.family, first: 0n, last: cursor.value.value }])
-    : [];
-  for (const { family, first, last } of [...afterCursor, ...spans])
+  if (cursor.ok) {
+    const { family, value } = cursor.value;
+    const passed = [{ family, first: 0n, last: value }];
+    for (const range of sorted)
+      if (range.value > value || contains(range, cursor.value))
+        yield* addressesIn(withoutSpans(spansOfRange(pool, range), passed));
+  }
+  for (const range of sorted) yield* addressesIn(spansOfRange(pool, range));
+}
+
+function* addressesIn(spans: readonly Span[]): Iterable<Address> {
+  for (const { family, first, last } of spans)
     for (let value = first; value <= last; value++) yield { family, value };
 }
 

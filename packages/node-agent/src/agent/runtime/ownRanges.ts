@@ -73,6 +73,8 @@ export class OwnRanges extends RangeKeeper {
   /** Why the last attempt to settle could not store its result. */
   settleFailure: Refusal | undefined;
   #isWakeQueued = false;
+  /** The size of the replicated set and the stored ranges, when the listeners were last called. */
+  #notified = { size: 0, stored: this.stored };
 
   private constructor(
     node: Node,
@@ -111,6 +113,7 @@ export class OwnRanges extends RangeKeeper {
 
   /** Call it when the reducer has processed its inputs. The work waits until the shell accepts inputs again. */
   onIdle(): void {
+    this.#notifyIfChanged();
     const hasWork = this.settlement === undefined || this.waiters.size > 0;
     if (this.#isWakeQueued || !hasWork) return;
     this.#isWakeQueued = true;
@@ -123,6 +126,17 @@ export class OwnRanges extends RangeKeeper {
     });
   }
 
+  override confirm(blocks: readonly Piece[]): Result<void> {
+    const stored = super.confirm(blocks);
+    this.#notifyIfChanged();
+    return stored;
+  }
+
+  #notifyIfChanged(): void {
+    const { size, stored } = this.#notified;
+    if (size !== this.node.env.replica.size || stored !== this.stored) this.notify();
+  }
+
   /** What an effect on a block leads to. A block opens without any file, and a range always counts as in use. */
   outcomeOf({ type, prefix }: BlockEffect): 'published' | 'withdrawn' | undefined {
     if (type === 'closeBlock') return undefined;
@@ -132,6 +146,7 @@ export class OwnRanges extends RangeKeeper {
 
   /** Calls the listeners. */
   notify(): void {
+    this.#notified = { size: this.node.env.replica.size, stored: this.stored };
     for (const listener of this.listeners) listener();
   }
 }

@@ -48,6 +48,7 @@ const allocationShape = z.object({
 export class Allocations {
   readonly #notes: Notes;
   readonly #byAddress = new Map<string, RangeAllocation>();
+  readonly #byName = new Map<string, readonly RangeAllocation[]>();
   #isUnverified = false;
 
   private constructor(notes: Notes) {
@@ -160,10 +161,10 @@ export class Allocations {
 
   /** Releases the name's addresses, and returns them. Codes: `storage-...`. */
   release(name: string): Result<readonly RangeAllocation[]> {
-    const existing = this.list().filter((each) => each.name === name);
+    const existing = this.#ofName(name);
     const erased = this.#erase(existing);
     if (!erased.ok) return erased;
-    for (const { address } of existing) this.#byAddress.delete(address);
+    for (const each of existing) this.#forget(each);
     return ok(existing);
   }
 
@@ -172,7 +173,7 @@ export class Allocations {
     const outside = this.list().filter(
       ({ range }) => !ranges.some(({ prefix }) => prefix === range),
     );
-    for (const { address } of outside) this.#byAddress.delete(address);
+    for (const each of outside) this.#forget(each);
     // If this write fails, the next start drops them again.
     this.#erase(outside);
   }
@@ -186,10 +187,22 @@ export class Allocations {
   /** Freezes the allocation, because callers get the same object. */
   #remember(allocation: RangeAllocation): void {
     this.#byAddress.set(allocation.address, Object.freeze(allocation));
+    this.#byName.set(allocation.name, [...this.#ofName(allocation.name), allocation]);
+  }
+
+  #forget({ name, address }: RangeAllocation): void {
+    this.#byAddress.delete(address);
+    const remaining = this.#ofName(name).filter((each) => each.address !== address);
+    if (remaining.length === 0) this.#byName.delete(name);
+    else this.#byName.set(name, remaining);
+  }
+
+  #ofName(name: string): readonly RangeAllocation[] {
+    return this.#byName.get(name) ?? [];
   }
 
   #find(name: string, pool: Pool): RangeAllocation | undefined {
-    return this.list().find((each) => each.name === name && each.pool === pool.name);
+    return this.#ofName(name).find((each) => each.pool === pool.name);
   }
 
   #choose(name: string, source: PoolRanges): Result<RangeAllocation> {

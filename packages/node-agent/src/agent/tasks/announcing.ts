@@ -12,7 +12,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import { type Input, ownRanges } from '@hedgerow/core/internal/cluster';
+import { type Input, isLargeCluster, ownRanges } from '@hedgerow/core/internal/cluster';
 import { hasHostRanges } from '@hedgerow/core/internal/pool';
 import {
   announcedRanges,
@@ -71,8 +71,6 @@ export function announceAddresses(
   let hosts: readonly string[] = [];
   let lastBodyJson = '';
   let lastLevelJson = '';
-  let lastReplicaFingerprint = '';
-  let levelTimer: NodeJS.Timeout | undefined;
   let lastPoolAddresses: readonly Cidr[] = [];
   const mayAnnounce = createRateLimit();
   const announce = (): void => {
@@ -101,15 +99,10 @@ export function announceAddresses(
     check() {
       if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
     },
-    announceLevels() {
-      const replicaFingerprint = `${parts.env.replica.size} ${parts.shell.state.booted} ${parts.ranges?.needsLevel}`;
-      if (!isRunning || replicaFingerprint === lastReplicaFingerprint) return;
-      lastReplicaFingerprint = replicaFingerprint;
-      levelTimer ??= setTimeout(() => {
-        levelTimer = undefined;
-        if (JSON.stringify(prepareLevelAnnouncement(parts)) !== lastLevelJson) announce();
-      }, levelDebounceMs).unref();
-    },
+    announceLevels: createLevelCheck(parts, () => {
+      if (isRunning && JSON.stringify(prepareLevelAnnouncement(parts)) !== lastLevelJson)
+        announce();
+    }),
     start() {
       isRunning = true;
       announce();
@@ -121,7 +114,6 @@ export function announceAddresses(
       isRunning = false;
       parts.events.off('pools', announce);
       timer.stop();
-      clearTimeout(levelTimer);
     },
   };
 }
@@ -137,6 +129,25 @@ function isUrgent(
 ): boolean {
   if (body.inPools?.some((prefix) => !inPools.includes(prefix))) return true;
   return announcedRanges(pools, body).length < announcedRanges(pools, { inPools }).length;
+}
+
+/** Returns a function that soon calls `check` if a feature level may have changed. It is cheap to call after every input. */
+function createLevelCheck({ env, ranges, shell }: Dependencies, check: () => void): () => void {
+  let lastFingerprint = '';
+  let isScheduled = false;
+  return () => {
+    const fingerprint = `${env.replica.size} ${shell.state.booted} ${ranges?.needsLevel}`;
+    if (fingerprint === lastFingerprint) return;
+    lastFingerprint = fingerprint;
+    // The program of a peer waits for its value. Only in a large cluster is the check worth a delay.
+    if (ranges && !isLargeCluster(shell.state)) return queueMicrotask(check);
+    if (isScheduled) return;
+    isScheduled = true;
+    setTimeout(() => {
+      isScheduled = false;
+      check();
+    }, levelDebounceMs).unref();
+  };
 }
 
 /** Returns a function that soon calls `onChange` if this host's ranges have changed. It is cheap to call after every input. */

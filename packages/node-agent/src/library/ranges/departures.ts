@@ -12,7 +12,7 @@ import { refuseAborted } from '../errors.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { findLostReplica, waitUntilRemoved } from '../removeReplica.ts';
-import { checkActiveMember, checkPeerOpen, type Peer } from './peer.ts';
+import { checkActiveMember, checkPeerOpen, nextStep, type Peer } from './peer.ts';
 
 /** Implements `Ranges.remove`. */
 export async function removePeers(
@@ -141,13 +141,14 @@ export async function leaveCluster(
     const leaveResult = beginLeave(peer);
     if (!leaveResult.ok) return leaveResult;
   }
-  return waitUntilRemoved('this peer', signal, async () => {
+  const checkProgress = async (): Promise<Result<string | undefined>> => {
     const { state, waiting, message = '' } = agent.leaving();
     if (state === 'left') return ok(undefined);
     if (state === 'quarantined') return refuse('quarantined', message);
     const openCheck = checkPeerOpen(peer);
     return openCheck.ok ? ok(waiting[0]?.message ?? 'it is leaving.') : openCheck;
-  });
+  };
+  return waitUntilRemoved('this peer', signal, checkProgress, () => nextStep(peer));
 }
 
 /** After a power cut, a connection seems open for less than this many milliseconds. */

@@ -83,7 +83,7 @@ export async function closePeer(peer: Peer): Promise<void> {
 }
 
 /** Resolves once the reducer has run, or when a request must be repeated. */
-function nextStep({ ranges }: Peer): Promise<void> {
+export function nextStep({ ranges }: Pick<Peer, 'ranges'>): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(wake, RangeAttempt.repeatMs);
     function wake(): void {
