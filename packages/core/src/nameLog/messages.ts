@@ -34,27 +34,36 @@ export interface MessageHeader {
   readonly mustSuspend?: boolean | undefined;
 }
 
-/** The content of a message. `docs/explanation/protocol/name-log.md` describes each type. */
+/** The content of a message. docs/explanation/protocol/name-log.md describes the protocol. */
 export type Body =
+  /** Asks any replica for its header, which `state` carries. */
   | { readonly type: 'probe' }
   | { readonly type: 'state'; readonly isIdle?: boolean | undefined }
+  /** Answers the `probe` of a copied store with the undecided entry. */
   | { readonly type: 'witness'; readonly accepted?: Accepted | undefined }
+  /** Tells a rival that the two histories contradict each other. */
   | { readonly type: 'fork'; readonly of: Position }
+  /** The first phase of Paxos. The answer, `promise`, includes the voter's undecided entry. */
   | {
       readonly type: 'prepare';
       readonly start: string;
       readonly census?: readonly MemberId[] | undefined;
     }
   | { readonly type: 'promise'; readonly start: string; readonly accepted?: Accepted | undefined }
+  /** The second phase, which replicas answer with `vote`. Without an entry, it is the leader's heartbeat. */
   | {
       readonly type: 'lead';
       readonly entry?: Entry | undefined;
       readonly isIdle?: boolean | undefined;
     }
   | { readonly type: 'vote'; readonly entry: Position }
+  /** Announces the leader's new position. */
   | { readonly type: 'decided' }
+  /** Carries a member's calls to the leader. */
   | { readonly type: 'forward'; readonly batch: CommandBatch }
+  /** The leader asks for a batch again, because a later command concerned one of its names. */
   | { readonly type: 'renew'; readonly batch: string; readonly index: number }
+  /** From a lagging replica to any that is ahead, which answers with recent `entries` or a `chunk` of a snapshot. */
   | { readonly type: 'fetch'; readonly snapshot?: string | undefined; readonly offset: number }
   | { readonly type: 'entries'; readonly after: Position; readonly entries: readonly Entry[] }
   | {
