@@ -99,6 +99,11 @@ export function signPins(
   ]);
 }
 
+/** True for the empty statement with which a peer of `openRanges` begins. A first start that succeeds replaces it. */
+export function isFirstStatement({ sequence, blocks }: PinStatement): boolean {
+  return sequence === 1 && blocks.length === 0;
+}
+
 /** Signs a confirmation with at most `maxPins` waivers. */
 export function signPinsEnded(
   signer: Signer,

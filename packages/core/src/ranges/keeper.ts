@@ -119,8 +119,11 @@ export class RangeKeeper {
 
   /** Stores pinned blocks as ranges. Codes: those of `store`. */
   confirm(blocks: readonly Piece[]): Result<void> {
+    const wasNew = this.isNew;
     const stored = this.#store([...this.stored, ...without(blocks, this.stored)]);
-    if (stored.ok) this.#pending = without(this.#pending, blocks);
+    if (!stored.ok) return stored;
+    this.#pending = without(this.#pending, blocks);
+    if (wasNew && blocks.length === 0) this.#notifyReducer();
     return stored;
   }
 
@@ -171,7 +174,7 @@ export class RangeKeeper {
   }
 
   #notifyReducer(): void {
-    this.ports.dispatch({ type: 'chosen', blocks: this.chosen });
+    this.ports.dispatch({ type: 'chosen', blocks: this.chosen, isEstablished: !this.isNew });
   }
 }
 

@@ -170,8 +170,8 @@ export type Input =
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
   /** Replaces the `namedRanges` of a host. */
   | { readonly type: 'namedRanges'; readonly ranges: readonly Cidr[] }
-  /** Replaces the `chosenBlocks` of the start. */
-  | { readonly type: 'chosen'; readonly blocks: readonly Piece[] }
+  /** Replaces the `chosenBlocks` of the start. `isEstablished` means that the peer's first start has succeeded. */
+  | { readonly type: 'chosen'; readonly blocks: readonly Piece[]; readonly isEstablished: boolean }
   /** The program of a peer confirms that its copied state directory lacks nothing. */
   | { readonly type: 'restoreConfirmed' }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */

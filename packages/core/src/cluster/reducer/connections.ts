@@ -25,6 +25,7 @@ import {
   dropFirstStart,
   isUnconfirmedCopy,
   needsOperator,
+  onMemberDisconnected,
   onMemberReconnected,
   recordHelloForCopyCheck,
   storesRegisterAlone,
@@ -161,6 +162,7 @@ export function reclassifyPeers(turn: Turn): void {
 export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): void {
   markDisconnected(turn, member, isSilent);
   onOwnerDisconnected(turn, member);
+  onMemberDisconnected(turn, member);
   dropFirstStart(turn, member);
   onDonorDisconnected(turn, member);
   onDrainPeerLost(turn, member);

@@ -119,7 +119,7 @@ export function routeInput(turn: Turn, input: Input): void {
     case 'namedRanges':
       return nameRanges(turn, input.ranges);
     case 'chosen':
-      return onOfflineBlocksChosen(turn, input.blocks);
+      return onOfflineBlocksChosen(turn, input);
     case 'offlineStored':
       return onOfflineRecordStored(turn, input.failure);
     case 'checkpointStored':

@@ -35,6 +35,7 @@ import {
   recordReplacedGuardians,
   unreachableGuardians,
 } from './lostGuardians.ts';
+import { isStoppedNewcomer } from './newcomers.ts';
 import { hasNonVoter, shouldSkipEpoch } from './nonVoting.ts';
 import { changeGuardians } from './own.ts';
 import { storesRegisterAlone } from './quorum.ts';
@@ -50,6 +51,11 @@ export function onMemberReconnected(turn: Turn): void {
   markGuardiansStale(turn);
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing !== undefined) shortenBackoff(turn, proposing);
+}
+
+/** A member has disconnected. If it is a newcomer, it stops being a guardian while the others still have a quorum. */
+export function onMemberDisconnected(turn: Turn, member: MemberId): void {
+  if (isStoppedNewcomer(turn, member)) markGuardiansStale(turn);
 }
 
 /** Starts a reconfiguration if this node's register should have other guardians and no write is under way. */
@@ -110,8 +116,9 @@ function changedGuardians(
     (members.length >= minMembersForGuardians && shouldSkipEpoch(turn));
   const isSetUnchanged = sameSet({ ...current, members }, current) && !needsNewEpoch;
   if (members.length === 0 || isSetUnchanged) return undefined;
+  const established = current.members.filter(({ member }) => !isStoppedNewcomer(turn, member));
   const wouldShrinkSet =
-    members.length < minMembersForGuardians && current.members.length >= minMembersForGuardians;
+    members.length < minMembersForGuardians && established.length >= minMembersForGuardians;
   return wouldShrinkSet && needsGuardians(turn) && !isOnlyOneMemberStaying(turn.state)
     ? undefined
     : members;

@@ -35,6 +35,7 @@ export {
   ensureGuardians,
   isGuardianReviewDue,
   markGuardiansStale,
+  onMemberDisconnected,
   onMemberReconnected,
 } from './guardians.ts';
 export { onHeartbeatReply, sendHeartbeatIfDue, sendLastHeartbeat } from './heartbeat.ts';

@@ -16,15 +16,18 @@ import {
   unreachableMs,
 } from '../members/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
+import { isStoppedNewcomer } from './newcomers.ts';
 
 /** True for a member that this node has failed to reach for three heartbeats, or whose votes wait for an operator. */
 export function isUnreachable(turn: Turn, member: MemberId): boolean {
   return isUnreachableFor(turn, member, silentHeartbeats) || awaitsOperator(turn.state, member);
 }
 
-/** True for a member that this node has failed to reach for the reclaim delay. */
+/** True for a member that this node has failed to reach for the reclaim delay. A stopped newcomer counts at once. */
 export function isLongUnreachable(turn: Turn, member: MemberId): boolean {
-  return unreachableMs(turn, member) >= turn.state.tuning.reclaimMs;
+  return (
+    unreachableMs(turn, member) >= turn.state.tuning.reclaimMs || isStoppedNewcomer(turn, member)
+  );
 }
 
 /**

@@ -185,6 +185,8 @@ export interface OfflineState {
    * so the node meanwhile withdraws no block, and keeps its pin statement.
    */
   awaitsChoice?: boolean;
+  /** True once the program has reported that its first start succeeded. */
+  isEstablished?: boolean;
   /** True once this start has opened its pinned blocks without a confirmation. */
   hasOpenedPins?: boolean;
   stored: OfflineMarks | undefined;

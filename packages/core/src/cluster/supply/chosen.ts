@@ -10,7 +10,7 @@ import { withheldSpans } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { prefixesOf } from '../../spans/spans.ts';
-import type { Env, Piece } from '../contract/index.ts';
+import type { Env, Input, Piece } from '../contract/index.ts';
 import {
   type BlockPhase,
   blockKey,
@@ -24,11 +24,15 @@ import { hasUsableAddress } from './blockRequests.ts';
 import { pinnedBlocksOf } from './offlineUse.ts';
 
 /** Replaces the program's choice. A node that started without `chosenBlocks` ignores it. */
-export function onOfflineBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void {
+export function onOfflineBlocksChosen(
+  { state }: Turn,
+  { blocks, isEstablished }: Extract<Input, { type: 'chosen' }>,
+): void {
   const { offline } = sliceOf(state, 'supply');
   if (offline?.chosen === undefined) return;
   offline.chosen = blocks;
   offline.awaitsChoice = false;
+  offline.isEstablished = isEstablished;
 }
 
 /**

@@ -8,7 +8,13 @@
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { pinLevel } from '../../membership/levels.ts';
-import { isPinStatement, maxPins, type PinStatement, signPins } from '../../membership/pins.ts';
+import {
+  isFirstStatement,
+  isPinStatement,
+  maxPins,
+  type PinStatement,
+  signPins,
+} from '../../membership/pins.ts';
 import type { Message, Piece } from '../contract/index.ts';
 import { isReachable, mayBeReachable, type NodeContext } from '../members/index.ts';
 import { guardiansOf, storesRegisterAlone } from '../register/index.ts';
@@ -89,7 +95,9 @@ export function advancePinning(turn: Turn): void {
   // A program's first statement is empty. It gives the poll something to ask about, and never outranks a later one.
   const lacksStatement = awaitsChoice && latest === undefined;
   const isCurrent = blocks.length === publishedPins.length && isSubset(blocks, publishedPins);
-  if (lacksStatement || !isCurrent) {
+  // A peer without ranges repeats that statement, or the others would take it for a newcomer that was refused.
+  const seemsNew = state.offline?.isEstablished && latest !== undefined && isFirstStatement(latest);
+  if (lacksStatement || seemsNew || !isCurrent) {
     if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;
     queueIntent(turn, {
       kind: 'publish',
