@@ -84,6 +84,7 @@ export type {
   IpamResult,
   IpamScope,
   IpamUpdate,
+  PoolDefinition,
 } from './contract/ipam.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type { Log } from './contract/log.ts';

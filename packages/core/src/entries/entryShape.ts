@@ -40,7 +40,9 @@ const recordKinds: Readonly<Record<RecordKind, { readonly root: boolean }>> = {
 const nameShape = /^[!-~]{0,253}$/;
 const storeShape = /^[!-~]{1,64}$/;
 const zoneShape = /^[!-~]{0,63}$/;
-const dialAddressShape = /^[!-~]{1,256}$/;
+/** The most characters of an announced address to dial. */
+export const maxDialLength = 256;
+const dialAddressShape = new RegExp(`^[!-~]{1,${maxDialLength}}$`);
 /** 32 bytes in canonical base64. `wg` refuses any other text, and with it the changes to all other peers. */
 const maxValueLength = 1024;
 const tunnelKeyShape = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
@@ -157,7 +159,7 @@ function announcementProblem(body: unknown, writer: string): Problem {
   if (body.member !== writer) return 'the announcement was written by another member';
   if (!isCount(body.sequence)) return 'the sequence is not a whole number from 1 to 2^48';
   if (!isStringMatching(body.name, nameShape)) return 'the name of a member is not a host name';
-  if (!isStringMatching(body.zone, zoneShape)) return 'the zone of a member is not a short word';
+  if (!isValidZone(body.zone)) return 'the zone of a member is not a short word';
   if (!isStringMatching(body.store, storeShape)) return 'the store of a member is not a store id';
   if (!isListOf(body.nodeAddresses, maxAnnounced, isCanonicalAddress)) {
     return `the node addresses are not a list of at most ${maxAnnounced} canonical addresses`;
@@ -173,6 +175,11 @@ function announcementProblem(body: unknown, writer: string): Problem {
   if (hasValue && !isShortJson(body.value))
     return `the value of a member is not JSON of at most ${maxValueLength} characters`;
   return hasDurableSummary ? durableSummaryProblem(body.durable) : undefined;
+}
+
+/** True for a zone that a member may announce. The empty string stands for none. */
+export function isValidZone(zone: unknown): boolean {
+  return isStringMatching(zone, zoneShape);
 }
 
 function isShortJson(text: unknown): boolean {

@@ -15,7 +15,13 @@ export {
 export { maxAuthorities } from './clusterShape.ts';
 export { maxDrainMembers } from './drainOrder.ts';
 export { decodeEntry, encodeEntry, maxEntryBytes, strictCbor } from './entryCodec.ts';
-export { checkEntry, maxPredecessors } from './entryShape.ts';
+export {
+  checkEntry,
+  isValidZone,
+  maxAnnounced,
+  maxDialLength,
+  maxPredecessors,
+} from './entryShape.ts';
 export { hostPrefixes, maxHostAddresses, maxHostPrefixes } from './hostPrefixes.ts';
 export {
   entryId,

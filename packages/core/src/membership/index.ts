@@ -26,7 +26,7 @@ export {
 } from './levels.ts';
 export type { NameHolder } from './memberNames.ts';
 export { lostMemberNamed, resolveMemberName } from './memberNames.ts';
-export { signPins } from './pins.ts';
+export { maxPins, signPins } from './pins.ts';
 export {
   answerPoolPoll,
   confirmChange,

@@ -8,6 +8,7 @@ import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { checkCanListInterfaces } from '../host/machine/host.ts';
 import { stopAddTimings } from '../rundir/addTimings.ts';
 import { type OpenedState, openState, type Store } from '../store/index.ts';
+import { withMultiaddrs } from '../support/hostPort.ts';
 import { nextTurn } from '../support/turns.ts';
 import { memberTasks, startTasks } from './memberTasks.ts';
 import { agentHandle } from './operations/handle.ts';
@@ -51,7 +52,7 @@ export async function startAgent(
   const state = openState(options.stateDir);
   if (!state.ok) return state;
   await nextTurn();
-  const partsResult = await openParts(options, state.value, role);
+  const partsResult = await openParts(withMultiaddrs(options), state.value, role);
   if (!partsResult.ok) {
     state.value.store.close();
     return partsResult;

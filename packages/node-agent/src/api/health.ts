@@ -4,7 +4,9 @@
  */
 import { createServer, type ServerResponse } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
+import type { Log } from '../contract/log.ts';
 import type { Status } from '../contract/status.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 import type { AgentHandle } from './handle.ts';
 import { listenOn, parseEndpoint } from './listen.ts';
 import type { Metrics } from './metrics.ts';
@@ -25,6 +27,7 @@ export async function startHealth(
   agent: Pick<AgentHandle, 'status'>,
   metrics?: Pick<Metrics, 'text' | 'contentType'>,
   hasFailed: () => boolean = () => false,
+  log?: Log,
 ): Promise<Result<ApiServer & { readonly port: number }>> {
   async function respond(url: string, response: ServerResponse): Promise<void> {
     const [path = ''] = url.split('?');
@@ -42,9 +45,11 @@ export async function startHealth(
     respond(url, response).catch((error: unknown) => {
       // The client is not authenticated, so only the program learns the cause.
       response.writeHead(500, plainTextHeaders).end('internal error\n');
-      process.emitWarning(`Hedgerow could not answer a monitoring request: ${error}`, {
-        code: 'HEDGEROW_INTERNAL',
-      });
+      warnProgram(
+        log,
+        'HEDGEROW_INTERNAL',
+        `Hedgerow could not answer a monitoring request: ${error}`,
+      );
     });
   });
   const port = await listenOn(server, parseEndpoint(endpoint), 'health checks');

@@ -10,6 +10,40 @@ import type {
   DurableImportReport,
 } from './durableFiles.ts';
 
+/**
+ * A pool as an object. `{ name: 'pods', prefix: '10.244.0.0/16', blockLength: 24 }` means the same as
+ * `pods=10.244.0.0/16,block=24`. An empty list unsets its property.
+ */
+export interface PoolDefinition {
+  readonly name: string;
+  /** Such as `10.244.0.0/16`. */
+  readonly prefix: string;
+  /** The prefix length of a range. Only for `openRanges`. */
+  readonly blockLength?: number | undefined;
+  /** Whether a range or the whole pool is a subnet. Only for `openRanges`. Default: `block`. */
+  readonly subnet?: 'pool' | 'block' | undefined;
+  /** An address, or `none`. Default: the first usable address. */
+  readonly gateway?: string | undefined;
+  /** The only addresses that are allocated automatically. Each item is a prefix, an address or `FIRST-LAST`. */
+  readonly range?: readonly string[] | undefined;
+  /** Addresses that are allocated only on request. Items as in `range`. */
+  readonly static?: readonly string[] | undefined;
+  /** Addresses that are never allocated. Items as in `range`. */
+  readonly exclude?: readonly string[] | undefined;
+  /** Only members of these zones use the pool. */
+  readonly zone?: readonly string[] | undefined;
+  /** Stops new allocations. */
+  readonly disabled?: boolean | undefined;
+  /** With `none`, the hosts of the cluster install no routes for this pool. */
+  readonly routes?: 'none' | undefined;
+  /** The largest share of the pool that one peer may own, in percent. Only for `openRanges`. */
+  readonly quota?: number | undefined;
+  /** The number of spare blocks that each peer keeps. Only for `openRanges`. */
+  readonly reserveBlocks?: number | undefined;
+  /** The cooldown of a released address, in milliseconds. Only for `openIpam`. */
+  readonly restMs?: number | undefined;
+}
+
 /** Options of `openIpam`. An empty state directory also needs `replicas` and `secret`, or else `create` or `join`. */
 export interface IpamOptions
   extends Pick<
@@ -30,7 +64,7 @@ export interface IpamOptions
   /** The name by which `remove` and `status` know this replica: printable ASCII without spaces. Default: its entry in `replicas`, or else the host name. */
   readonly name?: string | undefined;
   /** The pools, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. A later start applies what you have edited since the last one, or refuses. */
-  readonly pools?: readonly string[] | undefined;
+  readonly pools?: readonly (string | PoolDefinition)[] | undefined;
   /**
    * The `HOST:PORT` of every replica, including this one. The replicas found a cluster once all of them run and are empty, and an
    * empty one joins through the others. `openIpam` waits for that without a time limit. See docs/how-to/replicas.md.
@@ -226,7 +260,10 @@ export interface Ipam<Value = unknown> extends AsyncDisposable {
    * properties that `spec` lists. It succeeds only once the change holds, which for properties needs a majority of the replicas.
    * After `unconfirmed`, repeat the call.
    */
-  setPool(spec: string, options?: Pick<IpamScope, 'signal'>): Promise<IpamResult<void>>;
+  setPool(
+    spec: string | PoolDefinition,
+    options?: Pick<IpamScope, 'signal'>,
+  ): Promise<IpamResult<void>>;
   /**
    * Returns the secret with which new replicas `join` for `ttlMs` (default: 24 hours). They receive this replica's authority key, so
    * that each can invite and remove replicas.

@@ -2,7 +2,7 @@
 import type { IPv4CidrRange, IPv6CidrRange } from 'ip-num';
 import type { Agent } from './agent.ts';
 import type { Allocation } from './allocator.ts';
-import type { IpamOptions, IpamResult } from './ipam.ts';
+import type { IpamOptions, IpamResult, PoolDefinition } from './ipam.ts';
 
 /**
  * Options of `openRanges`. An empty state directory also needs `create` or `join`, or else `replicas` and `secret`. In the inherited
@@ -13,7 +13,7 @@ export interface RangesOptions<Value = unknown> extends IpamOptions {
    * The pools, such as `pods=10.244.0.0/16,block=24`. `block` is the prefix length of a range, such as 22,
    * or 64 for IPv6. Default: 26 or 122. Each range is a subnet with its own gateway. A later start applies what you have edited since the last one, or refuses.
    */
-  readonly pools?: readonly string[] | undefined;
+  readonly pools?: readonly (string | PoolDefinition)[] | undefined;
   /** The IP addresses that other peers see as this host's. Default: those of its interfaces, the uplink's first. */
   readonly nodeAddresses?: readonly string[] | undefined;
   /** The `cidr` of each range to get, such as a subnet that this host already uses. A later start requests those that you have added, and returns none. Default: any one in each pool. */
@@ -134,7 +134,7 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
    * After `unconfirmed`, repeat the call.
    */
   setPool(
-    spec: string,
+    spec: string | PoolDefinition,
     options?: { readonly signal?: AbortSignal | undefined },
   ): Promise<IpamResult<void>>;
   /** Returns the secret with which new peers `join` for `ttlMs` (default: 24 hours). Each can then invite and remove peers. */

@@ -5,7 +5,9 @@
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
+import type { Log } from '../contract/log.ts';
 import { formatList, nameOrId } from '../support/text.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 import { nextStep } from './ranges/peer.ts';
 
 /** The longest wait for the first message of another peer, in milliseconds. */
@@ -18,7 +20,7 @@ const maxPeersInWarning = 8;
 export async function catchUp(
   agent: Agent,
   ranges: OwnRanges,
-  { join, signal }: IpamOptions,
+  { join, signal, log }: IpamOptions,
 ): Promise<void> {
   const { shell, env } = ranges.node;
   const others = agent
@@ -43,13 +45,14 @@ export async function catchUp(
   }
 
   if (await waitUntil(hasContact, contactTimeoutMs)) await waitUntil(isSynchronized, syncTimeoutMs);
-  else if (others.length > 0) warnOfOutdatedList(others.map(nameOrId));
+  else if (others.length > 0) warnOfOutdatedList(log, others.map(nameOrId));
 }
 
-function warnOfOutdatedList(names: readonly string[]): void {
+function warnOfOutdatedList(log: Log | undefined, names: readonly string[]): void {
   const peers = names.length > maxPeersInWarning ? `${names.length} peers` : formatList(names);
-  process.emitWarning(
+  warnProgram(
+    log,
+    'HEDGEROW_ALONE',
     `openRanges: this peer cannot reach ${peers}, so list() may be outdated. It keeps trying. If they were replaced, open it again with \`join\` set to a new result of invite(), or with the current \`replicas\` and \`secret\`.`,
-    { code: 'HEDGEROW_ALONE' },
   );
 }

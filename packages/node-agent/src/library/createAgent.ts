@@ -45,7 +45,7 @@ export async function withServers(
   const { api, http, runDir = defaultRunDir } = options;
   const serverStarters: (() => Promise<Result<ApiServer>>)[] = [];
   if (api) serverStarters.push(() => serveApi(runDir, { ...agent, isPeer: role?.kind === 'peer' }));
-  if (http !== undefined) serverStarters.push(() => serveHttp(http, agent));
+  if (http !== undefined) serverStarters.push(() => serveHttp(http, agent, options.log));
   if (serverStarters.length === 0) return ok(agent);
 
   // Buffer the agent's events while the servers start, so that the caller still gets them.
@@ -69,21 +69,31 @@ export async function withServers(
   return ok({ ...agent, on: events.on, off: events.off, stop, [Symbol.asyncDispose]: stop });
 }
 
-async function serveApi(runDir: string, agent: AgentHandle): Promise<Result<ApiServer>> {
+/** Creates the run directory for the socket, which an agent without containers lacks. Code: `socket`. @internal */
+export function createSocketDir(runDir: string): Result<void> {
   try {
-    // Create the run directory for the socket, because an agent that serves no containers has not created it.
     mkdirDurably(runDir, 0o700);
+    return ok(undefined);
   } catch (error) {
     return refuse(
       'socket',
       `Cannot create ${runDir} for the socket of the local API: ${fileErrorText(error)}. Set \`runDir\` to a directory that this user may write.`,
     );
   }
+}
+
+async function serveApi(runDir: string, agent: AgentHandle): Promise<Result<ApiServer>> {
+  const created = createSocketDir(runDir);
+  if (!created.ok) return created;
   const { startApi } = await import('../api/server.ts');
   return startApi(runDir, agent);
 }
 
-async function serveHttp(endpoint: string, agent: Agent): Promise<Result<ApiServer>> {
+async function serveHttp(
+  endpoint: string,
+  agent: Agent,
+  log: AgentOptions['log'],
+): Promise<Result<ApiServer>> {
   const { startMonitoring } = await import('../api/monitoring.ts');
-  return startMonitoring(endpoint, agent);
+  return startMonitoring(endpoint, agent, log);
 }

@@ -22,6 +22,7 @@ import {
   required,
 } from '../support/options.ts';
 import { allocateInDefaultPools } from './defaultPools.ts';
+import { endOnReturn } from './endOnReturn.ts';
 import { refuseAborted, refuseClosed, refuseRemoved, withPublicCode } from './errors.ts';
 import { foundingPools } from './foundingPools.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
@@ -91,7 +92,11 @@ export function ipamHandle(running: RunningMember): Ipam {
       if (!checked.ok) return withPublicCode(checked);
       const pools = selectPools(currentPools(), options);
       return pools.ok
-        ? ok(watchChanges(agent, closeController.signal, options))
+        ? ok(
+            endOnReturn(options.signal, (signal) =>
+              watchChanges(agent, closeController.signal, { ...options, signal }),
+            ),
+          )
         : withPublicCode(pools);
     },
     async setPool(spec, options = {}) {

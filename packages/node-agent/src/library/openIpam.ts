@@ -25,7 +25,7 @@ export async function openIpam<Value = unknown>(
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
   const running = await openMember({ ...settings.value, role: { kind: 'replica' } }, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
-  const edited = await applyPools(running.value, options);
+  const edited = await applyPools(running.value, settings.value.specs, options.signal);
   if (edited.ok) return ok(ipamHandle(running.value) as Ipam<Value>);
   await running.value.agent.stop();
   return withPublicCode(edited, 'cannot-start');
@@ -33,7 +33,8 @@ export async function openIpam<Value = unknown>(
 
 function applyPools(
   running: RunningMember,
-  { pools = [], signal = new AbortController().signal }: IpamOptions,
+  pools: readonly string[],
+  signal: AbortSignal = new AbortController().signal,
 ): Promise<Result<void>> {
   const { agent } = running;
   return applyEditedPools(running, pools.map(withoutFallbackMark), {

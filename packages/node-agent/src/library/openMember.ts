@@ -5,6 +5,9 @@ import type { IpamOptions } from '../contract/ipam.ts';
 import { nodeName } from '../host/machine/announcement.ts';
 import { checkCanListInterfaces } from '../host/machine/host.ts';
 import { checkStateDirUnused } from '../store/index.ts';
+import { withMultiaddrs } from '../support/hostPort.ts';
+import { warnProgram } from '../support/warnProgram.ts';
+import { checkCanServe } from './canServe.ts';
 import { catchUp } from './catchUp.ts';
 import { refuseAborted } from './errors.ts';
 import { joinOrFoundCluster } from './firstStart.ts';
@@ -55,14 +58,15 @@ export async function openMember(
 
 async function start(settings: Settings, options: IpamOptions): Promise<Result<RunningMember>> {
   const { list, agent, role, invitation } = settings;
+  const isNew = checkStateDirUnused(agent.stateDir).ok;
+  const serverCheck = isNew ? await checkCanServe(settings) : ok(undefined);
+  if (!serverCheck.ok) return serverCheck;
   if (list !== undefined) {
     // This module loads the network code, which a static import would add to the start of every program.
     const { openListedReplica } = await import('./replicas/open.ts');
     return openListedReplica(settings, list, options);
   }
-  return checkStateDirUnused(agent.stateDir).ok
-    ? startNewMember(settings, options)
-    : startMember(agent, role, invitation);
+  return isNew ? startNewMember(settings, options) : startMember(agent, role, invitation);
 }
 
 async function startNewMember(
@@ -71,7 +75,7 @@ async function startNewMember(
 ): Promise<Result<RunningMember>> {
   const { invitation, role, agent: agentOptions } = settings;
   const initialized = await joinOrFoundCluster(
-    { ...options, stateDir: agentOptions.stateDir },
+    { ...withMultiaddrs(options), stateDir: agentOptions.stateDir },
     settings,
   );
   if (!initialized.ok) return initialized;
@@ -86,7 +90,7 @@ async function startNewMember(
     return ready;
   }
   await waitForGuardians(agent, options.signal);
-  if (options.name) warnOfDuplicateName(agent, nodeName(options.name));
+  if (options.name) warnOfDuplicateName(started.value, nodeName(options.name));
   return started;
 }
 
@@ -129,11 +133,12 @@ function checkNewName({ agent: { name, stateDir }, role: { kind } }: Settings): 
 }
 
 /** A member that an earlier release started with such a name must still open. */
-function warnOfRewrittenName({ agent: { name }, role: { kind } }: Settings): void {
+function warnOfRewrittenName({ agent: { name, log }, role: { kind } }: Settings): void {
   if (!name || nodeName(name) === name) return;
-  process.emitWarning(
+  warnProgram(
+    log,
+    'HEDGEROW_NAME',
     `${openFunctions[kind]}: the others know this ${kind} as "${nodeName(name)}", not as ${JSON.stringify(name)}, and remove() does not find it by the latter. ${nameAdvice}`,
-    { code: 'HEDGEROW_NAME' },
   );
 }
 
@@ -141,12 +146,13 @@ function warnOfRewrittenName({ agent: { name }, role: { kind } }: Settings): voi
  * Warns if another member has this replica's name. A replica that lost its disk joins as a new member, and the old
  * one stays a member although it loses its vote.
  */
-function warnOfDuplicateName(agent: Agent, ownName: string): void {
+function warnOfDuplicateName({ agent, log }: RunningMember, ownName: string): void {
   for (const { member, name, isGone } of agent.members()) {
     if (name !== ownName || isGone || member === agent.member) continue;
-    process.emitWarning(
+    warnProgram(
+      log,
+      'HEDGEROW_NAME',
       `openIpam: another replica is also named "${name}". If this one replaces it, call remove('${member}'). Until then, it is reported as unreachable, and no other replica can leave.`,
-      { code: 'HEDGEROW_NAME' },
     );
   }
 }

@@ -2,12 +2,12 @@
 
 import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Pool } from '@hedgerow/core/internal/pool';
+import { checkPools, type Pool } from '@hedgerow/core/internal/pool';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
-import { checkAgentOptions } from '../agent/setup/checkOptions.ts';
+import { checkAgentOptions, logSchema } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
-import type { Log } from '../contract/log.ts';
+import { withMultiaddrs } from '../support/hostPort.ts';
 import {
   checkOptionNames,
   checkOptions,
@@ -18,6 +18,7 @@ import {
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
+import { poolSpecOf } from './poolDefinition.ts';
 import { type ReplicaList, replicaListOf } from './replicas/list.ts';
 import { withoutUndefined } from './withoutUndefined.ts';
 
@@ -25,6 +26,8 @@ import { withoutUndefined } from './withoutUndefined.ts';
 export interface Settings {
   readonly agent: AgentOptions;
   readonly role: LibraryRole;
+  /** The option `pools`, as text. */
+  readonly specs: readonly string[];
   readonly pools: readonly Pool[];
   readonly invitation: Invitation | undefined;
   readonly list: ReplicaList | undefined;
@@ -32,7 +35,7 @@ export interface Settings {
 
 const optionSchemas: OptionSchemas<IpamOptions> = {
   stateDir: required.string,
-  pools: optional.strings,
+  pools: optional.list,
   replicas: optional.strings,
   secret: optional.string,
   create: optional.boolean,
@@ -47,7 +50,7 @@ const optionSchemas: OptionSchemas<IpamOptions> = {
   api: optional.boolean,
   runDir: optional.string,
   http: optional.string,
-  log: optional.object,
+  log: logSchema,
   tuning: optional.object,
   adopt: optional.boolean,
   alone: optional.boolean,
@@ -66,18 +69,13 @@ export function parseSettings(
   // The general check would quote the value.
   if (options?.secret !== undefined && typeof options.secret !== 'string')
     return refuse('bad-option', '`secret` must be a string.');
-  if (options?.log !== undefined && !isLog(options.log))
-    return refuse(
-      'bad-option',
-      '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
-    );
   const schemas = { ...optionSchemas, ...extraSchemas };
   const schemasCheck = checkOptions(options, schemas);
   if (!schemasCheck.ok) return schemasCheck;
   const namesCheck = checkOptionNames(options, [...Object.keys(schemas), ...callerOptions]);
   if (!namesCheck.ok) return namesCheck;
   const {
-    pools: specs = [],
+    pools: definitions = [],
     join,
     create,
     replicas,
@@ -86,31 +84,33 @@ export function parseSettings(
     signal,
     tuning,
     ...agentFields
-  } = options;
+  } = withMultiaddrs(options);
   const agent = agentOptionsOf({
     ...withoutUndefined(agentFields),
     ...(tuning && { tuning: withoutUndefined(tuning) }),
   });
   if (!agent.ok) return agent;
+  const specs: string[] = [];
+  for (const spec of definitions.map(poolSpecOf)) {
+    if (!spec.ok) return spec;
+    specs.push(spec.value);
+  }
   const pools = parsePools(specs);
   if (!pools.ok) return pools;
-  const list = replicaListOf(options);
+  const together = pools.value.length > 0 ? checkPools(pools.value) : pools;
+  if (!together.ok) return withPublicCode(together, 'bad-pool');
+  const list = replicaListOf(withMultiaddrs(options));
   if (!list.ok) return list;
   // Treat an empty `join` as absent. Templates pass an unset variable that way, and reopening needs no invitation.
   const invitation = join ? parseInvitation(join) : ok(undefined);
   if (!invitation.ok) return withPublicCode(invitation, 'cannot-join');
   return ok({
     agent: agent.value,
+    specs,
     pools: pools.value,
     invitation: invitation.value,
     list: list.value,
   });
-}
-
-/** Does not demand `debug`: it is so rarely called that programs for 0.3.0 could omit it. */
-function isLog(log: Log | null): boolean {
-  const levels = ['info', 'warn', 'error'] as const;
-  return levels.every((level) => typeof log?.[level] === 'function');
 }
 
 function agentOptionsOf(input: AgentOptions): Result<AgentOptions> {
@@ -135,7 +135,7 @@ function checkAddresses(options: AgentOptions): Result<void> {
       } catch {
         return refuse(
           'bad-option',
-          `\`${name}\` has "${address}", but needs addresses such as /ip4/192.0.2.1/tcp/4710 or /dns/HOST/tcp/4710.`,
+          `\`${name}\` has "${address}", but needs HOST:PORT or a multiaddr, such as 192.0.2.1:4710, [fd00::1]:4710 or /ip4/192.0.2.1/tcp/4710.`,
         );
       }
     }

@@ -49,9 +49,30 @@ export function changeableSettings(spec: string): readonly string[] {
   const [head = '', ...tail] = spec.split(',');
   const [, addresses = ''] = head.split('=');
   const settings = addresses.includes('-') ? [`range=${addresses.split('/')[0]}`, ...tail] : tail;
+  const changeable = splitSettings(settings).filter(
+    ({ key }) => !fixedKeys.includes(key.toLowerCase()),
+  );
+  return repeatableSettings(changeable.map(settingText));
+}
+
+/** Adds each item before `-=` removes it, because `-=` alone refuses an item that is gone already. */
+export function repeatableSettings(settings: readonly string[]): readonly string[] {
   return splitSettings(settings)
-    .filter(({ key }) => !fixedKeys.includes(key.toLowerCase()))
-    .map(({ key, sign = '', value }) => `${key}${sign}=${value}`);
+    .flatMap((setting) =>
+      setting.sign === '-' ? [{ ...setting, sign: '+' as const }, setting] : [setting],
+    )
+    .map(settingText);
+}
+
+/** The definition without its `-=` settings, which apply only to the lists of an existing pool. */
+export function withoutRemovals(spec: string): string {
+  const [head = '', ...tail] = spec.split(',');
+  const kept = splitSettings(tail).filter(({ sign }) => sign !== '-');
+  return spec.includes('-=') ? [head, ...kept.map(settingText)].join(',') : spec;
+}
+
+function settingText({ key, sign, value }: ReturnType<typeof splitSettings>[number]): string {
+  return value === undefined ? key : `${key}${sign ?? ''}=${value}`;
 }
 
 /** True if the cluster's pool has the prefix of this definition, or has grown from it or past it. */

@@ -6,6 +6,7 @@ import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';
 import { nameOrId } from '../support/text.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 import { refuseAborted } from './errors.ts';
 import { createForgetter } from './forgetLost.ts';
 import {
@@ -68,9 +69,10 @@ async function removeLostReplicas(
     return ok(isDone ? undefined : 'the remaining replicas are recovering the names.');
   });
   if (outcome.ok || outcome.error.code === 'unconfirmed')
-    process.emitWarning(
+    warnProgram(
+      running.log,
+      'HEDGEROW_FORCED',
       `openIpam: after the forced removal of ${replicas.join(', ')}, ${eraseVolumesAdvice}`,
-      { code: 'HEDGEROW_FORCED' },
     );
   return outcome;
 }

@@ -7,12 +7,14 @@ import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/intern
 import type { Pool } from '@hedgerow/core/internal/pool';
 import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import type { Agent } from '../contract/agent.ts';
+import type { PoolDefinition } from '../contract/ipam.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../identity/keys/index.ts';
 import { changeUntilHeld } from './changeUntilHeld.ts';
 import { refuseAborted } from './errors.ts';
 import { becomeOperator } from './invitation.ts';
-import { changeableSettings, hasHadPrefix, type PoolKind } from './poolSpecs.ts';
+import { poolSpecOf } from './poolDefinition.ts';
+import { changeableSettings, hasHadPrefix, type PoolKind, withoutRemovals } from './poolSpecs.ts';
 import type { RunningMember } from './startMember.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
@@ -28,12 +30,13 @@ interface CallContext {
 export async function setPool(
   running: RunningMember,
   kind: PoolKind,
-  spec: string,
+  definition: string | PoolDefinition,
   signal: AbortSignal,
 ): Promise<Result<void>> {
-  if (typeof spec !== 'string')
-    return refuse('bad-pool', 'Pass the pool as a string, such as "vpn=10.8.0.0/19".');
-  const parsed = kind.parse(spec);
+  const text = poolSpecOf(definition);
+  if (!text.ok) return text;
+  const spec = text.value;
+  const parsed = kind.parse(withoutRemovals(spec));
   if (!parsed.ok) return parsed;
   const context = beginCall(running, signal);
   if (!context.ok) return context;
@@ -59,7 +62,7 @@ export async function checkSetPool(
   spec: string,
   signal: AbortSignal,
 ): Promise<Result<unknown>> {
-  const parsed = kind.parse(spec);
+  const parsed = kind.parse(withoutRemovals(spec));
   if (!parsed.ok) return parsed;
   const context = beginCall(running, signal);
   if (!context.ok) return context;
@@ -93,7 +96,8 @@ function checkAddition(plan: Result<AdditionPlan>): Result<unknown> {
 
 /** Refuses a definition that the existing pool can never have. */
 function checkDefinitionFits(current: PoolReport, pool: Pool, spec: string): Result<void> {
-  const isResized = specifiesBlockLength(spec) && pool.blockLength !== current.blockLength;
+  const isResized =
+    specifiesBlockLength(withoutRemovals(spec)) && pool.blockLength !== current.blockLength;
   if (pool.durable !== current.durable || isResized || pool.subnet !== current.subnet)
     return refuse(
       'bad-pool',

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { connect, createServer, type Server } from 'node:net';
+import { connect, createServer, type ListenOptions, type Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { IpamOptions } from '../contract/ipam.ts';
@@ -66,7 +66,7 @@ async function serveFounderBid(address: string, bid: string): Promise<Server> {
   const server = createServer((socket) => {
     socket.on('error', () => {}).end(bid, () => socket.destroy());
   });
-  server.listen({ ...endpointOf(address), ipv6Only: address.startsWith('/ip6/'), exclusive: true });
+  server.listen(listenOptionsOf(address));
   await once(server, 'listening').catch(() => {});
   return server;
 }
@@ -106,6 +106,11 @@ function probePeer(
     if (wasReset) peerBid ??= runningPeerBid;
   });
   return new Promise((resolve) => socket.on('close', () => resolve({ found: peerBid, wasReset })));
+}
+
+/** How the agent listens on a multiaddr. */
+export function listenOptionsOf(address: string): ListenOptions {
+  return { ...endpointOf(address), ipv6Only: address.startsWith('/ip6/'), exclusive: true };
 }
 
 function endpointOf(address: string): { readonly host: string | undefined; readonly port: number } {

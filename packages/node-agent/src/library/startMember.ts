@@ -6,9 +6,11 @@ import { readMembershipEnd } from '../agent/runtime/memberEnd.ts';
 import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
+import type { Log } from '../contract/log.ts';
 import { openState, type Store } from '../store/index.ts';
 import { detach } from '../support/bugs.ts';
 import { nextTurn } from '../support/turns.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 import { startWithServers } from './createAgent.ts';
 import { refusePeerRemoved, refuseRemoved } from './errors.ts';
 import type { Invitation, Membership } from './invitation.ts';
@@ -19,6 +21,8 @@ export interface RunningMember {
   readonly agent: Agent;
   readonly membership: Membership;
   readonly notes: Pick<Store, 'note' | 'putNotes'>;
+  /** The program's logger. */
+  readonly log: Log | undefined;
   /** Only a peer has them. */
   readonly ranges?: OwnRanges | undefined;
 }
@@ -36,15 +40,17 @@ export async function startMember(
   const started = await startWithServers(options, role);
   if (!started.ok) return started;
   const { agent } = started.value;
-  agent.on('failed', (error) => warnOfFailure(role, error));
+  agent.on('failed', (error) => warnOfFailure(options.log, role, error));
   if (invitation !== undefined) detach(agent.reconnect(invitation.token));
-  return ok({ ...started.value, membership: membership.value });
+  return ok({ ...started.value, membership: membership.value, log: options.log });
 }
 
-function warnOfFailure({ kind }: LibraryRole, { stack = '' }: Error): void {
-  process.emitWarning(
+function warnOfFailure(log: Log | undefined, { kind }: LibraryRole, { stack = '' }: Error): void {
+  warnProgram(
+    log,
+    'HEDGEROW_FAILED',
     `${openFunctions[kind]}: this ${kind} stopped after an internal failure. Call close(), and open it again. Please report this.`,
-    { code: 'HEDGEROW_FAILED', detail: stack },
+    stack,
   );
 }
 

@@ -5,7 +5,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { minMembersForGuardians } from '@hedgerow/core/internal/cluster';
 import type { Agent } from '../contract/agent.ts';
+import type { Log } from '../contract/log.ts';
 import type { MemberReport } from '../contract/members.ts';
+import { warnProgram } from '../support/warnProgram.ts';
 
 type AgentReports = Pick<Agent, 'member' | 'members' | 'status'>;
 
@@ -19,9 +21,10 @@ const pollIntervalMs = 50;
 export function waitForGuardians(
   agent: AgentReports,
   signal: AbortSignal | undefined,
+  log?: Log,
 ): Promise<void> {
   const hasNameLog = agent.status().sharedNames !== undefined;
-  return hasNameLog ? waitAsReplica(agent, signal) : waitAsPeer(agent, signal);
+  return hasNameLog ? waitAsReplica(agent, signal) : waitAsPeer(agent, signal, log);
 }
 
 function waitAsReplica(agent: AgentReports, signal: AbortSignal | undefined): Promise<void> {
@@ -33,7 +36,11 @@ function waitAsReplica(agent: AgentReports, signal: AbortSignal | undefined): Pr
 }
 
 /** Counts all peers that have started, because a new peer may have its range before it has connected to a second one. */
-async function waitAsPeer(agent: AgentReports, signal: AbortSignal | undefined): Promise<void> {
+async function waitAsPeer(
+  agent: AgentReports,
+  signal: AbortSignal | undefined,
+  log: Log | undefined,
+): Promise<void> {
   let isUnguarded = false;
   await waitUntil(signal, (waitedMs) => {
     const current = currentMembers(agent);
@@ -48,9 +55,10 @@ async function waitAsPeer(agent: AgentReports, signal: AbortSignal | undefined):
     return lacking.length === 0 || waitedMs >= timeoutMs;
   });
   if (isUnguarded && !signal?.aborted)
-    process.emitWarning(
+    warnProgram(
+      log,
+      'HEDGEROW_UNGUARDED',
       'openRanges: this peer has no guardians, because it reaches fewer than two others. If it is lost before it does, remove() needs `force`. Start the other peers, or repair the network to them.',
-      { code: 'HEDGEROW_UNGUARDED' },
     );
 }
 

@@ -66,7 +66,9 @@ export function checkOptions<T extends object>(
     const issue = parsed.error?.issues[0];
     if (issue === undefined) continue;
     const path = z.core.toDotPath([name, ...issue.path]);
-    return refuse('bad-option', `\`${path}\` ${issue.message}, not ${quote(issue.input)}`);
+    const { code, input, message } = issue;
+    const found = code === 'too_big' && Array.isArray(input) ? input.length : quote(input);
+    return refuse('bad-option', `\`${path}\` ${message}, not ${found}`);
   }
   return ok(options);
 }

@@ -1,11 +1,14 @@
 /** Checks the options of `createAgent`, whose caller may have no type checker. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import { formatAddress, parseAddress, quote } from '@hedgerow/core/address';
 import { defaultTuning } from '@hedgerow/core/internal/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/cluster/contract';
+import { isValidZone, maxAnnounced, maxDialLength } from '@hedgerow/core/internal/entries';
+import * as z from 'zod';
 import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
+import type { Log } from '../../contract/log.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import {
@@ -16,17 +19,42 @@ import {
   required,
 } from '../../support/options.ts';
 
+const tooManyText = `must have at most ${maxAnnounced} entries`;
+
+/** The schema of the option `log`. It does not demand `debug`, which is so rarely called that programs for 0.3.0 could omit it. */
+export const logSchema: z.ZodType = z
+  .custom<Log | null>(
+    (log) =>
+      (['info', 'warn', 'error'] as const).every(
+        (level) => typeof (log as Log | null)?.[level] === 'function',
+      ),
+    'must be an object with the methods debug, info, warn and error, such as `console` or a pino logger',
+  )
+  .optional();
+
+/** Other members reject an announcement beyond the bounds of `zone`, `advertise` and `nodeAddresses`. */
 const optionSchemas: OptionSchemas<AgentOptions> = {
   stateDir: required.string,
   runDir: optional.string,
   api: optional.boolean,
   http: optional.string,
   listen: optional.strings,
-  advertise: optional.strings,
+  advertise: z
+    .array(
+      required.string.max(maxDialLength, `must have at most ${maxDialLength} characters`),
+      'must be a list of strings',
+    )
+    .max(maxAnnounced, tooManyText)
+    .optional(),
   peers: optional.strings,
   name: optional.string,
-  zone: optional.string,
-  nodeAddresses: optional.strings,
+  zone: required.string
+    .refine(
+      isValidZone,
+      'must be at most 63 printable ASCII characters without spaces, such as "eu-west"',
+    )
+    .optional(),
+  nodeAddresses: required.strings.max(maxAnnounced, tooManyText).optional(),
   ranges: optional.strings,
   routes: optional.string,
   tunnelPort: optional.number,
@@ -49,7 +77,7 @@ const optionSchemas: OptionSchemas<AgentOptions> = {
   alone: optional.boolean,
   bootId: optional.string,
   machine: optional.object,
-  log: optional.object,
+  log: logSchema,
   reword: optional.function,
 };
 
@@ -62,7 +90,7 @@ const tuningNames: readonly string[] = [
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const checked = checkStrictOptions(options, optionSchemas);
   if (!checked.ok) return checked;
-  const tuning = checkOptionNames(options.tuning ?? {}, tuningNames, 'tuning');
+  const tuning = checkTuning(options);
   if (!tuning.ok) return tuning;
   const http = checkHttp(options);
   if (!http.ok) return http;
@@ -88,6 +116,18 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
     return refuse('bad-option', `forwarding is "${forwarding}", but must be on, accept or off.`);
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
+}
+
+function checkTuning({ tuning = {} }: AgentOptions): Result<unknown> {
+  for (const [name, value] of Object.entries<unknown>(tuning)) {
+    const isValid = value === undefined || (typeof value === 'number' && value >= 0);
+    if (!isValid && tuningNames.includes(name))
+      return refuse(
+        'bad-option',
+        `\`tuning.${name}\` must be a number, 0 or more, not ${quote(value)}`,
+      );
+  }
+  return checkOptionNames(tuning, tuningNames, 'tuning');
 }
 
 function checkHttp({ http }: AgentOptions): Result<void> {

@@ -5,6 +5,7 @@
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { type Condition, warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { shortId } from '../../support/text.ts';
+import { warnProgram } from '../../support/warnProgram.ts';
 import { findPoolWithoutRanges } from '../admission/mixedKinds.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { rangePools } from '../runtime/poolKinds.ts';
@@ -49,8 +50,8 @@ export function watchMixedKinds(parts: Parts): Task {
     const warnings = [reports.mixedKinds ?? [], ranges ? unlistedRangeWarnings(parts) : []].flat();
     for (const each of warnings.filter(({ code }) => !warnedCodes.includes(code))) {
       const text = warningText(each);
-      parts.log.warn({ code: each.code }, text);
-      if (ranges) process.emitWarning(`openRanges: ${text}.`, { code: 'HEDGEROW_MIXED' });
+      if (ranges) warnProgram(parts.log, 'HEDGEROW_MIXED', `openRanges: ${text}.`);
+      else parts.log.warn({ code: each.code }, text);
     }
     warnedCodes = warnings.map(({ code }) => code);
   }

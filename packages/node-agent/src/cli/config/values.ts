@@ -6,6 +6,7 @@ import { isAbsolute } from 'node:path';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { parseDuration } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
+import { listenMultiaddrs, multiaddrOf } from '../../support/hostPort.ts';
 import { parseAgentAddress } from '../../transport/agentAddress.ts';
 
 /** How an option's text becomes a `T`. */
@@ -189,7 +190,7 @@ function canonicalList(
     const texts = entry.split(/[\s,]+/).filter((text) => text !== '');
     // Keep an empty argument, so that the schema rejects it. It is usually an unset shell variable.
     if (texts.length === 0) return [entry];
-    if (key === 'listen') return texts.flatMap(listenAddresses);
+    if (key === 'listen') return texts.flatMap((text) => listenMultiaddrs(text, agentPort));
     if (key === 'peer') return texts.map((text) => multiaddrOf(text, agentPort));
     if (key !== 'advertise') return texts;
     const port = /\/tcp\/(\d+)/.exec(String(listen))?.[1] ?? agentPort;
@@ -200,25 +201,4 @@ function canonicalList(
 function normalizeEndpoint(text: string): string | undefined {
   if (text === '' || undefinedIfOff(text) === undefined) return undefined;
   return text.replace(/^http:\/\/(.*?)\/?$/i, '$1');
-}
-
-/** Converts a value of `listen` to multiaddrs. A port without a host means all interfaces. */
-function listenAddresses(text: string): readonly string[] {
-  const port = /^:?(\d+)$/.exec(text)?.[1];
-  if (port !== undefined) return [`/ip4/0.0.0.0/tcp/${port}`, `/ip6/::/tcp/${port}`];
-  return [multiaddrOf(text.replace(/^localhost(?=:)/, '127.0.0.1'), agentPort)];
-}
-
-/**
- * Converts `HOST:PORT`, or an IP address alone, to a multiaddr. IPv6 needs brackets, because the end of `fd00::1:4710`
- * may or may not be a port.
- */
-function multiaddrOf(text: string, defaultPort: string): string {
-  const [, bracketedHost, bareHost, port] =
-    /^(?:tcp:\/\/)?(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(text) ?? [];
-  const host = bracketedHost ?? bareHost ?? '';
-  const address = parseAddress(host);
-  if (address.ok) return `/ip${address.value.family}/${host}/tcp/${port ?? defaultPort}`;
-  const isName = bareHost !== undefined && /[a-z][^.]*\.?$/i.test(bareHost);
-  return isName && port !== undefined ? `/dns/${host}/tcp/${port}` : text;
 }

@@ -16,7 +16,13 @@ import {
 import type { Agent } from '../../contract/agent.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 import { subtractSpans } from '../../support/addresses.ts';
-import { changeableSettings, hasHadPrefix, type PoolKind } from '../poolSpecs.ts';
+import {
+  changeableSettings,
+  hasHadPrefix,
+  type PoolKind,
+  repeatableSettings,
+  withoutRemovals,
+} from '../poolSpecs.ts';
 
 /** One definition in the option `pools`, and what it is compared with. */
 export interface PoolEdit {
@@ -53,7 +59,7 @@ export function planPoolEdit(
     .flat();
   const changes = settings.length === 0 ? [] : [specWith(current.prefix, settings)];
   if (hasHadPrefix(current, wanted)) return ok(changes);
-  if (changes.every((each) => kind.parse(each).ok))
+  if (changes.every((each) => kind.parse(withoutRemovals(each)).ok))
     return ok([...changes, specWith(wanted.prefix, [])]);
   return refuse(
     'bad-pool',
@@ -109,11 +115,7 @@ function editedSettings(agent: Agent, edit: PoolEdit, property: PoolProperty): r
   if (field === 'exclude' || field === 'static') {
     const added = subtractSpans(wanted[field], base?.[field]);
     const removed = subtractSpans(last?.[field], wanted[field]);
-    return [
-      ...added.map((item) => `${key}+=${item}`),
-      // Add the item first, because `-=` refuses one that another replica has removed already.
-      ...removed.flatMap((item) => [`${key}+=${item}`, `${key}-=${item}`]),
-    ];
+    return [...added.map((item) => `${key}+=${item}`), ...removed.map((item) => `${key}-=${item}`)];
   }
   const [before, after] = [settingsOf(base, property), settingsOf(wanted, property)];
   if (before.join() === after.join()) return [];
@@ -131,6 +133,10 @@ function settingsOf(
 /** Asks this member's copy of the pool, so that an edit which another member has applied needs no quorum. */
 function isInEffect(agent: Agent, name: string, settings: readonly string[]): boolean {
   if (settings.length === 0) return true;
-  const plan = agent.planPool(name, settings, agent.authorities().authorities[0]?.key ?? '');
+  const plan = agent.planPool(
+    name,
+    repeatableSettings(settings),
+    agent.authorities().authorities[0]?.key ?? '',
+  );
   return !plan.ok && plan.error.code === 'same';
 }

@@ -13,6 +13,7 @@ import {
   optional,
   required,
 } from '../../support/options.ts';
+import { endOnReturn } from '../endOnReturn.ts';
 import { withPeerCode } from '../errors.ts';
 import { foundingPools } from '../foundingPools.ts';
 import { checkName } from '../handle.ts';
@@ -64,7 +65,9 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
       callChecked(peer, options, {}, () => returnRange(peer, allocations, cidr)),
     list: (options = {}) => callChecked(peer, options, {}, () => ok(describeAllRanges(peer))),
     watch: (options = {}) =>
-      callChecked(peer, options, signalOptionSchema, () => ok(watchRanges(peer, options.signal))),
+      callChecked(peer, options, signalOptionSchema, () =>
+        ok(endOnReturn(options.signal, (signal) => watchRanges(peer, signal))),
+      ),
     allocate: async (name, options = {}) =>
       callChecked(peer, options, scopeOptionSchemas, () =>
         allocate(peer, allocations, name, options),

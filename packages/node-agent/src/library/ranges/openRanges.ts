@@ -1,7 +1,8 @@
 /** Opens a peer that has address ranges of its own. docs/explanation/protocol/ranges.md says why they stay its own. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parsePrefix } from '@hedgerow/core/address';
-import { wantOfPrefixes } from '@hedgerow/core/internal/ranges';
+import { maxPins } from '@hedgerow/core/internal/membership';
+import { wantOfPools, wantOfPrefixes } from '@hedgerow/core/internal/ranges';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
@@ -56,7 +57,11 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
   const { agent, ranges } = running.value;
   if (ranges === undefined) throw new Error('a peer started without ranges');
   const peer = { ...running.value, ranges };
-  const prepared = await prepareRanges(peer, { ...options, ranges: cidrs });
+  const prepared = await prepareRanges(peer, {
+    ...options,
+    pools: settings.value.specs,
+    ranges: cidrs,
+  });
   if (!prepared.ok) {
     await agent.stop();
     return prepared;
@@ -74,17 +79,26 @@ function mayFound(
 
 /** Checks the option `ranges` before anything is stored. Only a founder knows the pools by then. */
 function checkFirstRanges(
-  { ranges = [], create, zone = '' }: RangesOptions,
+  options: RangesOptions,
   { agent, pools, invitation }: Omit<Settings, 'role'>,
 ): Result<unknown> {
+  const { ranges = [], create, zone = '' } = options;
   if (!Array.isArray(ranges) || ranges.some((each) => typeof each !== 'string'))
     return refuse('bad-option', '`ranges` must be a list of prefixes, such as ["10.244.1.0/24"].');
   for (const cidr of ranges) {
     const parsed = parsePrefix(cidr);
     if (!parsed.ok) return refuse('bad-option', `\`ranges\`: ${parsed.error.message}`);
   }
+  if (new Set(ranges).size > maxPins)
+    return refuse(
+      'limit',
+      `\`ranges\` has ${ranges.length} entries, but a peer has at most ${maxPins} ranges.`,
+    );
   const isFounder = create && !invitation && checkStateDirUnused(agent.stateDir).ok;
-  return isFounder && pools.length > 0 ? wantOfPrefixes(pools, zone, ranges) : ok(undefined);
+  if (!isFounder || pools.length === 0) return ok(undefined);
+  return options.ranges === undefined
+    ? wantOfPools(pools, zone, false)
+    : wantOfPrefixes(pools, zone, ranges);
 }
 
 /** A peer opens no block ahead of need. */

@@ -3,6 +3,9 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import { hasLargeBlocks, type Pool } from '@hedgerow/core/internal/pool';
 import { announcesRanges, listRanges } from '@hedgerow/core/internal/ranges';
+import type { PoolDefinition } from '../../contract/ipam.ts';
+import { poolSpecOf } from '../poolDefinition.ts';
+import { withoutRemovals } from '../poolSpecs.ts';
 import { checkSetPool, setPool } from '../setPool.ts';
 import { checkChangeAvoidsLan } from './lan.ts';
 import { requestLevel } from './level.ts';
@@ -12,10 +15,13 @@ import { poolAfter, rangePoolKind } from './pools.ts';
 /** Implements `Ranges.setPool`. */
 export async function setRangePool(
   peer: Peer,
-  spec: string,
+  definition: string | PoolDefinition,
   signal: AbortSignal,
 ): Promise<Result<void>> {
-  const pool = rangePoolKind.parse(spec);
+  const text = poolSpecOf(definition);
+  if (!text.ok) return text;
+  const spec = text.value;
+  const pool = rangePoolKind.parse(withoutRemovals(spec));
   if (!pool.ok) return pool;
   const current = currentPool(peer, pool.value.name);
   const addressCheck = checkAddresses(peer, current, pool.value, spec);
@@ -34,11 +40,11 @@ export async function checkSetRangePool(
   earlier: readonly string[],
   signal: AbortSignal,
 ): Promise<Result<unknown>> {
-  const pool = rangePoolKind.parse(spec);
+  const pool = rangePoolKind.parse(withoutRemovals(spec));
   if (!pool.ok) return pool;
   let current = currentPool(peer, pool.value.name);
   for (const step of earlier) {
-    const defined = must(rangePoolKind.parse(step));
+    const defined = must(rangePoolKind.parse(withoutRemovals(step)));
     if (defined.name === current?.name) current = poolAfter(current, defined, step);
   }
   const addressCheck = checkAddresses(peer, current, pool.value, spec);

@@ -4,6 +4,7 @@ import { lacksPeersToConfirm } from '@hedgerow/core/internal/cluster';
 import type { MemberId } from '@hedgerow/core/internal/crypto';
 import { rangesLevel } from '@hedgerow/core/internal/membership';
 import type { RangesOptions } from '../../contract/ranges.ts';
+import { warnProgram } from '../../support/warnProgram.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
 import { applyPools, applyRanges } from './editedOptions.ts';
 import { requestLevel } from './level.ts';
@@ -18,7 +19,11 @@ const aloneDelayMs = 5_000;
 /** Waits until the program may use the peer's ranges, and gets the first ones. */
 export async function prepareRanges(
   peer: Peer,
-  { pools = [], ranges: cidrs, signal }: Pick<RangesOptions, 'pools' | 'ranges' | 'signal'>,
+  {
+    pools,
+    ranges: cidrs,
+    signal,
+  }: Pick<RangesOptions, 'ranges' | 'signal'> & { readonly pools: readonly string[] },
 ): Promise<Result<void>> {
   const { agent, ranges } = peer;
   const wait = { waitMs: openTimeoutMs, signal };
@@ -36,7 +41,7 @@ export async function prepareRanges(
     const requested = await requestRanges(peer, wait, cidrs);
     if (!requested.ok) return requested;
   }
-  if (isFirstStart) await waitForGuardians(agent, signal);
+  if (isFirstStart) await waitForGuardians(agent, signal, peer.log);
   return applyRanges(peer, cidrs ?? [], wait);
 }
 
@@ -82,9 +87,10 @@ async function publishValue(peer: Peer, signal: AbortSignal | undefined): Promis
   const obstacle = await requestLevel(peer, signal);
   if (!obstacle.ok) return obstacle;
   if (obstacle.value !== undefined) {
-    process.emitWarning(
+    warnProgram(
+      peer.log,
+      'HEDGEROW_VALUE',
       `openRanges: the others do not see this peer's \`value\` yet, because ${obstacle.value}. The peer then publishes it by itself.`,
-      { code: 'HEDGEROW_VALUE' },
     );
     return ok(undefined);
   }

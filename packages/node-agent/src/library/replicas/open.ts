@@ -8,6 +8,7 @@ import { archiveMember, readStoredMember } from '../../agent/setup/storedMember.
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
+import { warnProgram } from '../../support/warnProgram.ts';
 import { defaultListen } from '../../transport/agentAddress.ts';
 import { preloadLibp2p } from '../../transport/index.ts';
 import { withServers } from '../createAgent.ts';
@@ -107,19 +108,20 @@ async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promis
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
-  if (self.role.kind === 'peer') warnOfLostRanges(stateDir);
+  if (self.role.kind === 'peer') warnOfLostRanges(self.options);
   const savedNames = await archiveNames(stateDir);
   return savedNames.ok ? archiveMember(stateDir) : savedNames;
 }
 
 /** Warns that a removed peer has lost its ranges. One that has left by itself has none. */
-function warnOfLostRanges(stateDir: string): void {
+function warnOfLostRanges({ stateDir, log }: LocalReplica['options']): void {
   const stored = readStoredRanges(stateDir);
   if (stored.ok && stored.value.length === 0) return;
   const prefixes = stored.ok ? ` (${stored.value.map(({ prefix }) => prefix).join(', ')})` : '';
-  process.emitWarning(
+  warnProgram(
+    log,
+    'HEDGEROW_REMOVED',
     `openRanges: this peer was removed, and joins as a new one without its allocations. Its earlier ranges${prefixes} have ended. Stop what uses them, and use only those of own().`,
-    { code: 'HEDGEROW_REMOVED' },
   );
 }
 

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLargeCluster } from '@hedgerow/core/internal/cluster';
 import type { Agent } from '../../contract/agent.ts';
 import { reportBug } from '../../support/bugs.ts';
+import { warnProgram } from '../../support/warnProgram.ts';
 import type { RunningMember } from '../startMember.ts';
 import { createInviter, isLeavingOrRemoved } from './answer.ts';
 import { withLoop } from './background.ts';
@@ -61,7 +62,7 @@ async function offerLoop(
       return;
     }
     const isOtherCluster = listedMembers.length === 0;
-    if (isOtherCluster && !hasWarned) warnOfOtherCluster();
+    if (isOtherCluster && !hasWarned) warnOfOtherCluster(running);
     hasWarned = isOtherCluster;
     if (isOtherCluster || (isLargeCluster(shell.state) && !isConnectedToList()))
       recheckAtMs = performance.now() + recheckIntervalMs;
@@ -79,9 +80,10 @@ function hasEmptyEntry(poll: PollResults): boolean {
   return [...poll.values()].some((answer) => answer.ok && answer.value.isEmpty);
 }
 
-function warnOfOtherCluster(): void {
-  process.emitWarning(
+function warnOfOtherCluster({ log }: RunningMember): void {
+  warnProgram(
+    log,
+    'HEDGEROW_OTHER_CLUSTER',
     'openRanges: the peers in `replicas` belong to another cluster than this peer, so both clusters can have the same ranges. Stop the peers of the wrong one, and erase their `stateDir`.',
-    { code: 'HEDGEROW_OTHER_CLUSTER' },
   );
 }

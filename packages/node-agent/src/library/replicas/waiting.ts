@@ -1,10 +1,11 @@
 /** Repeats a step of the opening, and tells the operator what it waits for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
+import { warnProgram } from '../../support/warnProgram.ts';
 import { openFunctions } from '../terms.ts';
 import type { LocalReplica } from './self.ts';
 
-/** After this many milliseconds, a program without a logger gets process warnings. */
+/** After this many milliseconds, the program gets a warning. */
 const warnAfterMs = 30_000;
 const firstPauseMs = 100;
 const maxPauseMs = 2_000;
@@ -24,14 +25,12 @@ export async function retryUntilDone<T>(
     if (signal.aborted) break;
     if (outcome !== lastReason) log.info({}, `waiting for the listed replicas: ${outcome}`);
     lastReason = outcome;
-    if (
-      !options.log &&
-      lastReason !== warnedReason &&
-      performance.now() - startedAtMs > warnAfterMs
-    ) {
-      process.emitWarning(`${openFunctions[role.kind]} is waiting. ${lastReason}`, {
-        code: 'HEDGEROW_WAITING',
-      });
+    if (lastReason !== warnedReason && performance.now() - startedAtMs > warnAfterMs) {
+      warnProgram(
+        options.log,
+        'HEDGEROW_WAITING',
+        `${openFunctions[role.kind]} is waiting. ${lastReason}`,
+      );
       warnedReason = lastReason;
     }
     await sleep(pauseMs, undefined, { signal }).catch(() => {});
