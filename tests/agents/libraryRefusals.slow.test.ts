@@ -53,9 +53,11 @@ it('takes a pool as an object, and an item off its lists any number of times', a
   const lists = { static: ['10.244.4.0/24', '10.244.8.0/24'], exclude: ['10.244.9.0/24'] };
   const options = { create: true, listen: ['127.0.0.1:0'], pools: [{ ...pool, ...lists }] };
   const a = await open('a', options);
+  expect(await a.setPool(`${pods},exclude-=10.244.9.0/24`)).toMatchObject(refused('bad-pool'));
+  must(await a.setPool(`${pods},exclude+=10.244.11.0/24`));
   for (const _ of [1, 2])
-    must(await a.setPool(`${pods},static-=10.244.4.0/24,exclude-=10.244.9.0/24`));
-  expect(a.agent.pools()).toMatchObject([{ ...pool, static: ['10.244.8.0/24'], exclude: [] }]);
+    must(await a.setPool(`${pods},static-=10.244.4.0/24,exclude-=10.244.11.0/24`));
+  expect(a.agent.pools()).toMatchObject([{ ...pool, ...lists, static: ['10.244.8.0/24'] }]);
   must(await a.setPool({ ...pool, static: [], quota: 50 }));
   expect(a.agent.pools()[0]).toMatchObject({ quota: 50 });
   expect(a.agent.pools()[0]?.static ?? []).toEqual([]);
@@ -63,7 +65,12 @@ it('takes a pool as an object, and an item off its lists any number of times', a
   const ipam = await openReplica();
   must(await ipam.setPool('vpn=10.8.0.0/24,exclude-=10.8.0.2'));
   must(await ipam.setPool({ name: 'more', prefix: '10.9.0.0/24' }));
-  expect(ipam.agent.pools().map(({ exclude }) => exclude).sort()).toEqual([[], ['10.8.0.4/32']]);
+  expect(
+    ipam.agent
+      .pools()
+      .map(({ exclude }) => exclude)
+      .sort(),
+  ).toEqual([[], ['10.8.0.4/32']]);
 });
 
 it('ends an idle watch on return()', async () => {
@@ -101,8 +108,11 @@ it('gives a returned range to the next request, and refuses one that is in use',
 
 it('refuses a peer that has reached its quota', async () => {
   const a = await found('pods=10.244.0.0/21,block=24,quota=25');
-  const b = await add('b', a, { ranges: ['10.244.6.0/24', '10.244.7.0/24'] });
-  for (const request of [{}, { cidr: '10.244.4.0/24' }])
+  const b = await add('b', a);
+  must(await b.requestRange());
+  const free = [0, 1, 2, 3, 4, 5, 6, 7].map((third) => `10.244.${third}.0/24`);
+  const cidr = free.find((each) => ![...own(a), ...own(b)].includes(each));
+  for (const request of [{}, { cidr }])
     expect(await b.requestRange(request)).toMatchObject({
       error: { code: 'limit', message: expect.stringContaining('quota') },
     });
@@ -111,7 +121,9 @@ it('refuses a peer that has reached its quota', async () => {
 it('refuses a range that would scatter the space too much', async () => {
   const a = await open('a', { create: true, pools: ['wide=fd00::/8,block=120'], ranges: [] });
   for (let at = 1; ; at++) {
-    const added = await a.requestRange({ cidr: `fd${(at * 4).toString(16).padStart(2, '0')}::100/120` });
+    const added = await a.requestRange({
+      cidr: `fd${(at * 4).toString(16).padStart(2, '0')}::100/120`,
+    });
     if (added.ok) continue;
     expect(added.error).toMatchObject({ code: 'limit', message: expect.stringMatching(/scatter/) });
     break;

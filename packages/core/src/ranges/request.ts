@@ -14,8 +14,8 @@ import type { Pool } from '../pool/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { describeHoldDown } from './holdDown.ts';
 import type { RangeKeeper } from './keeper.ts';
-import { announcesRanges, findRangeHolder } from './list.ts';
-import { describeRemovedHolder, describeUnusedRanges, freeingCall } from './removal.ts';
+import { checkObtainable, explainMissing, isBarredByQuota, refuseQuota } from './obstacles.ts';
+import { describeUnusedRanges } from './removal.ts';
 
 /** What a request is for: any range in each of `chains`, or exactly `blocks`. A chain is a pool followed by its fallbacks. */
 export type RangeWant =
@@ -71,6 +71,12 @@ export class RangeAttempt {
     return blocks.map((block) => describeHoldDown(this.#keeper, block)).find(Boolean);
   }
 
+  /** Says why a requested block has not arrived in time, if this peer knows a specific cause. */
+  explainTimeout(): Result<never> | undefined {
+    const blocks = 'blocks' in this.#want ? this.#want.blocks : [];
+    return blocks.map((block) => explainMissing(this.#keeper, block)).find(Boolean);
+  }
+
   /** Ends the request, whatever its outcome. Blocks that have not become ranges can return to the pool. */
   end(): void {
     if (this.#pending.length > 0) this.#keeper.abandon(this.#pending);
@@ -96,7 +102,7 @@ export class RangeAttempt {
 
   #findExactly(blocks: readonly Piece[]): Outcome {
     const keeper = this.#keeper;
-    const { state, env } = keeper.ports;
+    const { state } = keeper.ports;
     const isAvailable = (block: Piece): boolean =>
       !listsBlock(keeper.chosen, block) &&
       state.blocks.get(blockKey(block.pool, block.prefix))?.phase === 'open';
@@ -105,20 +111,8 @@ export class RangeAttempt {
     );
     if (missing.length === 0) return ok(blocks);
     for (const block of missing) {
-      const holder = findRangeHolder(keeper, block);
-      if (holder === undefined) continue;
-      if (env.replica.registers.isGone(holder))
-        return refuse('taken', describeRemovedHolder(env.replica, holder, [block.prefix]));
-      const name = env.replica.members.get(holder)?.name || holder;
-      if (announcesRanges(env.replica, holder))
-        return refuse(
-          'taken',
-          `${block.prefix} is a range of host ${name} (${holder}), which keeps it until it leaves the cluster. Request another range.`,
-        );
-      return refuse(
-        'taken',
-        `${block.prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or ${freeingCall(holder)} if its host is destroyed.`,
-      );
+      const obtainable = checkObtainable(keeper, block, this.#startedAtMs);
+      if (!obtainable.ok) return obtainable;
     }
     if (this.#isAskDue()) for (const block of missing) keeper.requestBlock(block);
     return undefined;
@@ -146,6 +140,7 @@ export class RangeAttempt {
       pools.some((other) => familyOf(other) === familyOf(pool) && !full.includes(other));
     const lacking = full.find((pool) => !(skipsFull && hasSubstitute(pool)));
     if (lacking !== undefined) {
+      if (isBarredByQuota(this.#keeper, lacking)) return refuseQuota(lacking);
       const triedPools = [...this.#passedPools, lacking.name];
       return refuseNoSpace(lacking, describeUnusedRanges(env.replica, triedPools));
     }
@@ -163,10 +158,11 @@ export class RangeAttempt {
     return true;
   }
 
-  /** True if the pool has no block to choose, or all its owners have answered during this request that they can spare none. */
+  /** True if the pool has no block that this peer may choose, or all its owners have answered during this request that they can spare none. */
   #isFull(pool: Pool): boolean {
     const { state, env } = this.#keeper.ports;
-    if (usableBlocks(bookPool(pool)).length === 0) return true;
+    if (usableBlocks(bookPool(pool)).length === 0 || isBarredByQuota(this.#keeper, pool))
+      return true;
     const sinceWallMs = (env.wallMs ?? 0) - (env.nowMs - this.#startedAtMs);
     return [...state.searches.values()].some(({ pool: name, shortage }) => {
       if (name !== pool.name || shortage === undefined) return false;

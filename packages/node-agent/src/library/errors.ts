@@ -9,7 +9,7 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   'bad-name': [],
   'bad-value': [],
   'bad-request': ['two-in-one-pool'],
-  'bad-pool': ['pools-overlap'],
+  'bad-pool': ['pools-overlap', 'ownerless'],
   'bad-file': [],
   'unknown-pool': [],
   outside: [],

@@ -448,7 +448,7 @@ function quotaAllowsBlock(turn: Turn, member: MemberId, pool: Pool, block: Cidr)
  * a pool that one node could fill.
  */
 export function lengthWithinQuota(
-  { state, env }: Turn,
+  { state, env }: Pick<Turn, 'state' | 'env'>,
   member: MemberId,
   pool: Pool,
   length: number,

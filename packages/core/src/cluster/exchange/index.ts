@@ -10,6 +10,7 @@ export { coalesceHoldings, mayCoalesce, pruneGrantCounters } from './compaction.
 export {
   grantEarmarkedBlock,
   isQuotaWaived,
+  lengthWithinQuota,
   onRequest,
   refuseGrant,
   refuseRequest,

@@ -28,6 +28,7 @@ import { mayBeReachable } from '../members/index.ts';
 import {
   blockKey,
   estateOf,
+  isBeingReturned,
   isOfflineBlock,
   isSticky,
   isStickyAwaited,
@@ -151,6 +152,7 @@ export function checkRequestedBlock(
   if (prefix.length !== pool.blockLength) return refuse('not-a-block');
   const use = containing(estate.holdings, pool.name, prefix)?.use;
   if (use === undefined || isStickyAwaited(state, pool.name, block)) return refuse('moving');
+  if (isBeingReturned(state, pool.name, block)) return refuse('moving');
   if (use === 'resting') {
     noteRequestedInHoldDown(turn, { pool: pool.name, prefix: block });
     return refuse('hold-down');

@@ -21,6 +21,7 @@ import { hasOwnQuorum } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
+  isBeingReturned,
   isOfflineBlock,
   isOutsideZone,
   isSticky,
@@ -203,6 +204,7 @@ function classifyBlock(
   { used, cooldownMs }: BlockStock,
 ): BlockAvailability {
   const { pool, prefix, phase } = block;
+  if (isBeingReturned(turn.state, pool, prefix)) return 'moving';
   if (phase === 'closed' || phase === 'lent' || isOfflineBlock(turn.state, pool, prefix))
     return 'held';
   if (used > 0 || isHeld(turn.state, pool, prefix)) return 'stranded';

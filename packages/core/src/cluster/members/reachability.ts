@@ -87,7 +87,7 @@ export function mayConnectSoon({ state, env }: NodeWithClock, member: MemberId):
  * Example: a member restarts just as this node asks it for space. Nothing else connects the two, so without a retry
  * this node would never ask it again.
  */
-export function mayBeReachable(turn: Turn, member: MemberId): boolean {
+export function mayBeReachable(turn: Pick<Turn, 'state' | 'env'>, member: MemberId): boolean {
   if (seemsAlive(turn, member)) return true;
   const { stayConnectedTo, pendingDials } = turn.state;
   // Permanent peers are redialled anyway, so they need no message to trigger a dial.

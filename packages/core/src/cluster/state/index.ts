@@ -56,6 +56,7 @@ export {
   estateOf,
   fencedPrefixes,
   isBeingRemoved,
+  isBeingReturned,
   isClone,
   isLargeCluster,
   isOfflineBlock,

@@ -374,6 +374,13 @@ export function isOfflineBlock(state: NodeState, pool: string, prefix: Cidr): bo
   );
 }
 
+/** True for a range that the program has returned, and whose pin this node has yet to end. */
+export function isBeingReturned(state: NodeState, pool: string, prefix: Cidr): boolean {
+  const { chosen, awaitsChoice } = state.offline ?? {};
+  if (chosen === undefined || awaitsChoice) return false;
+  return isOfflineBlock(state, pool, prefix) && !listsBlock(chosen, { pool, prefix });
+}
+
 /** Key of a block in `state.blocks`. */
 export function blockKey(pool: string, prefix: Cidr): string {
   return `${pool} ${prefix}`;

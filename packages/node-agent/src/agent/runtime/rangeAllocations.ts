@@ -83,6 +83,11 @@ export class Allocations {
     return this.#notes.putNotes({ [unverifiedNoteName]: 'true' });
   }
 
+  /** True from `suspend` until `resume`, across restarts. */
+  get isSuspended(): boolean {
+    return this.#isUnverified;
+  }
+
   /** Ends `suspend`. Codes: `storage-...`. */
   resume(): Result<void> {
     const stored = this.#notes.putNotes({ [unverifiedNoteName]: undefined });

@@ -19,6 +19,8 @@ import { selectPools } from './pools.ts';
 const defaultWaitMs = 30_000;
 /** How long a request searches again for a block that may be moving between peers. Milliseconds. */
 const transitGraceMs = 3_000;
+/** How long a request waits for a hold-down that a recent `remove` with `now` may be ending. Milliseconds. */
+const holdDownGraceMs = 3_000;
 
 /** Implements `Ranges.requestRange`. A first start passes its option `ranges` as `cidrs`. */
 export async function requestRanges(
@@ -30,6 +32,7 @@ export async function requestRanges(
     return refuse('bad-option', `\`waitMs\` is ${waitMs}, but must be 0 or more.`);
   let attempt: RangeAttempt | undefined;
   const graceEndsAtMs = performance.now() + Math.min(transitGraceMs, waitMs / 2);
+  let holdDownEndsByMs = performance.now() + holdDownGraceMs;
   const outcome = await waitFor(peer, { waitMs, signal }, () => {
     // A peer that has not settled may not know all pools yet.
     if (peer.ranges.settlement === undefined) return undefined;
@@ -39,6 +42,9 @@ export async function requestRanges(
       attempt = new RangeAttempt(peer.ranges, want.value);
     }
     const step = attempt.advance();
+    const holdDown = step === undefined ? attempt.describeHoldDown() : undefined;
+    if (holdDown === undefined) holdDownEndsByMs = performance.now() + holdDownGraceMs;
+    else if (performance.now() >= holdDownEndsByMs) return refuse('not-ready', holdDown);
     const isFull = step?.ok === false && step.error.code === 'no-space';
     if (!isFull || performance.now() >= graceEndsAtMs || !mayHaveBlockInTransit(peer)) return step;
     attempt.end();
@@ -47,8 +53,9 @@ export async function requestRanges(
   });
   const isOverdue = !outcome.ok && outcome.error.code === 'not-ready';
   const holdDown = isOverdue ? attempt?.describeHoldDown() : undefined;
+  const explained = isOverdue ? attempt?.explainTimeout() : undefined;
   attempt?.end();
-  return holdDown === undefined ? outcome : refuse('not-ready', holdDown);
+  return holdDown === undefined ? (explained ?? outcome) : refuse('not-ready', holdDown);
 }
 
 /** False if every block is some peer's range. Otherwise a donor may have reported no space because its grant is on the way. */

@@ -28,6 +28,7 @@ export async function prepareRanges(
   const { agent, ranges } = peer;
   const wait = { waitMs: openTimeoutMs, signal };
   const isFirstStart = ranges.isNew;
+  if (ranges.allocations.isSuspended) warnOfRestore(peer);
   if (!isFirstStart) afterSettlement(peer, () => checkForRevert(peer));
   const started = await waitUntilStarted(peer, wait);
   if (!started.ok) return started;
@@ -71,13 +72,24 @@ function afterSettlement({ ranges }: Peer, action: () => void): void {
 }
 
 /** Drops the allocations in ranges that the peer no longer has. Suspends allocation if the other peers prove a reverted disk. */
-function checkForRevert({ agent, ranges }: Peer): void {
+function checkForRevert(peer: Peer): void {
+  const { agent, ranges } = peer;
   const { allocations, settlement, node } = ranges;
   allocations.keepWithin(ranges.stored);
   const hasMissedStart = agent.status().alarms.some(({ cause }) => cause === 'unknown-start');
   // A gained range proves nothing, because a crash during a request leaves one too.
   const hasLostRange = settlement !== undefined && settlement.lost.length > 0;
-  if (hasMissedStart || hasLostRange || node.env.replica.isFromPast) allocations.suspend();
+  if (!hasMissedStart && !hasLostRange && !node.env.replica.isFromPast) return;
+  if (!allocations.isSuspended) warnOfRestore(peer);
+  allocations.suspend();
+}
+
+function warnOfRestore({ log }: Peer): void {
+  warnProgram(
+    log,
+    'HEDGEROW_RESTORED',
+    "openRanges: this peer's state directory was copied, moved or restored, so allocate() refuses new names. Record the addresses that allocations() lacks, and call confirmRestore().",
+  );
 }
 
 /** Warns if the value must wait for other peers. Otherwise announces it, on a first start before the peer has a range. */
