@@ -35,6 +35,18 @@ function configurePeers(): void {
   execSync('wg syncconf wg0 wg0.conf');
 }
 
+// watch() does not report the ranges that ended while this program was stopped.
+const [own, all] = [must(ranges.own()), must(ranges.list())];
+const listOf = (command: string): string => execSync(command, { encoding: 'utf8' });
+const addresses = listOf('ip -oneline address show dev wg0 scope global');
+for (const [address] of addresses.matchAll(/(?<=inet6? )[^/]+/g))
+  if (!own.some(({ gateway }) => gateway === address))
+    spawnSync('ip', ['address', 'flush', 'dev', 'wg0', 'to', address]);
+for (const family of ['-4', '-6'])
+  for (const [cidr] of listOf(`ip ${family} route show dev wg0 proto boot`).matchAll(/^\S+/gm))
+    if (!all.some((each) => each.cidr === cidr && each.peer.id !== ranges.id))
+      spawnSync('ip', ['route', 'del', cidr, 'dev', 'wg0']);
+
 for await (const { type, range } of must(ranges.watch())) {
   const { cidr, gateway, peer } = range;
   console.log(type, cidr, peer.name);
