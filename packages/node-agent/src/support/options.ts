@@ -18,7 +18,14 @@ const string = z.string('must be a string');
 const object = z.custom<object>(isObject, 'must be an object');
 
 /** The common schemas. They are shared, because building one costs more than a check. */
-export const required = {
+export const required: {
+  readonly string: z.ZodString;
+  readonly strings: z.ZodArray<z.ZodString>;
+  readonly number: z.ZodType<number>;
+  readonly list: z.ZodType<readonly unknown[]>;
+  readonly object: z.ZodType<object>;
+  readonly stringOrObject: z.ZodType<string | object>;
+} = {
   string,
   strings: z.array(string, 'must be a list of strings'),
   number: z.custom<number>(
@@ -34,7 +41,9 @@ export const required = {
 };
 
 /** Like `required`, for options that may be omitted. */
-export const optional = {
+export const optional: Readonly<
+  Record<keyof typeof required | 'boolean' | 'signal' | 'function' | 'value', z.ZodType>
+> = {
   string: string.optional(),
   strings: required.strings.optional(),
   // `z.number` would refuse `Infinity`, which is a valid time to wait.

@@ -95,7 +95,10 @@ export function carriesCheckpointId(
 }
 
 /** True if this node has not dialled the member for `dialRetryMs`, so the next message starts a new attempt. */
-export function isRedialDue({ state, env }: Turn, member: MemberId): boolean {
+export function isRedialDue(
+  { state, env }: Pick<Turn, 'state' | 'env'>,
+  member: MemberId,
+): boolean {
   const lastMs = state.pendingDials.get(member)?.lastMs ?? Number.NEGATIVE_INFINITY;
   return env.nowMs - lastMs >= dialRetryMs;
 }
