@@ -1,4 +1,5 @@
-// Released agents print paths into the manual, and copied alert rules carry them. Each must keep leading to the steps for its problem.
+// Released agents print paths into the manual, and alert rules, manifests and the packages' READMEs carry them.
+// Each must keep leading to the steps for its problem.
 // Add the new links of a release here, and never remove one.
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
@@ -94,6 +95,14 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'runbooks/storage-failure.md#the-node-is-slow': ['`slow`', 'vmstat'],
   'reference/kubernetes.md': ['Events', 'The controller'],
   'reference/host-networking.md#routing-for-other-machines': ['`doctor`', 'iptables -A FORWARD'],
+  'reference/ranges.md#pools': ['`block`', 'range'],
+  'reference/ranges.md#warnings': ['HEDGEROW_MIXED'],
+  'reference/cli.md': ['## Configuration', '`hold-down`'],
+  'reference/cni.md': ['## Keys of `ipam`'],
+  'how-to/kubernetes-secondary.md': ['Multus'],
+  'how-to/library.md': ['openRanges', 'openIpam'],
+  'how-to/embed-agent.md': ['createAgent'],
+  'how-to/simulator.md': ['@hedgerow/core/testing'],
   'reference/membership.md#a-token-on-a-member': ['destroyed', 'hedgerow token create'],
 };
 
