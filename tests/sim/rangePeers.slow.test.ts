@@ -3,6 +3,7 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { rangeSituations } from './mutants/rangeSituations.ts';
+import { rangeWaits } from './mutants/rangeWaits.ts';
 
 it('a node gets a range while one of five is off, and has it after it boots alone', () => {
   expect(rangeSituations.chosenWhileOneIsOff(testing)).toBe(undefined);
@@ -30,6 +31,18 @@ it.each(['poolSetAtOnce', 'poolSetInPartition'] as const)(
     expect(rangeSituations[name](testing)).toBe(undefined);
   },
 );
+
+it.each([2, 3, 5, 9])('no call waits for a timer while all %i peers run', (size) => {
+  expect(rangeWaits.callsWithoutTimers(testing, size)).toBe(undefined);
+});
+
+it('a peer fetches the gap before a statement at once, also right after it has synchronized', () => {
+  expect(rangeWaits.statementAfterGap(testing)).toBe(undefined);
+});
+
+it('a power cut after any write of a request loses no range that the program uses', () => {
+  expect(rangeWaits.powerCutsInRequest(testing)).toBe(undefined);
+});
 
 it('a script chooses a /64, returns it, and replaces a host, with public exports alone', () => {
   const { action, simulate } = testing;

@@ -23,7 +23,7 @@ function request({ cluster, program }: SimNode): boolean {
   return (program?.ranges.length ?? 0) > count;
 }
 
-function reboot(node: SimNode): void {
+export function reboot(node: SimNode): void {
   node.crash('reboot', true);
   // Let the others notice. They would otherwise suspect a clone, and delay the start.
   wait(node.cluster, 6_000);
@@ -31,25 +31,25 @@ function reboot(node: SimNode): void {
   wait(node.cluster, 20_000);
 }
 
-function leave(node: SimNode): void {
+export function leave(node: SimNode): void {
   node.program?.returnAll();
   node.isLeaving = true;
   node.take({ type: 'leave' });
 }
 
 /** Peers that each have their first range. */
-function setUp(sim: Simulator, seed: number, size = 5) {
+export function setUp(sim: Simulator, seed: number, size = 5) {
   const cluster = startCluster(sim, seed, size, { ranges: true, pools: [pool], tuning });
   return { cluster, peers: cluster.nodes, last: nodeAt(cluster, 4) };
 }
 
-function cutOff(cluster: Cluster, group: readonly SimNode[]): void {
+export function cutOff(cluster: Cluster, group: readonly SimNode[]): void {
   for (const other of cluster.nodes.filter((node) => !group.includes(node)))
     for (const node of group) cutLink(cluster, node, other);
 }
 
 /** The checkers find overlaps and lost ranges. This also finds a running peer that cannot use one of its ranges. */
-function findProblem({ violation, nodes }: Cluster): string | undefined {
+export function findProblem({ violation, nodes }: Cluster): string | undefined {
   const loser = nodes.find(({ isUp, member, program }) => {
     const listed = program?.list().filter((each) => each.member === member) ?? [];
     return isUp && !program?.ranges.every((range) => listed.some(({ prefix }) => prefix === range));

@@ -50,6 +50,7 @@ import { pinSituations } from './pinnedSites.ts';
 import { poolGrownInPartition, poolsAddedInPartition, restricted } from './pooling.ts';
 import { probeAnswered } from './probing.ts';
 import { rangeSituations } from './rangeSituations.ts';
+import { rangeWaits } from './rangeWaits.ts';
 import { replacementSituations } from './replacing.ts';
 import { requestSituations } from './requesting.ts';
 import { barredBeforeAnswer, restoredAfterReclaim } from './restoredRegister.ts';
@@ -245,6 +246,7 @@ export const situations = {
   ...offlineSituations,
   ...pinSituations,
   ...rangeSituations,
+  ...rangeWaits,
   ...hostRangeSituations,
   ...fixedAddresses,
   ...holdDowns,

@@ -25,6 +25,16 @@ export const ranges: readonly Regression[] = [
   },
   {
     ...mutant(
+      'gapFetchLimited',
+      'the limit on requests for entries drops the one for the gap before a direct update, so a watcher stalls until the next sync',
+      'cluster/replication/compare.ts',
+      'gapsAskedAtHash.get(from) !== hash',
+      'false',
+    ),
+    situation: 'statementAfterGap',
+  },
+  {
+    ...mutant(
       'refusedRangeRepeated',
       'a host whose named range another host has requests it without a pause',
       'cluster/requests/namedRanges.ts',

@@ -5,7 +5,7 @@
  * withdraws no block before it knows whether its disk lacks a range.
  */
 import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
-import type { Env, Input, Piece } from '../cluster/contract/index.ts';
+import type { Env, Input, OfflineMarks, Piece } from '../cluster/contract/index.ts';
 import { estateOf, listsBlock, type NodeState } from '../cluster/state/index.ts';
 import { confirmedStatement, usableChosenBlocks } from '../cluster/supply/index.ts';
 import { containing } from '../estate/index.ts';
@@ -115,6 +115,20 @@ export class RangeKeeper {
   choose(blocks: readonly Piece[]): void {
     this.#pending = [...this.#pending, ...blocks];
     this.#notifyReducer();
+  }
+
+  /**
+   * True if this record of the offline blocks needs no sync of its own, because it only marks or pins blocks that are not
+   * yet ranges. No program uses those before `confirm`, whose write also syncs all earlier ones.
+   */
+  isSyncedLater(next: OfflineMarks): boolean {
+    const stored = this.ports.state.offline?.stored;
+    if (stored?.start !== next.start) return false;
+    if (stored.confirmedAtMs === undefined || next.confirmedAtMs === undefined) return false;
+    const [pinned, nextPinned] = [stored.pinned ?? [], next.pinned ?? []];
+    const dropped = [...without(stored.blocks, next.blocks), ...without(pinned, nextPinned)];
+    const added = [...without(next.blocks, stored.blocks), ...without(nextPinned, pinned)];
+    return dropped.length === 0 && added.length > 0 && without(added, this.#pending).length === 0;
   }
 
   /** Stores pinned blocks as ranges. Codes: those of `store`. */

@@ -89,6 +89,7 @@ export type {
   Seen,
 } from './proposerState.ts';
 export { effectiveSet, guardianKey, isGuardian, mayPropose, quorumOf, sameSet } from './quorum.ts';
+export { phaseRecipients, sendRequests } from './rounds.ts';
 export { type Claim, isDecided, isSeedValid, provenStop } from './seed.ts';
 export {
   decideSelf,

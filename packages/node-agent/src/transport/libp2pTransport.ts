@@ -268,10 +268,14 @@ export class Libp2pTransport implements Transport {
     return lastResult;
   }
 
-  setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void {
+  setPeers(
+    peers: readonly PeerAddresses[],
+    departed?: ReadonlySet<MemberId>,
+    dialsFirst = false,
+  ): void {
     const members = peers.map(({ member, dial }) => [member, addressesOf(member, dial)] as const);
     this.#admission.permanentPeers = new Set(peers.map(({ member }) => member));
-    this.#redialer.setMembers(new Map(members), departed);
+    this.#redialer.setMembers(new Map(members), departed, dialsFirst);
   }
 
   setContacts(addresses: readonly string[], missing: readonly MemberId[]): void {

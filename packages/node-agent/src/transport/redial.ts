@@ -179,11 +179,12 @@ export class Redialer {
 
   /**
    * Replaces the members to stay connected to, and their addresses. Members in `departed` have departed permanently, and
-   * are not dialled at bootstrap addresses either.
+   * are not dialled at bootstrap addresses either. With `dialsFirst`, new members are dialled at once, whatever their ids.
    */
   setMembers(
     members: ReadonlyMap<MemberId, readonly string[]>,
     departed: ReadonlySet<MemberId> = new Set(),
+    dialsFirst = false,
   ): void {
     this.#departed = departed;
     const newTargets = new Map<MemberId, DialTarget>();
@@ -193,7 +194,7 @@ export class Redialer {
       if (knownTarget !== undefined) updateAddresses(knownTarget, addresses);
       newTargets.set(
         member,
-        knownTarget ?? newDialTarget(member, addresses, this.#dialDelayMs(member)),
+        knownTarget ?? newDialTarget(member, addresses, dialsFirst ? 0 : this.#dialDelayMs(member)),
       );
     }
     this.#members = newTargets;

@@ -247,9 +247,13 @@ export interface Transport {
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**
    * Sets the members to stay connected to, with their addresses. Members in `departed` have departed permanently and are
-   * never dialled. Replaces both earlier lists.
+   * never dialled. Replaces both earlier lists. With `dialsFirst`, this node does not wait for new members to dial it.
    */
-  setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void;
+  setPeers(
+    peers: readonly PeerAddresses[],
+    departed?: ReadonlySet<MemberId>,
+    dialsFirst?: boolean,
+  ): void;
   /**
    * Replaces the contacts: multiaddrs that are dialled while a member is missing, beside those that members have announced.
    * A node of a large cluster misses only its own peers, so `missing` names further members.

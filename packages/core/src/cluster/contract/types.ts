@@ -435,9 +435,14 @@ export type Effect =
     }
   /**
    * Gossips a stored update. The shell builds the message with `Replica.sent`, which may add this node's earlier
-   * entries from the clock `since` on.
+   * entries from the clock `since` on. With `isSent`, every member already has a direct copy, so the shell sends nothing.
    */
-  | { readonly type: 'gossip'; readonly update: Update; readonly since: number }
+  | {
+      readonly type: 'gossip';
+      readonly update: Update;
+      readonly since: number;
+      readonly isSent?: true;
+    }
   /**
    * Stay connected to these members, or to all if undefined. Any other member is dialled when there is a message for
    * it, gets that message once connected, and is disconnected when idle.

@@ -14,6 +14,7 @@ export {
   hasNewerGuardians,
   initialCell,
   isBusy,
+  repeatRequest,
   shortenBackoff,
   switchGuardians,
   switchToLatestGuardians,

@@ -19,6 +19,7 @@ import {
   type ProposerOutcome,
   type ProposerStep,
   patience,
+  phaseRecipients,
   propose,
   proposerStep,
   provenStop,
@@ -26,6 +27,7 @@ import {
   type Seed,
   type Seen,
   type StopProof,
+  sendRequests,
   type Versioned,
 } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
@@ -276,6 +278,13 @@ export function shortenBackoff({ env, state }: Turn, proposing: ProposerWithTime
   if (proposing.timeoutAtMs === undefined) return;
   proposing.pauseMs = state.tuning.registerMs;
   proposing.timeoutAtMs = Math.min(proposing.timeoutAtMs, env.nowMs + proposing.pauseMs);
+}
+
+/** Repeats the current request to one guardian, if it has not answered. That counts as no further try. */
+export function repeatRequest(turn: Turn, proposing: ProposerWithTimer, member: MemberId): void {
+  const { proposer } = proposing;
+  const guardians = phaseRecipients(proposer).filter((each) => each.member === member);
+  applyStep(turn, proposing, sendRequests(registerRules(turn), proposer, guardians), false);
 }
 
 function applyStep(

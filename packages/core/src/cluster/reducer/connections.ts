@@ -28,11 +28,12 @@ import {
   onMemberDisconnected,
   onMemberReconnected,
   recordHelloForCopyCheck,
+  repeatFirstRead,
   storesRegisterAlone,
 } from '../register/index.ts';
 import { finishFirstSync, receiveUpdate, syncIfDifferent } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
-import { pollPinsSoon } from '../supply/index.ts';
+import { pollPinsSoon, repeatPinPoll } from '../supply/index.ts';
 
 type Hello = Extract<Message, { type: 'hello' }>;
 
@@ -90,6 +91,13 @@ export function sendHelloToAll(turn: Turn): void {
     if (isUp) sendHello(turn, member, { asks: true });
 }
 
+/** In a cluster of two, a start listens until a `hello` shows an equal set. A program waits for that, so its peer asks again. */
+export function repeatHelloAfterSync(turn: Turn, member: MemberId): void {
+  const { state, env } = turn;
+  const isListening = state.offline?.chosen !== undefined && env.nowMs < state.listensUntilMs;
+  if (isListening) sendHello(turn, member, { asks: true });
+}
+
 function sendHello(turn: Turn, member: MemberId, extraFields: Pick<Hello, 'asks'> = {}): void {
   const { state, env } = turn;
   const { registers } = env.replica;
@@ -127,9 +135,11 @@ function sendHello(turn: Turn, member: MemberId, extraFields: Pick<Hello, 'asks'
 /** Resumes work with a member that has connected. `wasDialled`: this node dialled it on demand. */
 function resumeWithMember(turn: Turn, member: MemberId, wasDialled: boolean): void {
   onMemberReconnected(turn);
+  repeatFirstRead(turn, member);
   resendGrantsNow(turn, member);
   compareNameTables(turn, member);
   if (!wasDialled) pollPinsSoon(turn);
+  if (!wasDialled) repeatPinPoll(turn, member);
   if (shouldEndBackoff(turn, member, wasDialled)) endBackoff(turn);
 }
 

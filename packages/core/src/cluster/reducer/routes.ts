@@ -106,9 +106,16 @@ import {
   onPinsStored,
   onSurveyAnswer,
   onWithdrawnFromRunDir,
+  repeatPinPoll,
   withdrawIdleBlocks,
 } from '../supply/index.ts';
-import { applyMembershipProof, onConnected, onDisconnected, onHello } from './connections.ts';
+import {
+  applyMembershipProof,
+  onConnected,
+  onDisconnected,
+  onHello,
+  repeatHelloAfterSync,
+} from './connections.ts';
 import { runRegisterTimers } from './timers.ts';
 
 /** Passes an input to the module that handles it. */
@@ -265,9 +272,8 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'syncHash':
       return syncIfDifferent(turn, from, message.hash);
     case 'syncVector':
-      return onSyncVector(turn, from, message);
     case 'syncUpdate':
-      return onSyncUpdate(turn, from, message);
+      return onSyncMessage(turn, from, message);
     case 'syncSlice':
       return onSyncSlice(turn, from, message);
     case 'syncIds':
@@ -298,6 +304,18 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     default:
       return onPinDrainOrCooldown(turn, from, message);
   }
+}
+
+/** Handles a step of a sync, and then repeats the questions that the member could not answer while the sets differed. */
+function onSyncMessage(
+  turn: Turn,
+  from: MemberId,
+  message: Extract<Message, { type: 'syncVector' | 'syncUpdate' }>,
+): void {
+  if (message.type === 'syncUpdate') onSyncUpdate(turn, from, message);
+  else onSyncVector(turn, from, message);
+  if (message.type === 'syncVector' && message.reply) repeatPinPoll(turn, from);
+  repeatHelloAfterSync(turn, from);
 }
 
 type PinDrainOrCooldownMessage = Extract<

@@ -180,7 +180,7 @@ const stages: readonly Stage[] = [
   },
   {
     run: runUpkeep,
-    isDue: (_, input) => needsUpkeep(input),
+    isDue: ({ state }, input) => needsUpkeep(input) || isLeavingPeer(state),
     orderReason: 'commits, requests and leaving depend on the results of the input',
   },
   {
@@ -239,6 +239,11 @@ function setTimer(turn: Turn, input: Input): void {
  */
 function needsUpkeep(input: Input): boolean {
   return input.type !== 'gossip' && input.type !== 'message' && input.type !== 'disconnected';
+}
+
+/** True while a program waits for its peer's leave, which any message may advance. */
+function isLeavingPeer({ isLeaving, offline }: NodeState): boolean {
+  return isLeaving && offline?.chosen !== undefined;
 }
 
 /** Accepts the grants and sends the requests that waited until this node could accept space. */

@@ -21,7 +21,7 @@ import {
   isMemberDeleted,
   isOnlyOneMemberStaying,
 } from '../members/index.ts';
-import { isBusy, shortenBackoff } from '../proposing/index.ts';
+import { isBusy, repeatRequest, shortenBackoff } from '../proposing/index.ts';
 import { isLargeCluster, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
 import {
   areConnected,
@@ -56,6 +56,13 @@ export function onMemberReconnected(turn: Turn): void {
 /** A member has disconnected. If it is a newcomer, it stops being a guardian while the others still have a quorum. */
 export function onMemberDisconnected(turn: Turn, member: MemberId): void {
   if (isStoppedNewcomer(turn, member)) markGuardiansStale(turn);
+}
+
+/** A program waits for the start of its peer, whose first request to this member found no connection. */
+export function repeatFirstRead(turn: Turn, member: MemberId): void {
+  const { booted, offline } = turn.state;
+  const { proposing } = sliceOf(turn.state, 'register').register;
+  if (!booted && offline?.chosen && proposing) repeatRequest(turn, proposing, member);
 }
 
 /** Starts a reconfiguration if this node's register should have other guardians and no write is under way. */

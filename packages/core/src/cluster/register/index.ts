@@ -37,6 +37,7 @@ export {
   markGuardiansStale,
   onMemberDisconnected,
   onMemberReconnected,
+  repeatFirstRead,
 } from './guardians.ts';
 export { onHeartbeatReply, sendHeartbeatIfDue, sendLastHeartbeat } from './heartbeat.ts';
 export {

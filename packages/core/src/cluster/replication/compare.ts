@@ -144,6 +144,16 @@ export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean
   return true;
 }
 
+/**
+ * Requests the entries that precede a peer's direct update, however recently it asked that peer. If its set is the same as
+ * at the last such request, the answer is on its way or was useless, and the usual limit applies.
+ */
+export function fetchGap(turn: Turn, from: MemberId): void {
+  const { gapsAskedAtHash } = sliceOf(turn.state, 'replication');
+  const hash = turn.env.replica.mark();
+  if (requestDiff(turn, from, gapsAskedAtHash.get(from) !== hash)) gapsAskedAtHash.set(from, hash);
+}
+
 /** Sends this node's state vector, which requests the entries that the peer has beyond it. */
 export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
   const { replica } = turn.env;
@@ -161,8 +171,8 @@ export function recordLogLengthForPeer({ state, env }: Turn, peer: MemberId): vo
 
 /** Drops the sync state of members that are no longer peers. */
 export function pruneSyncState({ state }: Turn): void {
-  const { diffsAskedAtMs, comparedPlaces } = sliceOf(state, 'replication');
-  for (const byPeer of [diffsAskedAtMs, comparedPlaces]) {
+  const { diffsAskedAtMs, gapsAskedAtHash, comparedPlaces } = sliceOf(state, 'replication');
+  for (const byPeer of [diffsAskedAtMs, gapsAskedAtHash, comparedPlaces]) {
     for (const member of byPeer.keys()) if (!state.peers.has(member)) byPeer.delete(member);
   }
 }

@@ -1,7 +1,14 @@
-// How a node spreads new entries: its own by gossip, and those from a sync by notifying its other peers.
+// How a node spreads new entries: its own by gossip or directly, and those from a sync by notifying its other peers.
 import type { Update } from '../../replica/types.ts';
-import { connectedPeers, connectedSinceMs } from '../members/index.ts';
-import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
+import { connectedPeers, connectedSinceMs, currentMembers, isReachable } from '../members/index.ts';
+import {
+  estateOf,
+  isLargeCluster,
+  type NodeState,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 
 // A node gossips each entry together with those that it published while it had no peers, such as a new member's
 // announcement. Otherwise no peer could accept the later entry without first requesting the start of the log.
@@ -31,8 +38,27 @@ export function unsentGossipAtMs(state: NodeState): number {
   return sinceMs === undefined ? Number.POSITIVE_INFINITY : sinceMs + firstGossipDelayMs;
 }
 
-function emitGossip({ state, env, effects }: Turn, update: Update): void {
-  effects.push({ type: 'gossip', update, since: state.gossipedPlaces });
+/**
+ * Sends a peer's update over the streams that also carry its pin polls, so that nothing overtakes it. Gossip would hold
+ * it back under load, and while a connection is new. Returns true if that has reached all members.
+ */
+function sendDirectly(turn: Turn, update: Update): boolean {
+  const { state, env } = turn;
+  const guardians = estateOf(state).guardians.members.map(({ member }) => member);
+  const isLarge = isLargeCluster(state);
+  const sent = env.replica.sent(update, state.gossipedPlaces);
+  const message = { type: 'syncUpdate', update: sent, more: false } as const;
+  for (const member of connectedPeers(turn))
+    if (!isLarge || guardians.includes(member)) send(turn, member, message);
+  // A node without guardians may have just joined, and not know all members.
+  if (isLarge || guardians.length === 0) return false;
+  return currentMembers(turn).every((member) => isReachable(state, member));
+}
+
+function emitGossip(turn: Turn, update: Update): void {
+  const { state, env, effects } = turn;
+  const isSent = state.offline?.chosen !== undefined && sendDirectly(turn, update);
+  effects.push({ type: 'gossip', update, since: state.gossipedPlaces, ...(isSent && { isSent }) });
   const slice = sliceOf(state, 'replication');
   slice.gossipedPlaces = env.replica.ownPlaces;
   slice.ungossiped = undefined;

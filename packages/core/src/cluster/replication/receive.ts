@@ -14,7 +14,7 @@ import type {
 } from '../../entries/types.ts';
 import type { Received, Sender, Update } from '../../replica/types.ts';
 import type { Turn } from '../state/index.ts';
-import { requestDiff } from './compare.ts';
+import { fetchGap, requestDiff } from './compare.ts';
 
 /** The member that a register proof or membership entry concerns. For a vote on authorities, the voter. */
 function subjectMemberOf(entry: SignedRegister | MembershipEntry): MemberId {
@@ -74,19 +74,21 @@ export function applyUpdate(turn: Turn, update: Update, sender?: Sender): Receiv
 
 /**
  * Applies an update from another member, by gossip or anti-entropy. New entries are stored lazily. The result says what
- * was refused, and why. `senderOptions` says whether the sender presents the update as proof of its own admission.
+ * was refused, and why. `introduces`: the sender presents the update as proof of its own admission. `isDirect`: it is no
+ * gossip, so no other member may pass it on.
  */
 export function receiveUpdate(
   turn: Turn,
   from: MemberId,
   update: Update,
-  senderOptions: Omit<Sender, 'member'> = {},
+  { isDirect, ...senderOptions }: Omit<Sender, 'member'> & { readonly isDirect?: true } = {},
 ): Received {
   const received = applyUpdate(turn, update, { ...senderOptions, member: from });
   if (received.update !== undefined) {
     turn.effects.push({ type: 'storeLater', update: received.update });
   }
   const code = received.refused?.code;
-  if (code === 'gap' || code === 'taken') requestDiff(turn, from);
+  if (code === 'gap' && isDirect) fetchGap(turn, from);
+  else if (code === 'gap' || code === 'taken') requestDiff(turn, from);
   return received;
 }

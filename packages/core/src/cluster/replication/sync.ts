@@ -66,8 +66,10 @@ export function onSyncUpdate(
   from: MemberId,
   message: MessageOfType<'syncUpdate'>,
 ): void {
-  const { update } = receiveUpdate(turn, from, message.update);
+  const { update, refused } = receiveUpdate(turn, from, message.update, { isDirect: true });
   if (update !== undefined) scheduleSyncNotice(turn, 'comparing');
+  // An answer leaves no gap. The peer has sent this update unasked, so it ends no sync.
+  if (refused?.code === 'gap') return;
   const hasMore = message.more && update !== undefined;
   onDiffPart(turn, from, !hasMore);
   if (hasMore) sendVector(turn, from, false);

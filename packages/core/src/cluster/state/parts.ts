@@ -217,6 +217,8 @@ export interface PinPoll {
   readonly storedBy: Set<MemberId>;
   /** True once every member has stored the statement. */
   isComplete: boolean;
+  /** The hash of the member list that the last round named. Undefined before the first round. */
+  members?: string;
   askAtMs: number;
   pauseMs: number;
 }

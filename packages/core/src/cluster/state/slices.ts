@@ -135,6 +135,8 @@ export interface StateSlices {
     isNew: boolean;
     /** When each peer was last asked for what this node lacks. */
     readonly diffsAskedAtMs: Map<MemberId, number>;
+    /** The hash of the replicated set when each peer was last asked to fill a gap. */
+    readonly gapsAskedAtHash: Map<MemberId, string>;
     /** The length of this node's own log when it last compared vectors with each peer. */
     readonly comparedPlaces: Map<MemberId, number>;
     /**

@@ -214,6 +214,7 @@ function initialPeerAndSyncState(): StateSlices['members'] & StateSlices['replic
     refusedDialsAtMs: new Map(),
     nonMembers: new Set(),
     diffsAskedAtMs: new Map(),
+    gapsAskedAtHash: new Map(),
     comparedPlaces: new Map(),
     diffFrom: undefined,
     earlyAnnouncedAtMs: Number.NEGATIVE_INFINITY,

@@ -36,6 +36,7 @@ export {
   onPinsStored,
   pinsWakeMs,
   pollPinsSoon,
+  repeatPinPoll,
 } from './pinning.ts';
 export { hasFewFreeAddresses } from './plan.ts';
 export { updateSmallPools } from './smallPools.ts';

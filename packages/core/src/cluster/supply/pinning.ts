@@ -32,8 +32,8 @@ import { isEntryPending, queueIntent } from '../writes/index.ts';
 
 /** The first pause between two rounds of the poll. It doubles up to one heartbeat. Milliseconds. */
 const firstPollPauseMs = 250;
-/** How long the poll of a program's statement waits for its gossip. Milliseconds. */
-const gossipHeadStartMs = 15;
+/** The poll of a new range first asks only a quorum, because each reply costs a sync. It asks the others after this many milliseconds. */
+const quorumHeadStartMs = 50;
 /** How many members one round asks in a large cluster, where each needs a new connection. */
 const maxConcurrentPolls = 16;
 
@@ -108,8 +108,6 @@ export function advancePinning(turn: Turn): void {
   if (latest === undefined) return;
   if (!awaitsChoice && isSubset(publishedPins, state.offline?.stored?.pinned)) return;
   const { id } = latest;
-  // A poll that overtakes the gossip of its statement gets no reply, and a program waits for this one.
-  const delayMs = state.offline?.chosen ? gossipHeadStartMs : 0;
   slice.pinPoll =
     previousPoll?.id === id
       ? previousPoll
@@ -117,7 +115,7 @@ export function advancePinning(turn: Turn): void {
           id,
           storedBy: new Set(),
           isComplete: false,
-          askAtMs: env.nowMs + delayMs,
+          askAtMs: env.nowMs,
           pauseMs: firstPollPauseMs,
         };
   pollPinsIfDue(turn);
@@ -129,16 +127,23 @@ function pollPinsIfDue(turn: Turn): void {
   if (poll === undefined || poll.isComplete || env.nowMs < poll.askAtMs) return;
   const awaited = membersBlockingPins(turn);
   poll.isComplete = awaited.length === 0;
-  poll.askAtMs = env.nowMs + poll.pauseMs;
+  const isForRange = state.offline?.chosen !== undefined && !state.offline.awaitsChoice;
+  const quorum = isForRange && poll.members === undefined ? smallestQuorum(state) : undefined;
+  poll.askAtMs = env.nowMs + (quorum ? quorumHeadStartMs : poll.pauseMs);
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
-  const pinPollMessage = {
-    type: 'pins',
-    id: poll.id,
-    members: memberListHash(possibleHeirs(turn)),
-  } as const;
-  const reachable = awaited.filter((member) => mayBeReachable(turn, member));
+  poll.members = memberListHash(possibleHeirs(turn));
+  const pinPollMessage = { type: 'pins', id: poll.id, members: poll.members } as const;
+  const reachable = (quorum ?? awaited).filter((member) => mayBeReachable(turn, member));
   for (const member of isLargeCluster(state) ? reachable.slice(0, maxConcurrentPolls) : reachable)
     send(turn, member, pinPollMessage);
+}
+
+/** As few connected guardians as make a quorum together with this node. Undefined if too few are connected. */
+function smallestQuorum(state: NodeState): readonly MemberId[] | undefined {
+  const { members, quorum } = guardiansOf(state);
+  const others = members.filter((each) => each !== state.member && isReachable(state, each));
+  const count = quorum - (members.includes(state.member) ? 1 : 0);
+  return count > 0 && others.length >= count ? others.slice(0, count) : undefined;
 }
 
 /** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */
@@ -174,11 +179,26 @@ function isGuardianQuorum(state: NodeState, others: ReadonlySet<MemberId>): bool
 }
 
 /** Repeats the poll soon, because a member has answered, connected or departed. */
-export function pollPinsSoon({ state, env }: Turn): void {
+export function pollPinsSoon(turn: Turn): void {
+  const { state, env } = turn;
   const poll = sliceOf(state, 'supply').pinPoll;
   if (poll === undefined) return;
-  poll.askAtMs = Math.min(poll.askAtMs, env.nowMs + firstPollPauseMs);
+  // No member confirms a round that named another list of members.
+  const isVoid = isAwaited(state) && poll.members !== memberListHash(possibleHeirs(turn));
+  poll.askAtMs = Math.min(poll.askAtMs, env.nowMs + (isVoid ? 0 : firstPollPauseMs));
   poll.pauseMs = firstPollPauseMs;
+}
+
+/** Repeats a poll that a program waits for to one member. That member has connected, or has synced instead of confirming. */
+export function repeatPinPoll(turn: Turn, member: MemberId): void {
+  const { pinPoll } = turn.state;
+  if (pinPoll === undefined || !isAwaited(turn.state) || pinPoll.storedBy.has(member)) return;
+  const members = memberListHash(possibleHeirs(turn));
+  send(turn, member, { type: 'pins', id: pinPoll.id, members });
+}
+
+function isAwaited({ offline, pinPoll }: NodeState): boolean {
+  return offline?.chosen !== undefined && pinPoll?.isComplete === false;
 }
 
 /** When the poll next has work to do, in monotonic milliseconds. */

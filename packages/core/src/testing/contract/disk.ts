@@ -56,6 +56,8 @@ export interface Disk {
   readonly ranges?: RangeRecord | undefined;
   /** @internal The blocks that a peer had given up, and that a rollback has put on this disk again. */
   revived?: readonly string[];
+  /** @internal Replaces the record of the offline blocks. Unless `isSynced`, a power cut undoes that until the next durable write. */
+  commitOffline(marks: OfflineMarks, isSynced: boolean): void;
   /** @internal Durably replaces the record of the ranges. */
   commitRanges(record: RangeRecord): void;
   /** The latest checkpoint, encoded, if there is one. */

@@ -1,5 +1,7 @@
 /** The program on a machine that uses `openRanges`. */
+
 import type { Cidr } from '../../address/types.ts';
+import type { OfflineMarks } from '../../cluster/contract/index.ts';
 
 /** @internal A call of `setPool`. */
 export interface PoolCall {
@@ -42,4 +44,6 @@ export interface RangeProgram {
   setPool(pool: string, setting: string, signMs?: number): PoolCall;
   /** @internal Gives the peer another name, from its next start. */
   rename(name: string): void;
+  /** @internal True if the peer stores this record of its offline blocks without a sync. */
+  isSyncedLater(marks: OfflineMarks): boolean;
 }

@@ -43,6 +43,8 @@ export class SimDisk implements Disk {
   readonly history: Snapshot[] = [];
   /** When the oldest unflushed update arrived. */
   private unflushedSinceMs = 0;
+  /** The record of the offline blocks that a power cut would leave, while a later one is not synced. */
+  private syncedOffline: OfflineMarks | undefined;
   /** For each snapshot from before a compaction, the list of updates that its `updates` count refers to. */
   private readonly updatesBeforeCompaction = new WeakMap<Snapshot, readonly Update[]>();
 
@@ -56,6 +58,7 @@ export class SimDisk implements Disk {
   }
 
   attempt(bootNonce: string): readonly string[] {
+    this.syncedOffline = undefined;
     const nonces = [this.register.estate.bootNonce, ...this.attempted];
     this.attempted = [...this.attempted.slice(-maxNonces), bootNonce];
     return nonces;
@@ -100,12 +103,20 @@ export class SimDisk implements Disk {
   }
 
   /** @internal */
+  commitOffline(marks: OfflineMarks, isSynced: boolean): void {
+    this.syncedOffline = isSynced ? undefined : (this.syncedOffline ?? this.offline);
+    this.offline = marks;
+  }
+
+  /** @internal */
   commitRanges(record: RangeRecord): void {
     this.ranges = record;
     this.saveSnapshot();
   }
 
+  /** Follows each durable write, which also syncs the earlier ones. */
   private saveSnapshot(): void {
+    this.syncedOffline = undefined;
     const { register, updates, acceptors, attempted, notes, offline, ranges, checkpoint } = this;
     const otherFields = { acceptors, attempted, notes, offline, ranges, checkpoint };
     this.history.push({ register, updates: updates.length, nameLog: this.nameLog, ...otherFields });
@@ -133,6 +144,7 @@ export class SimDisk implements Disk {
   commit(register: Versioned | undefined, update: Update | undefined): void {
     if (update !== undefined) this.updates.push(update);
     this.flushed = this.updates.length;
+    this.syncedOffline = undefined;
     if (register === undefined) return;
     this.register = register;
     this.saveSnapshot();
@@ -152,6 +164,8 @@ export class SimDisk implements Disk {
     this.flushIfDue(nowMs);
     const lostUpdates = losesUnflushed ? this.updates.splice(this.flushed) : [];
     this.flushed = this.updates.length;
+    if (losesUnflushed) this.offline = this.syncedOffline ?? this.offline;
+    this.syncedOffline = undefined;
     return lostUpdates;
   }
 

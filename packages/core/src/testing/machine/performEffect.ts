@@ -33,7 +33,7 @@ export function performEffect(node: MachineInternals, effect: Effect, random: Ra
     case 'send':
       return send(node, effect);
     case 'gossip':
-      return cluster.links.gossip(node, outgoingUpdate(node, effect));
+      return effect.isSent ? undefined : cluster.links.gossip(node, outgoingUpdate(node, effect));
     case 'peers':
       return cluster.links.stayConnected(node, effect.stayConnectedTo);
     case 'reject':

@@ -1,6 +1,6 @@
 /** A program that uses `openRanges`. It drives the code in `ranges/` as that library does, in virtual time. */
 import type { Cidr } from '../../address/types.ts';
-import type { Env, Input, Piece } from '../../cluster/contract/index.ts';
+import type { Env, Input, OfflineMarks, Piece } from '../../cluster/contract/index.ts';
 import { isReachable } from '../../cluster/members/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
 import { lostMemberNamed, resolveMemberName } from '../../membership/memberNames.ts';
@@ -10,6 +10,7 @@ import {
   listRanges,
   RangeAttempt,
   RangeKeeper,
+  RangeListFollower,
   type RangeRecord,
   wantOfPools,
   wantOfPrefixes,
@@ -47,6 +48,10 @@ export class SimRangeProgram implements RangeProgram {
   readonly #node: Machine;
   /** The keeper of the running agent. */
   #keeper: RangeKeeper | undefined;
+  /** What a watcher of this start has seen, by prefix. */
+  #watch:
+    | { readonly follower: RangeListFollower; readonly seen: Map<Cidr, ListedRange> }
+    | undefined;
   readonly #requests = new Set<Request>();
   /** True once this start has read its settled ranges. */
   #hasReadOwn = false;
@@ -85,6 +90,7 @@ export class SimRangeProgram implements RangeProgram {
       store(record) ? ok(undefined) : refuse('storage', 'the write failed');
     const ports = { state, env, dispatch, store: storeOrRefuse };
     this.#keeper = new RangeKeeper(ports, this.#node.disk.ranges);
+    this.#watch = { follower: new RangeListFollower(this.#keeper), seen: new Map() };
     this.#hasReadOwn = false;
     if (this.#keeper.isNew) this.#begin(undefined, 6 * requestWaitMs);
   }
@@ -92,6 +98,7 @@ export class SimRangeProgram implements RangeProgram {
   /** Ends all calls, because the process was killed. */
   killed(): void {
     this.#keeper = undefined;
+    this.#watch = undefined;
     this.#requests.clear();
     this.outdated = [];
   }
@@ -110,7 +117,23 @@ export class SimRangeProgram implements RangeProgram {
   }
 
   list(): readonly ListedRange[] {
-    return this.#keeper === undefined ? [] : listRanges(this.#keeper);
+    if (this.#keeper === undefined || this.#watch === undefined) return [];
+    const { follower, seen } = this.#watch;
+    for (const prefix of follower.update()) {
+      const range = follower.at(prefix);
+      if (range === undefined) seen.delete(prefix);
+      else seen.set(prefix, range);
+    }
+    const listed = listRanges(this.#keeper);
+    const isSeen = ({ prefix, member }: ListedRange) => seen.get(prefix)?.member === member;
+    if (listed.length !== seen.size || !listed.every(isSeen))
+      throw new Error(`the watcher on ${this.name} has seen other ranges than the list has`);
+    return listed;
+  }
+
+  /** @internal */
+  isSyncedLater(marks: OfflineMarks): boolean {
+    return this.#keeper?.isSyncedLater(marks) === true;
   }
 
   requestRange(cidr?: Cidr): boolean {

@@ -83,11 +83,12 @@ export function persistAcceptor(
 
 /** Stores the record of the offline blocks. It is slower than a register write, so that the two may overtake each other. */
 export function persistOffline(node: MachineInternals, marks: OfflineMarks, random: Random): void {
+  const isSynced = !node.program?.isSyncedLater(marks);
   afterDiskLatency(node, 50, random, () => {
     if (failsToWrite(node, random)) {
       return node.take({ type: 'offlineStored', failure: 'simulated' });
     }
-    node.disk.offline = marks;
+    node.disk.commitOffline(marks, isSynced);
     node.take({ type: 'offlineStored' });
   });
 }

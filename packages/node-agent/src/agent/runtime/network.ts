@@ -167,7 +167,8 @@ export function updateTransportPeers({
   state,
   shell,
   options,
-}: Pick<Parts, 'env' | 'transport' | 'state' | 'shell' | 'options'>): void {
+  ranges,
+}: Pick<Parts, 'env' | 'transport' | 'state' | 'shell' | 'options' | 'ranges'>): void {
   const { members, registers, admissions } = env.replica;
   const membersToConnect = shell.state.stayConnectedTo?.keys() ?? members.keys();
   const others = [...membersToConnect].flatMap((member) => {
@@ -181,9 +182,13 @@ export function updateTransportPeers({
   const departedMembers = configuredAddresses
     .flatMap((address) => memberInMultiaddr(address) ?? [])
     .filter((member) => registers.isGone(member));
+  // A program waits for a peer that has just started or joined, and the others do not know that they could dial it.
+  const dialsFirst =
+    ranges !== undefined && !isLargeCluster(shell.state) && transport.connected().length < 2;
   transport.setPeers(
     others.filter((each) => !isDeparted(each)).map(({ member, dial }) => ({ member, dial })),
     new Set([...others.filter(isDeparted).map(({ member }) => member), ...departedMembers]),
+    dialsFirst,
   );
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;

@@ -42,7 +42,7 @@ export interface StoragePorts {
 /** All the I/O that effects need. */
 export interface ShellPorts extends StoragePorts {
   send(to: MemberId, message: Message): void;
-  gossip(update: Update, since: number): void;
+  gossip(effect: Extract<Effect, { type: 'gossip' }>): void;
   /** Sets the members to stay connected to. Undefined means all members. */
   peers(stayConnectedTo: readonly MemberId[] | undefined): void;
   /** Opens, withdraws or closes a block in the run directory. */
@@ -168,7 +168,7 @@ export class Shell {
         if (effect.isAfterStore && !ports.storeNow()) return;
         return ports.send(effect.to, effect.message);
       case 'gossip':
-        return ports.gossip(effect.update, effect.since);
+        return ports.gossip(effect);
       case 'peers':
         return ports.peers(effect.stayConnectedTo);
       case 'reject':

@@ -208,10 +208,12 @@ function loadOfflineBlocks(notes: Notes): Result<OfflineMarks | undefined> {
   }
 }
 
-/** Stores the list of offline blocks durably. */
-export function storeOfflineBlocks(notes: Notes, offlineBlocks: OfflineMarks): Result<void> {
-  return notes.putNotes({
-    [offlineBlocksNote]:
-      offlineBlocks.blocks.length === 0 ? undefined : JSON.stringify(offlineBlocks),
-  });
+/** Stores the list of offline blocks. With the lifetime `boot`, only the next synced write makes it durable. */
+export function storeOfflineBlocks(
+  notes: Notes,
+  offlineBlocks: OfflineMarks,
+  lifetime?: 'boot',
+): Result<void> {
+  const text = offlineBlocks.blocks.length === 0 ? undefined : JSON.stringify(offlineBlocks);
+  return notes.putNotes({ [offlineBlocksNote]: text }, lifetime);
 }

@@ -99,7 +99,12 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
       failedVotes.report(stored.error.message);
       return stored;
     },
-    persistOffline: (offlineBlocks) => storeOfflineBlocks(state.store, offlineBlocks),
+    persistOffline: (marks) =>
+      storeOfflineBlocks(
+        state.store,
+        marks,
+        parts.ranges?.isSyncedLater(marks) ? 'boot' : undefined,
+      ),
     persistCheckpoint: (bytes, update) => {
       deferredStore.flush();
       const stored = state.store.persistCheckpoint(bytes, update && bytesOf(update));
@@ -135,8 +140,8 @@ function createShellPorts(
       parts.ranges?.transfers.sent(to, message);
       transport.send(to, message);
     },
-    gossip: (update, since) => {
-      transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
+    gossip: ({ update, since, isSent }) => {
+      if (!isSent) transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
       // The update is in the database and in the replicated set by now, so its bytes can leave memory.
       parts.evictUpdate(bytesOf(update));
     },
