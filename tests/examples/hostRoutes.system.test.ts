@@ -1,6 +1,6 @@
 // Runs examples/host-routes on five hosts, with the packed library, its default timers, and Debian's bridge and host-local plugins.
 
-import { globSync, rmSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -143,6 +143,28 @@ describe.skipIf(requires(needs))('five hosts with a range each', () => {
     const { alarms, foreign = [] } = status;
     expect([...alarms, ...warningsIn(status), ...foreign]).toEqual([]);
     await ip(peer.host, ['address', 'del', ...leftOver]);
+  });
+
+  it('invite later, route past a second link, and drop what ended while they were stopped', async () => {
+    const [peer, witness] = peers.slice(1) as [Peer, Peer];
+    await peer.program.kill();
+    await ip(peer.host, ['address', 'add', '172.16.0.2/24', 'dev', 'eth0']);
+    await ip(peer.host, ['route', 'add', '10.244.99.0/24', 'via', '192.0.2.1', 'proto', '244']);
+    await ip(peer.host, ['route', 'add', '10.244.98.0/24', 'via', '192.0.2.1']);
+    writeFileSync(join(peer.folder, 'podsaf46300.conf'), '{}');
+    peer.program = start(peer, '', '--invite');
+    await until('the second address is announced', async () =>
+      must(await witness.program.call('list')).some((each) => each.peer.addresses.length > 1),
+    );
+    await peer.program.call('own');
+    expect(await ip(witness.host, ['route'])).toContain(`${peer.ranges[0]} via 192.0.2.2`);
+    expect((await ip(peer.host, ['route'])).match(/10\.244\.9\d/g)).toEqual(['10.244.98']);
+    expect(networksOf(peer)).toHaveLength(1);
+    const invitation = join(peer.folder, 'invitation');
+    expect(statSync(invitation).mode & 0o777).toBe(0o600);
+    expect(readFileSync(join(peer.folder, 'log'), 'utf8')).not.toContain(
+      readFileSync(invitation, 'utf8'),
+    );
   });
 
   it('start containers and request ranges on both sides of a partition', async () => {

@@ -122,6 +122,18 @@ describe.skipIf(requires(needs))('a WireGuard mesh', () => {
     await until('the device has a new key', async () => (await keyOf(h2)) !== key);
   });
 
+  it('deletes the routes and addresses of ranges that ended while it was stopped', async () => {
+    const add = (kind: string, cidr: string) => `ip ${kind} add ${cidr} dev wg0`;
+    const stale = [
+      add('route', '10.244.99.0/24'),
+      add('route', 'fd00:99::/64'),
+      add('address', 'fd00:99:1::1/128'),
+    ];
+    await shellIn(h3.host, stale.join(' && '));
+    await restart(h3);
+    await shellIn(h3.host, "! { ip route; ip -6 route; } | grep -E '10.244.99|fd00:99'");
+  });
+
   it('takes in the replacement of a destroyed host', async () => {
     await destroy(h1);
     await restart(h2, { REMOVE: h1.name });

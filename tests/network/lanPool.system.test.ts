@@ -148,6 +148,32 @@ describe.skipIf(blocked)("with host-gw, and pools on the hosts' own LAN", () => 
     expect(await routes(a)).toEqual([]);
   });
 
+  it("a change makes no address of another allocator's container allocatable", async () => {
+    await cluster('p=10.77.0.0/24,block=28,exclude=10.77.0.200');
+    const authority = ['--authority-key', `${a.node.place.stateDir}/authority.key`];
+    const pool = (...args: string[]) => a.node.cli('pool', ...args, ...authority);
+    const [own, foreign] = [await lan.addContainer('own'), await lan.addContainer('foreign')];
+    const added = await callCni({
+      plugin: hedgerowIpam,
+      verb: 'ADD',
+      config: {
+        cniVersion: '1.0.0',
+        name: 'p',
+        ipam: { pools: ['p'], runDir: b.node.place.runDir },
+      },
+      containerId: 'own',
+      netns: own.path,
+    });
+    await ip(own, ['address', 'add', addressOf(added), 'dev', 'lo']);
+    await ip(foreign, ['address', 'add', '10.77.0.200', 'dev', 'lo']);
+    const refusal = /would allocate again: 10\.77\.0\.200 /;
+    expect((await pool('set', 'p', 'exclude-=10.77.0.200')).stderr).toMatch(refusal);
+    await pool('set', 'p', 'disabled=true', 'exclude-=10.77.0.200');
+    expect((await pool('enable', 'p')).stderr).toMatch(refusal);
+    await pool('set', 'p', 'exclude+=10.77.0.200');
+    expect((await pool('enable', 'p')).stdout).toContain('disabled=false');
+  });
+
   it("a restart with --routes none removes the agent's routes, and keeps other routes", async () => {
     await cluster('default=10.221.0.0/20');
     await until('b routes pods', async () => (await routes(b)).length > 0);

@@ -31,11 +31,11 @@ export interface AgentOptions {
   readonly api?: boolean;
   /** Serves `/metrics`, `/healthz` and `/readyz` on this `host:port`, without authentication. Default: no listener. */
   readonly http?: string;
-  /** Multiaddrs to listen on. Default: port 4710 on all IPv4 and IPv6 addresses. */
+  /** The addresses to listen on, each `HOST:PORT` or a multiaddr. Default: port 4710 on all IPv4 and IPv6 addresses. */
   readonly listen?: readonly string[];
-  /** Multiaddrs that other members dial. Default: those of `listen`, with the addresses of the interfaces. */
+  /** The addresses that other members dial, written as in `listen`. Default: those of `listen`, with the addresses of the interfaces. */
   readonly advertise?: readonly string[];
-  /** Multiaddrs of members to dial, in addition to the known ones. */
+  /** The addresses of members to dial, in addition to the known ones, written as in `listen`. */
   readonly peers?: readonly string[];
   /** The display name of this node. Default: the host name. */
   readonly name?: string;

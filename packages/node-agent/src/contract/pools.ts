@@ -123,7 +123,7 @@ export interface PoolMethods {
   planPool(name: string, changes: readonly string[], writer: MemberId): Result<PoolPlan>;
   /**
    * Like `planPool`, but builds on every confirmed change, for which it polls the members. Sign and publish the change, and then
-   * call `confirmPool`. With `isRetry`, an item that `-=` no longer finds is no error. Further codes: `no-majority`, `storage`, `aborted`.
+   * call `confirmPool`. With `isRetry`, an item that `-=` no longer finds is no error. Further codes: `live-addresses`, `no-majority`, `storage`, `aborted`.
    */
   preparePool(
     name: string,

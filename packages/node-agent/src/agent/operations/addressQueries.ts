@@ -58,7 +58,10 @@ export interface RepliesByQuery {
   show: Omit<AddressDetail, 'address' | 'owner'> & { isOwner: boolean };
   list: { rows: readonly AddressReport[]; next?: string; unreachable?: readonly MemberId[] };
   /** `unseen` says why the member may have more than `rows`. */
-  live: { rows: readonly { address: string; namespace: string }[]; unseen?: string };
+  live: {
+    rows: readonly { address: string; namespace: string; isAllocated: boolean }[];
+    unseen?: string;
+  };
   totals: readonly (Counts & { pool: string })[];
 }
 
@@ -124,7 +127,10 @@ const replySchemas: { [Type in keyof RepliesByQuery]: z.ZodType<RepliesByQuery[T
     unreachable: boundedList(textSchema).exactOptional(),
   }),
   live: z.object({
-    rows: boundedList(z.object({ address: addressSchema, namespace: textSchema }), maxLiveRows),
+    rows: boundedList(
+      z.object({ address: addressSchema, namespace: textSchema, isAllocated: z.boolean() }),
+      maxLiveRows,
+    ),
     unseen: optionalText,
   }),
   totals: boundedList(
@@ -205,19 +211,26 @@ export async function answerQuery(
 }
 
 async function localLiveAddresses(
-  { host }: QueryParts,
+  parts: QueryParts,
   prefixes: readonly Cidr[],
 ): Promise<RepliesByQuery['live']> {
+  const { host } = parts;
   if (host === undefined) return { rows: [] };
   const scan = await host.tasks.scanAddresses();
   const wanted = prefixes.map(prefixOf);
   const found = scan.addresses.filter(({ address }) =>
     wanted.some((each) => contains(each, address)),
   );
-  const rows = found.slice(0, maxLiveRows).map(({ text, path, process }) => ({
-    address: text,
-    namespace: (path ?? `process ${process}`).slice(-maxNamespaceLength),
-  }));
+  const local = found.length === 0 ? [] : await listLocalAddresses(parts);
+  const allocated = new Set(local.map(({ address }) => address));
+  const rows = found
+    .map(({ text, path, process }) => ({
+      address: text,
+      namespace: (path ?? `process ${process}`).slice(-maxNamespaceLength),
+      isAllocated: allocated.has(text),
+    }))
+    .sort((a, b) => Number(a.isAllocated) - Number(b.isAllocated))
+    .slice(0, maxLiveRows);
   const unseen =
     found.length > maxLiveRows ? `it has more than ${maxLiveRows} of them` : scan.unseen;
   return { rows, ...(unseen && { unseen }) };

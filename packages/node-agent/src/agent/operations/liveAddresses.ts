@@ -30,10 +30,14 @@ export async function findLiveAddresses(
   const memberAddresses = new Set(
     members.flatMap(({ nodeAddresses }) => validAddresses(nodeAddresses).map(formatAddress)),
   );
+  // Members on one machine see each other's containers.
+  const allocated = new Set(
+    replies.flatMap(({ rows }) => rows.filter((row) => row.isAllocated).map((row) => row.address)),
+  );
   return ok({
     addresses: replies.flatMap(({ node, rows }) =>
       rows
-        .filter(({ address }) => !memberAddresses.has(address))
+        .filter(({ address }) => !memberAddresses.has(address) && !allocated.has(address))
         .map(({ address, namespace }) => ({
           address,
           namespace: escapeInvisible(namespace),

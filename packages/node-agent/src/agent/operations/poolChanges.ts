@@ -16,6 +16,7 @@ import { adviceTexts } from '../../wording/advice.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { MethodContext } from './guard.ts';
 import { revokedSelfMessage } from './members.ts';
+import { checkOpenedUnused } from './openedAddresses.ts';
 import { proposerOf, runPolls } from './poolPolls.ts';
 import { planPoolChange, poolReport } from './pools.ts';
 
@@ -74,6 +75,9 @@ async function prepareChange(
   if (revokedMessage !== undefined) return refuse('revoked', revokedMessage);
   const preview = planRequest(parts, request);
   if (!preview.ok && !isSame(preview)) return preview;
+  const unused =
+    preview.ok && !request.isRetry ? await checkOpenedUnused(parts, preview.value) : ok(undefined);
+  if (!unused.ok) return unused;
   const fields = splitSettings(changes).map(({ key }) => findSetting(key)?.field);
   const properties = propertyNames.filter((each) => fields.includes(each));
   const scope = { pool: name, properties, attempt: randomUUID() };
