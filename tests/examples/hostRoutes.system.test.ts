@@ -157,7 +157,9 @@ describe.skipIf(requires(needs))('five hosts with a range each', () => {
       must(await witness.program.call('list')).some((each) => each.peer.addresses.length > 1),
     );
     await peer.program.call('own');
-    expect(await ip(witness.host, ['route'])).toContain(`${peer.ranges[0]} via 192.0.2.2`);
+    expect(await ip(witness.host, ['route'])).toContain(
+      `${peer.ranges[0]} via ${peer.host.address}`,
+    );
     expect((await ip(peer.host, ['route'])).match(/10\.244\.9\d/g)).toEqual(['10.244.98']);
     expect(networksOf(peer)).toHaveLength(1);
     const invitation = join(peer.folder, 'invitation');

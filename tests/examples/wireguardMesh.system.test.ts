@@ -129,6 +129,7 @@ describe.skipIf(requires(needs))('a WireGuard mesh', () => {
       add('route', 'fd00:99::/64'),
       add('address', 'fd00:99:1::1/128'),
     ];
+    await own(h3);
     await shellIn(h3.host, stale.join(' && '));
     await restart(h3);
     await shellIn(h3.host, "! { ip route; ip -6 route; } | grep -E '10.244.99|fd00:99'");
