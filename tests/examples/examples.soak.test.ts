@@ -50,6 +50,6 @@ test('the blocks of docs/how-to/embed-agent.md run as one program', async () => 
   const node = [process.execPath, '--input-type=module', '-e', program];
   const { stdout } = await mustRun('env', ['-C', folder, ...node], { env: { TMPDIR: scratch } });
   expect(stdout).toMatch(
-    /^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nunknown-pool\nwest has the change\n$/,
+    /^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nwest has the change\n$/,
   );
 });

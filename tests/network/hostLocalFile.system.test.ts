@@ -12,7 +12,7 @@ import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
 
-const page = openPage('how-to/cni-runtimes.md');
+const page = openPage('getting-started.md');
 const file = '/etc/cni/net.d/10-mynet.conf';
 const hostLocal = '/usr/lib/cni/host-local';
 const needs = {
@@ -125,7 +125,8 @@ async function startContainer({ host, type }: ShellHost): Promise<string> {
   await type(
     'mkdir -p /opt/cni/bin && cp -n /usr/lib/cni/bridge dist/bin/hedgerow-ipam /opt/cni/bin',
   );
-  await host.write(file, page.file(file));
+  // Most files of host-local masquerade.
+  await host.write(file, JSON.stringify({ ...JSON.parse(page.file(file)), ipMasq: true }));
   await until('the host knows the pool', () => type('hedgerow pool ls | grep mynet'));
   await type(call('ADD', hostLocal));
   await expect(type(call('ADD', 'hedgerow-ipam'))).rejects.toThrow(

@@ -68,7 +68,7 @@ export const networkPackages: readonly string[] = [
   ...['dnsmasq-base', 'systemd-resolved', 'libnss-resolve'],
 ];
 
-/** Installs the package. apt would first spend two CPU seconds on four checksums of it, so only the quick start's test uses apt. */
+/** Installs the package. apt would first spend two CPU seconds on four checksums of it, so only the quick start's tests use apt. */
 export const installPackage = 'dpkg --install hedgerow_*.deb';
 
 /** Benchmarks measure the runtimes with their defaults. */

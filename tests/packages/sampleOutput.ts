@@ -9,13 +9,14 @@ function withoutValues(text: string): string {
     .replaceAll(/(hedgerow2-|sha256:|12D3KooW)[\w…-]+/g, 'ID')
     .replaceAll(/\+dev\.\w+/g, '')
     .replaceAll(/\d+ (s|min)( \d+ s)?\b/g, 'DURATION')
+    .replaceAll('X.Y.Z', 'N.N.N')
     .replaceAll(/\d+/g, 'N')
     .replaceAll(/ +/g, ' ')
     .replaceAll('N blocks', 'N block')
     .replaceAll(/^ \S+ N of N in use\n/gm, '');
 }
 
-/** Checks that `output` contains the sample below the paragraph that ends with `end`. A line `...` stands for omitted lines. */
+/** Checks that `output` contains the sample below the paragraph that ends with `end`. A line `...` stands for omitted lines, and `X.Y.Z` for the version. */
 export function expectSample(output: string, page: Page, end: string): void {
   let rest = withoutValues(`${output}\n`);
   for (const part of withoutValues(page.output(end)).split(/^ ?\.\.\.\n/m)) {

@@ -1,5 +1,5 @@
 // `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
-// The tests share the hosts, in order. They run the quick start of README.md and docs/getting-started.md,
+// The tests share the hosts, in order. They run the README's steps for Docker,
 // and check the sample output of `up`, `status` and `doctor` in the docs. The last test has a host of its own.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -109,11 +109,16 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it("connects containers on two hosts by the README's quick start, without restarting Docker", async () => {
     const dockerd = await alder.sh('cat /run/docker.pid');
-    first = await alder.sh(readme.after('host with Docker:').replace(install, ''));
+    first = await alder.sh(
+      readme.after('On the first host:').replace(install, '') +
+        readme.after('On one host with Docker:'),
+    );
     expect(first).toMatch(/loss of the first host: add 2 more hosts.*authority.key/);
     expect(first).toContain('resolves as web.hedgerow.internal');
     web = await alder.sh('docker exec web hostname -i');
-    const script = readme.after('On the second host:').replace(install, '');
+    const script =
+      readme.after('On the second and the third:').replace(install, '') +
+      readme.after('by its name:');
     const second = await birch.sh(script.replace('TOKEN', tokenIn(first)));
     expect(second).toContain('3 packets received');
     expect(second).toMatch(/This host is up.*3 packets transmitted, 3 packets received/s);
@@ -210,12 +215,6 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     }
   });
 
-  it("runs the tutorial's first step, a download from a container on another host", async () => {
-    const started = await alder.sh(tutorial.after('with Docker:'));
-    const fetch = tutorial.after('the printed address:').replace('ADDRESS', lastLine(started));
-    expect(await birch.sh(fetch)).toBe(started.slice(0, 12));
-  });
-
   it('accepts tunnel packets only from members', async () => {
     const [link] = JSON.parse(await alder.sh('ip -json -details link show type vxlan'));
     const other = await subnets.addHost('other');
@@ -263,7 +262,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     checkServiceAdvice(alder));
 
   it('works again after a power cut', async () => {
-    await alder.sh('docker rm -f web site');
+    await alder.sh('docker rm -f web');
     await alder.reboot();
     const peer = await birch.sh('docker exec web hostname -i');
     await alder.sh(`hedgerow status --wait ready

@@ -34,7 +34,7 @@ export function runSection(
     `Documented limits excused a failure in ${excusedRuns.length} runs, and a duplicate address (S1) in ${duplicateRuns.length} of them.`,
     '',
     ...(failures.length > 0 ? [...failures, ''] : []),
-    '`npm run sim -- --main --seed N` repeats a seed. The [guide](../../../docs/how-to/simulator.md#the-main-mix) describes the mix.',
+    '`npm run sim -- --main --seed N` repeats a seed. [The simulator page](../README.md#the-main-mix) describes the mix.',
     'With `earlyOperator`, the operator follows the recovery steps before the cluster has settled. With `filledIfSmall`, containers use up a small pool at the end.',
     '',
     counts('features', 'feature', 'seeds'),
