@@ -1,8 +1,9 @@
 // A host with the agent's kernel state but no agent, and the machines and containers around it. All have both families.
 
 import {
+  hasSubnet,
   hostBridges,
-  hostNetworks,
+  interfaceAddresses,
   type KernelAccess,
   type KernelInputs,
   realKernel,
@@ -83,7 +84,7 @@ export async function createEdgeHost(cleanup: Cleanup): Promise<EdgeHost> {
         pools: testPools(...edgePools),
         holdings: [],
         tunnelAddresses: ['10.0.1.1', 'fd00:a::101'],
-        networks: await hostNetworks(readIp),
+        networks: (await interfaceAddresses(readIp)).filter(hasSubnet),
         hostBridges: await hostBridges(readIp),
         ...changes,
       });

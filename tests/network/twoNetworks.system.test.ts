@@ -63,7 +63,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('two networks',
     await untilReached(client, service);
   });
 
-  test('on bridges do so beside an isolated pool and with a strict rp_filter, and the isolation holds', async () => {
+  test('on bridges and of ptp do so beside an isolated pool and with a strict rp_filter, and the isolation holds', async () => {
     const { stateDir, runDir } = a.node.place;
     await shellIn(
       a.host,
@@ -78,14 +78,21 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('two networks',
     const services = [
       await merge(await startIn('back', 'back0'), await startIn('default', 'hedgerow0')),
       await merge(await startIn('default', 'hedgerow0'), await startIn('back', 'back0')),
+      await merge(await startIn('back'), await startIn('default')),
+      await merge(await startIn('default'), await startIn('back', 'back0')),
     ] as const;
+    const ptpClient = await startIn('back');
     await setReversePathFilter(1);
     await untilReached(back, services[0]);
     await untilReached(front, services[1]);
+    await untilReached(ptpClient, services[2]);
+    await untilReached(front, services[3]);
     await setReversePathFilter(0);
     for (const [sender, forged, target] of [
       [vault, '10.244.200.9', back],
       [await startIn('vault'), front.addresses[0], back],
+      [await startIn('vault'), ptpClient.addresses[0], back],
+      [ptpClient, (await startIn('vault')).addresses[0], vault],
       [back, '10.73.200.9', vault],
       [front, '10.73.200.9', vault],
     ] as const) {

@@ -21,9 +21,11 @@ import {
   desiredState,
   emptyState,
   type HostNetwork,
+  hasSubnet,
   hostBridges,
-  hostNetworks,
   hostRoutes,
+  interfaceAddresses,
+  isPtpGateway,
   type KernelInputs,
   KernelLoop,
   type KernelPartName,
@@ -221,7 +223,8 @@ class RouteManager implements Routes {
     const { options, network, shell } = deps;
     const forwarding = await this.#forwardingInputs();
     this.#closedBridges = forwarding.closedBridges;
-    const networks = withDriverBridges(await hostNetworks(), options.stateDir);
+    const addresses = await interfaceAddresses();
+    const networks = withDriverBridges(addresses.filter(hasSubnet), options.stateDir);
     deps.onNetworks(networks);
     const otherRoutes = clusterKernelInputs(deps).takeovers.size > 0 ? await hostRoutes() : [];
     const routers = routeModeOf(options).exportsBlocks ? await defaultHops() : [];
@@ -238,6 +241,7 @@ class RouteManager implements Routes {
       network,
       pools,
       networks,
+      ptpGateways: addresses.filter(isPtpGateway),
       ...underlayInputs,
       ...(sessions && { sessions }),
       hasUsedEncryption: deps.env.replica.levels.of(shell.state.member) >= encryptionLevel,

@@ -4,7 +4,8 @@ import { silentLog } from '../../contract/log.ts';
 import {
   applyState,
   desiredState,
-  hostNetworks,
+  hasSubnet,
+  interfaceAddresses,
   type KernelInputs,
 } from '../../host/network/index.ts';
 import { FakeKernel, testInputs } from '../../host/network/testKernel.ts';
@@ -49,7 +50,10 @@ function startAgent(more: KernelInputs['options'] = {}) {
   return async (...connectedAt: readonly string[]) => {
     connected.set('birch', connectedAt);
     do {
-      const paths = await underlay.inputs(await hostNetworks(kernel.readIp), hostAddresses);
+      const paths = await underlay.inputs(
+        (await interfaceAddresses(kernel.readIp)).filter(hasSubnet),
+        hostAddresses,
+      );
       await applyState(
         desiredState(testInputs({ options, members, hostAddresses, ...paths })),
         kernel,

@@ -46,9 +46,11 @@ export {
   defaultHops,
   type HostNetwork,
   hasOwnRoutes,
+  hasSubnet,
   hostBridges,
-  hostNetworks,
   hostRoutes,
+  interfaceAddresses,
+  isPtpGateway,
 } from './routes/networks.ts';
 export { createNextHopTracker } from './routes/nextHop.ts';
 export { orphanedRouteWarnings } from './routes/orphanedRoutes.ts';

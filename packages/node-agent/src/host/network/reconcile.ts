@@ -155,10 +155,10 @@ const kernelParts: readonly KernelPart[] = [
     name: 'forwarding settings',
     scope: 'routing',
     idleRounds: 0,
-    inputs: ({ forwarded, bridges, looseBridges, probesTcpMtu }) => [
+    inputs: ({ forwarded, bridges, looseInterfaces, probesTcpMtu }) => [
       forwarded,
       bridges,
-      looseBridges,
+      looseInterfaces,
       probesTcpMtu,
     ],
     plan: async (kernel, state) => [

@@ -77,8 +77,8 @@ export interface KernelState extends RoutingState {
   readonly tables: readonly NftTable[];
   /** The bridges that answer ARP for the containers of other hosts. */
   readonly bridges?: readonly string[];
-  /** The bridges on which a strict `rp_filter` would drop the replies of a container that is on two of them. */
-  readonly looseBridges?: readonly string[];
+  /** The interfaces on which a strict `rp_filter` would drop the replies of a container that is on two of them. */
+  readonly looseInterfaces?: readonly string[];
   /** True if the host's own TCP connections, such as the agent's, must find out what size of packet a path carries. */
   readonly probesTcpMtu?: boolean;
   /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
@@ -127,6 +127,8 @@ export interface KernelInputs {
   /** The next hops of the default routes, the preferred ones first. Read only with `routes: export`. */
   readonly defaultHops: readonly DefaultHop[];
   readonly networks: readonly HostNetwork[];
+  /** The addresses on the host's interfaces of `ptp`. Each is a container's gateway, and so shows its pool. */
+  readonly ptpGateways?: readonly HostNetwork[];
   /** This host's addresses, the uplink's first. */
   readonly hostAddresses: readonly string[];
   /** The VPN interfaces that carry the tunnel, including those that are down. */

@@ -14,7 +14,7 @@ import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelDeviceName } from '../tunnel/device.ts';
 import type { BridgeRestriction } from './closedBridges.ts';
 import { type OpenPools, openPoolsOf } from './openPools.ts';
-import { addressMatches } from './poolFilter.ts';
+import { addressMatches, deviceMatches } from './poolFilter.ts';
 import { probePort } from './removedHosts.ts';
 
 /** Returns the table without rules, which removes it from the kernel. */
@@ -154,16 +154,21 @@ function restrictedBridgeRules(
 }
 
 /**
- * Keeps a container from posing as one on the other side of an isolation, on the bridges whose sources neither the pool
+ * Keeps a container from posing as one on the other side of an isolation, on the interfaces whose sources neither the pool
  * filter nor `rp_filter` may check.
  */
 function forgedSourceRules(pools: readonly string[], open: OpenPools): RuleSection {
   const closedPools = pools.filter((pool) => !open.prefixes.includes(pool));
-  const prerouting = [...new Set([bridgeName, ...open.bridges])].flatMap((bridge) =>
-    addressMatches('saddr', open.bridges.includes(bridge) ? closedPools : pools).map(
-      (from) => `iifname "${bridge}" ${from} fib saddr . iif oif missing counter drop`,
-    ),
-  );
+  const dropForged = (devices: readonly string[], sources: readonly string[]): readonly string[] =>
+    deviceMatches('iifname', devices).flatMap((device) =>
+      addressMatches('saddr', sources).map(
+        (from) => `${device} ${from} fib saddr . iif oif missing counter drop`,
+      ),
+    );
+  const prerouting = [
+    ...dropForged(open.bridges.includes(bridgeName) ? [] : [bridgeName], pools),
+    ...dropForged([...open.bridges, ...open.ptpInterfaces], closedPools),
+  ];
   return { hooks: { prerouting }, chains: [] };
 }
 

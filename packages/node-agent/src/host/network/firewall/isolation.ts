@@ -37,9 +37,10 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   const hasTunnel = tunnel !== undefined;
   const outerPacketMatch = tunnel && tunnelPacketMatch(network, tunnel.device.port);
   const open = openPoolsOf(inputs);
+  const openInterfaces = [...open.bridges, ...open.ptpInterfaces];
   const filteredState = {
     ...state,
-    ...(open.bridges.length > 1 && { looseBridges: open.bridges }),
+    ...(openInterfaces.length > 1 && { looseInterfaces: openInterfaces }),
     poolFilter: poolFilter(network, {
       closed: closedPrefixes,
       pools,

@@ -85,14 +85,17 @@ function forgedSourceRules(device: string, isolation: IsolationInputs): RuleSect
 }
 
 /** Matches what a container on two open networks sends by one interface with the address of the other. */
-function secondInterfaceMatches({ prefixes, bridges, areAllOpen }: OpenPools): readonly string[] {
-  const fromBridges = deviceMatches('iifname', bridges).flatMap((device) =>
-    addressMatches('saddr', prefixes).map((from) => `${device} ${from}`),
+function secondInterfaceMatches(open: OpenPools): readonly string[] {
+  const withOpenSource = (devices: readonly string[]): readonly string[] =>
+    deviceMatches('iifname', devices).flatMap((device) =>
+      addressMatches('saddr', open.prefixes).map((from) => `${device} ${from}`),
+    );
+  // The wildcard needs no new rule for a new container, but would also match an isolated one.
+  const ptpSenders = open.areAllOpen ? ['iifname "veth*"'] : withOpenSource(open.ptpInterfaces);
+  const fromPtp = ptpSenders.flatMap((sender) =>
+    ['veth*', ...open.bridges].map((device) => `${sender} fib saddr oifname "${device}"`),
   );
-  // The interfaces of `ptp` do not show their pool, so one of them could belong to an isolated container.
-  const localDevices = ['veth*', ...bridges];
-  const fromPtp = localDevices.map((device) => `iifname "veth*" fib saddr oifname "${device}"`);
-  return areAllOpen ? [...fromBridges, ...fromPtp] : fromBridges;
+  return [...withOpenSource(open.bridges), ...fromPtp];
 }
 
 /**
@@ -128,7 +131,7 @@ export function addressMatches(
 }
 
 /** Returns the nftables match for these interfaces, or none for an empty list, which nft would refuse. */
-function deviceMatches(
+export function deviceMatches(
   field: 'iifname' | 'oifname',
   devices: readonly string[],
 ): readonly string[] {

@@ -22,11 +22,11 @@ function bridgeSettings(bridge: string): readonly SysctlSetting[] {
   ];
 }
 
-/** Returns the setting that loosens a bridge's `rp_filter`, if that is strict. The kernel takes the higher of two values. */
-function looseFilterSettings(kernel: KernelAccess, bridge: string): readonly SysctlSetting[] {
-  const pathOf = (device: string): string => `net/ipv4/conf/${device}/rp_filter`;
-  const values = ['all', bridge].map((each) => Number(readSysctlValue(kernel, pathOf(each))));
-  return Math.max(...values) === 1 ? [[pathOf(bridge), '2']] : [];
+/** Returns the setting that loosens an interface's `rp_filter`, if that is strict. The kernel takes the higher of two values. */
+function looseFilterSettings(kernel: KernelAccess, device: string): readonly SysctlSetting[] {
+  const pathOf = (name: string): string => `net/ipv4/conf/${name}/rp_filter`;
+  const values = ['all', device].map((each) => Number(readSysctlValue(kernel, pathOf(each))));
+  return Math.max(...values) === 1 ? [[pathOf(device), '2']] : [];
 }
 
 /**
@@ -38,9 +38,9 @@ export async function planSysctls(
   {
     forwarded,
     bridges = [],
-    looseBridges = [],
+    looseInterfaces = [],
     ownForwarding = [],
-  }: Pick<KernelState, 'forwarded' | 'bridges' | 'looseBridges' | 'ownForwarding'>,
+  }: Pick<KernelState, 'forwarded' | 'bridges' | 'looseInterfaces' | 'ownForwarding'>,
 ): Promise<readonly Repair[]> {
   const repairs: Repair[] = [];
   for (const family of forwarded) {
@@ -49,7 +49,7 @@ export async function planSysctls(
       family === 4
         ? [
             ...bridges.flatMap(bridgeSettings),
-            ...looseBridges.flatMap((bridge) => looseFilterSettings(kernel, bridge)),
+            ...looseInterfaces.flatMap((device) => looseFilterSettings(kernel, device)),
           ]
         : await uplinkSettings(kernel);
     const differingSettings = [...prerequisites, [forwarding, '1'] as const].filter(

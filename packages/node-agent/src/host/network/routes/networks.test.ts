@@ -1,13 +1,13 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { areSameNetworks, hostNetworks, hostRoutes } from './networks.ts';
+import { areSameNetworks, hasSubnet, hostRoutes, interfaceAddresses } from './networks.ts';
 
 const answers = (texts: Readonly<Record<string, string>>) => async (args: readonly string[]) => {
   const stdout = texts[args.join(' ')];
   return { stdout: stdout ?? '', stderr: 'no such thing', status: stdout === undefined ? 1 : 0 };
 };
 
-test('hostNetworks omits loopback, link-local and single-address networks', async () => {
+test('the networks of a host omit loopback, link-local and single-address networks', async () => {
   const inet = (local: string, prefixlen: number) => ({ family: 'inet', local, prefixlen });
   const rows = [
     { ifname: 'lo', addr_info: [inet('127.0.0.1', 8), inet('::1', 128)] },
@@ -23,18 +23,18 @@ test('hostNetworks omits loopback, link-local and single-address networks', asyn
     '-json address show up': JSON.stringify(rows),
     '-json link show type bridge': '[{},{"ifname":"cni0"}]',
   });
-  const found = (await hostNetworks(run)).map(({ device, isBridge, prefix }) => [
-    ...[device, isBridge, formatPrefix(prefix)],
-  ]);
+  const found = (await interfaceAddresses(run))
+    .filter(hasSubnet)
+    .map(({ device, isBridge, prefix }) => [...[device, isBridge, formatPrefix(prefix)]]);
   expect(found).toEqual([
     ['eth0', false, '192.0.2.0/24'],
     ['eth0', false, 'fd00::/64'],
     ['cni0', true, '10.244.0.0/16'],
   ]);
-  const same = await hostNetworks(run);
+  const same = (await interfaceAddresses(run)).filter(hasSubnet);
   expect(areSameNetworks(same, [...same].reverse())).toBe(true);
   expect(areSameNetworks(same, same.slice(1))).toBe(false);
-  await expect(hostNetworks(answers({}))).rejects.toThrow('no such thing');
+  await expect(interfaceAddresses(answers({}))).rejects.toThrow('no such thing');
 });
 
 test('hostRoutes lists the network routes of other software, even on a kernel without IPv6', async () => {

@@ -33,16 +33,17 @@ export interface HostRoute {
   readonly isBlackhole?: true;
 }
 
-/**
- * Lists the networks of interfaces that are up, even without a carrier, so that a brief link failure changes nothing.
- */
-export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
-  return (await interfaceAddresses(run)).filter(
-    ({ prefix }) => prefix.length < bitsOf(prefix.family),
-  );
+/** False for a /32 or /128 address, such as one of keepalived. */
+export function hasSubnet({ prefix }: HostNetwork): boolean {
+  return prefix.length < bitsOf(prefix.family);
 }
 
-/** Like `hostNetworks`, but includes /32 and /128 addresses, such as those of keepalived. */
+/** True for the address that `ptp` puts on the host's end of a container's interface. */
+export function isPtpGateway(network: HostNetwork): boolean {
+  return network.device.startsWith('veth') && !hasSubnet(network);
+}
+
+/** Lists the addresses of interfaces that are up, even without a carrier, so that a brief link failure changes nothing. */
 export async function interfaceAddresses(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   // Avoid `-details`, which would show each link's kind: Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN.
   const addresses = await queryIp(run, ['-json', 'address', 'show', 'up']);
