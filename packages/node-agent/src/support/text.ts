@@ -110,3 +110,10 @@ export function formatList(items: readonly string[], maxItems: number = 6): stri
   const omittedCount = items.length - maxItems;
   return `${items.slice(0, maxItems).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
 }
+
+const maxEchoLength = 200;
+
+/** Cuts a piece of the user's input to a length that a message can repeat. */
+export function shortened(text: string): string {
+  return text.length > maxEchoLength ? `${text.slice(0, maxEchoLength)}...` : text;
+}

@@ -298,6 +298,19 @@ describe('a configuration error names its source:', () => {
     expect(message(loadConfig({ flags: {}, env: {}, file }))).toMatch(expected);
   });
 
+  const huge = 'x y'.repeat(50_000);
+  test.each([
+    ['key', `? ${huge}\n: 1`, /Unknown key "x yx y.*\.\.\." in .* Known keys/],
+    ['value', `routes: ${huge}`, /routes in .* \(got "x yx y.*\.\.\.\)/],
+    ['alias', `zone: *${'x'.repeat(150_000)}`, /is not valid YAML/],
+    ['value under two names', `rest: ${huge}\nhold-down: 1h`, /conflict/],
+  ])('a huge %s is repeated only in part', (_name, text, expected) => {
+    writeFileSync(file, text);
+    const refusal = message(loadConfig({ flags: {}, env: {}, file }));
+    expect(refusal.length).toBeLessThan(2000);
+    expect(refusal).toMatch(expected);
+  });
+
   test('a named file that is missing', () => {
     expect(message(loadConfig({ flags: {}, env: {}, file: join(dir, 'none.yaml') }))).toMatch(
       /Cannot read the configuration file .*ENOENT/,

@@ -11,6 +11,7 @@ import { Lexer, parse } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
+import { shortened } from '../../support/text.ts';
 import { installedRoutesVariable, recordedRoutes } from './installedRoutes.ts';
 import { allOptions, type Config, envVariableName, keysOf, type OptionSpec } from './options.ts';
 import { defaultConfigFile, upConfigFile } from './paths.ts';
@@ -100,7 +101,7 @@ function readConfigLayer(
     }
     const other = layer.get(option.key);
     if (other !== undefined && normalize(other.value) !== normalize(value)) {
-      const conflictText = `${other.source} (${other.value}) and ${describeSource(key)} (${value})`;
+      const conflictText = `${other.source} (${shortened(String(other.value))}) and ${describeSource(key)} (${shortened(String(value))})`;
       return refuse(
         'config',
         `${conflictText} conflict: they are two names of one option. Remove one.`,
@@ -131,8 +132,8 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
     valuesAsStrings = parse(yaml, { schema: 'failsafe', logLevel: 'error' });
   } catch (error) {
     // Keep only the error's first line. The others quote the file, which could be a secret that was named by mistake.
-    const [detail] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
-    return refuse('config', `${path} is not valid YAML: ${detail}.`);
+    const [detail = ''] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
+    return refuse('config', `${path} is not valid YAML: ${shortened(detail)}.`);
   }
   if (data === null || data === undefined) return ok({});
   if (typeof data !== 'object' || Array.isArray(data)) {
@@ -144,7 +145,7 @@ export function parseConfigFile(text: string, path: string): Result<RawValues> {
   const raw: RawValues = {};
   for (const [key, value] of Object.entries(data)) {
     const known = knownKeys.find((each) => normalizeKey(each.key) === normalizeKey(key));
-    if (known === undefined) return { ok: false, error: unknownKeyRefusal(key, path) };
+    if (known === undefined) return { ok: false, error: unknownKeyRefusal(shortened(key), path) };
     const { option } = known;
     if (value === null) continue;
     if ([value].flat().some((item) => typeof item === 'object' && item !== null))
@@ -259,7 +260,7 @@ function validate(merged: ReadonlyMap<string, SourcedValue>): Result<Config> {
   const lines = parsed.error.issues.map(({ path, message }) => {
     const key = String(path[0] ?? '');
     const value = path.reduce<unknown>((at, step) => (at as RawValues)?.[String(step)], values);
-    return `${merged.get(key)?.source ?? key}: ${message} (got ${JSON.stringify(value)}).`;
+    return `${merged.get(key)?.source ?? key}: ${message} (got ${shortened(String(JSON.stringify(value)))}).`;
   });
   return refuse('config', lines.join('\n'));
 }

@@ -5,6 +5,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { stringify } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { type InputKind, readInputText } from '../../support/inputFile.ts';
+import { shortened } from '../../support/text.ts';
 import { type Fields, isFields, refuseBadFile } from './goJson.ts';
 import { type KeyPath, parseYaml, withScalarReplaced, type Yaml } from './kubectlYaml.ts';
 
@@ -167,5 +168,8 @@ function hasValues(text: string, values: unknown): boolean {
 }
 
 function invalidYamlRefusal(path: string, { message }: Error): Result<never> {
-  return refuseBadFile(path, `it is neither JSON nor YAML: ${message.replace(/:?\n.*/s, '')}`);
+  return refuseBadFile(
+    path,
+    `it is neither JSON nor YAML: ${shortened(message.replace(/:?\n.*/s, ''))}`,
+  );
 }

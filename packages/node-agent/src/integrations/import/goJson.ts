@@ -13,6 +13,7 @@ import {
   parseAddress,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
+import { formatList, shortened } from '../../support/text.ts';
 
 /** A JSON object as it was read. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -73,9 +74,9 @@ export function parseWithSchema<T>(
   if (parsed.success) return ok(parsed.data);
   const lines = parsed.error.issues.slice(0, 10).map((issue) => {
     const keyOf = (...more: string[]): string =>
-      z.core.toDotPath([...(at === '' ? [] : [at]), ...issue.path, ...more]);
+      shortened(z.core.toDotPath([...(at === '' ? [] : [at]), ...issue.path, ...more]));
     if (issue.code === 'unrecognized_keys') {
-      const keys = issue.keys.map((key) => keyOf(key)).join(', ');
+      const keys = formatList(issue.keys.map((key) => keyOf(key)));
       return `import does not understand ${keys}: correct or remove it`;
     }
     if (issue.code !== 'invalid_type') return `${keyOf()} ${issue.message}`.trim();
@@ -114,7 +115,7 @@ export function stringSchema<T>(
     if (value !== undefined) return value;
     context.addIssue({
       code: 'custom',
-      message: `must be ${expected}, not ${JSON.stringify(text)}`,
+      message: `must be ${expected}, not ${JSON.stringify(shortened(text))}`,
     });
     return z.NEVER;
   });

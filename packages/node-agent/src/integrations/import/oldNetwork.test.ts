@@ -150,6 +150,7 @@ describe('the import of a whereabouts network', () => {
 
   it.each([
     [{ rangeStart: '192.0.2.9' }, 'does not understand ipam.rangeStart'],
+    [{ ['k'.repeat(300)]: 1 }, 'kkk...: correct or remove it'],
     [{ ipRanges: [{ range: 'fd00::/64', gateway: 'fd00::1' }] }, 'ipam.ipRanges[0].gateway'],
     [{ routes: [{ dst: '0.0.0.0/0', via: gateway }] }, 'ipam.routes[0].via'],
     [{ exclude: ['192.0.2.5-192.0.2.9'] }, 'ipam.exclude[0] must be a CIDR or an IP address'],
