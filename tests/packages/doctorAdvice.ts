@@ -7,9 +7,14 @@ import type { BareHost } from './bareHost.ts';
 
 type Finding = Diagnosis['findings'][number];
 
-async function problemsOf(host: BareHost): Promise<readonly Finding[]> {
+/** Runs `doctor`, and resolves to its problems and warnings. */
+export async function faultsOf(host: BareHost): Promise<readonly Finding[]> {
   const { findings }: Diagnosis = JSON.parse((await host.try('hedgerow doctor --json')).stdout);
-  return findings.filter(({ level }) => level === 'problem');
+  return findings.filter(({ level }) => level === 'problem' || level === 'warning');
+}
+
+async function problemsOf(host: BareHost): Promise<readonly Finding[]> {
+  return (await faultsOf(host)).filter(({ level }) => level === 'problem');
 }
 
 /** Expects exactly one problem, and returns its remedy. */
@@ -41,7 +46,7 @@ export async function checkServiceAdvice(host: BareHost): Promise<void> {
 
 const [subnet, grownSubnet] = ['10.81.0.0/24', '10.80.0.0/15'];
 
-/** `careless` omits the driver for a new pool of `founder`. Both hosts keep the network `loose`. */
+/** `careless` omits the driver for a new pool of `founder`. `founder` keeps the network `loose`. */
 export async function checkDriverlessNetwork(founder: BareHost, careless: BareHost): Promise<void> {
   await founder.sh(`hedgerow pool add loose=${subnet},cooldown=0s --yes
     docker network create --ipam-driver hedgerow --subnet ${subnet} loose`);
@@ -65,6 +70,26 @@ export async function checkDriverlessNetwork(founder: BareHost, careless: BareHo
   );
   expect(await problemsOf(careless)).toEqual([]);
   await careless.sh('docker rm -f store; docker network rm loose');
+}
+
+/** `careless` omits the driver in a Compose file, for the pool of `checkDriverlessNetwork`. Its service has an anonymous volume. */
+export async function checkDriverlessProject(founder: BareHost, careless: BareHost): Promise<void> {
+  const service =
+    '{image: busybox, init: true, command: httpd -f -h /data, volumes: [/data], networks: [back]}';
+  const writeFile = (settings: string): string =>
+    `echo '{services: {db: ${service}}, networks: {back: {${settings}}}}' >compose.yaml`;
+  await careless.sh(`mkdir crm; cd crm; ${writeFile(`ipam: {config: [{subnet: ${subnet}}]}`)}
+    docker compose up -d; docker exec crm-db-1 sh -c 'echo kept >/data/row'`);
+  const remedy = await soleRemedy(careless, 'no-driver');
+  const [, settings = '', commands] = /network back "(.*?)".*run there: (.*)/.exec(remedy) ?? [];
+  await careless.sh(`cd crm; ${writeFile(settings)}; ${commands}`);
+  const address = await careless.sh('docker exec crm-db-1 hostname -i');
+  const row = await until('the other host reaches the service', () =>
+    founder.sh(`docker run --rm --network loose busybox timeout 2 wget -qO- http://${address}/row`),
+  );
+  expect(row).toBe('kept');
+  expect(await problemsOf(careless)).toEqual([]);
+  await careless.sh('cd crm; docker compose down --volumes -t 0');
 }
 
 /** Grows the pool of the network `loose`, and takes away the addresses of its subnet. */

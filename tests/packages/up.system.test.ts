@@ -17,7 +17,12 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
-import { checkDriverlessNetwork, checkGrownPool, checkServiceAdvice } from './doctorAdvice.ts';
+import {
+  checkDriverlessNetwork,
+  checkDriverlessProject,
+  checkGrownPool,
+  checkServiceAdvice,
+} from './doctorAdvice.ts';
 import { checkDoctor, checkLaptop, checkProjects, checkSearchOrder } from './nameChecks.ts';
 import { expectSample } from './sampleOutput.ts';
 
@@ -344,6 +349,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it("avoids the addresses of a network without the driver, and follows doctor's advice for it", () =>
     checkDriverlessNetwork(alder, birch));
+
+  it("follows doctor's advice for a Compose project without the driver, and keeps its data", () =>
+    checkDriverlessProject(alder, birch));
 
   it("follows doctor's advice for a full network whose pool has grown", () =>
     checkGrownPool(alder));

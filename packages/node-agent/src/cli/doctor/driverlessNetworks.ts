@@ -5,7 +5,7 @@ import type { StatusNotice } from '../../contract/status.ts';
 import { shellQuote } from '../../support/text.ts';
 import { servesContainersIn } from '../../wording/overlapOutage.ts';
 import { bridgeOf, type DockerNetwork } from '../system/docker.ts';
-import { backendOptions } from '../system/dockerFirewall.ts';
+import { backendOptions, missingBackendOption } from '../system/dockerFirewall.ts';
 import type { Host } from '../system/host.ts';
 import { parseRanges } from '../system/ranges.ts';
 import { networkName } from '../system/runtime.ts';
@@ -85,13 +85,8 @@ async function remedyFor(
   network: DockerNetwork,
   poolPrefix: string | undefined,
 ): Promise<string> {
-  const project = network.Labels?.['com.docker.compose.project'];
-  if (project !== undefined) {
-    const ipam = poolPrefix
-      ? `"ipam: {driver: hedgerow, config: [{subnet: ${poolPrefix}}]}", Compose's form of --ipam-driver`
-      : 'a subnet outside the pools';
-    return `in the Compose file of ${project}, give the network ${ipam}. Then run there: docker compose down && docker compose up -d`;
-  }
+  if (network.Labels?.['com.docker.compose.project'] !== undefined)
+    return composeRemedy(host, network, poolPrefix);
   const name = shellQuote(network.Name);
   const containers = await containersOn(host, network);
   const commands = [
@@ -104,6 +99,24 @@ async function remedyFor(
   ];
   const how = poolPrefix ? 'with the driver' : 'with a CIDR outside the pools';
   return `create it again ${how}, which gives its containers new addresses: ${commands.join(' && ')}`;
+}
+
+/** It avoids `docker compose down`, after which the services would start with new, empty anonymous volumes. */
+async function composeRemedy(
+  host: Host,
+  { Name, Driver, Labels, Options }: DockerNetwork,
+  poolPrefix: string | undefined,
+): Promise<string> {
+  const project = Labels?.['com.docker.compose.project'];
+  const key = Labels?.['com.docker.compose.network'] ?? Name;
+  const option = Driver === 'bridge' ? await missingBackendOption(host, Options) : undefined;
+  const settings = [
+    `"ipam: {driver: hedgerow, config: [{subnet: ${poolPrefix}}]}", Compose's form of --ipam-driver`,
+    ...(option ? [`"driver_opts: {${option.replace('=', ': ')}}"`] : []),
+  ];
+  const change = poolPrefix ? settings.join(', and ') : 'a subnet outside the pools';
+  const commands = `docker compose stop && docker network rm ${shellQuote(Name)} && docker compose up -d --force-recreate`;
+  return `in the Compose file of ${project}, give the network ${key} ${change}. Then run there: ${commands}`;
 }
 
 async function createCommand(
