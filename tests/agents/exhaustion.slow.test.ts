@@ -1,11 +1,11 @@
 // A cluster uses up its pool: every address is allocated exactly once, and a refused ADD gives the reason.
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { followAdvice } from '../support/advice.ts';
+import { followAdvice, refusalText } from '../support/advice.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { addressOf, type CniAnswer } from '../support/cni.ts';
+import { addressOf, type CniAnswer, callCni } from '../support/cni.ts';
 import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
-import type { TestNode } from '../support/testNode.ts';
+import { hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 /** 4 blocks of 4 addresses; the network, gateway and broadcast addresses are reserved. */
@@ -57,4 +57,21 @@ it('one of two racing nodes allocates the last address, and the other reports th
   await followAdvice(first, stdout, 'pool grow', { CIDR: '10.79.0.0/27' });
   for (const node of nodes)
     await until('ADD succeeds', async () => addressOf(await node.cni('ADD', 'one-too-many')));
+});
+
+it('a network whose subnet is full says so, and gets addresses again once it has a second subnet', async () => {
+  const [node] = nodes as [TestNode];
+  const { runDir } = node.place;
+  const add = (containerId: string, ...cidrs: string[]): Promise<CniAnswer> => {
+    const subnets = cidrs.map((subnet) => ({ subnet }));
+    const ipam = { type: 'hedgerow-ipam', runDir, subnets, waitMs: 60_000 };
+    const config = { ...networkConfig(runDir), ipam };
+    return callCni({ plugin: hedgerowIpam, verb: 'ADD', containerId, config });
+  };
+  for (const id of ['one', 'two']) expect((await add(id, '10.79.0.8/30')).ok).toBe(true);
+  expect(refusalText(await add('three', '10.79.0.8/30'))).toMatch(
+    /^network full: .*add another part of 10.79.0.0\/28 to ipam.subnets$/,
+  );
+  expect((await node.cli('status')).stdout).not.toContain('the pool is full');
+  expect((await add('three', '10.79.0.8/30', '10.79.0.12/30')).ok).toBe(true);
 });
