@@ -361,7 +361,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       unresponsive: ({ name }) => ({
         message: `${name} counts as connected, but does not answer`,
-        remedy: `check that ${name} is on, and that its agent is not hung or overloaded. If so, the path drops large packets: run on both hosts, now and at each boot: sysctl -w net.ipv4.tcp_mtu_probing=1`,
+        remedy: `check that ${name} is on, and that its agent is not hung or overloaded. Otherwise the path drops large packets, so run on both hosts: echo net.ipv4.tcp_mtu_probing=1 | tee /etc/sysctl.d/90-mtu-probing.conf | sysctl -p -`,
       }),
       'port-closed': ({ name, address, port }) => ({
         message: `${name} accepts no new connection at ${address}, TCP port ${port}. Unless it can connect to this host, the two lose contact at the next restart`,
