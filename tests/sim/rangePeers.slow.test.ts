@@ -44,6 +44,14 @@ it('a power cut after any write of a request loses no range that the program use
   expect(rangeWaits.powerCutsInRequest(testing)).toBe(undefined);
 });
 
+it.each([12, 20])('each of %i peers that join at once opens with six guardians', (size) => {
+  expect(rangeSituations.crowdJoins(testing, 7, size)).toBe(undefined);
+});
+
+it('peers get guardians and ranges although most that were admitted with them never start', () => {
+  expect(rangeSituations.crowdStaysAway(testing)).toBe(undefined);
+});
+
 it('a script chooses a /64, returns it, and replaces a host, with public exports alone', () => {
   const { action, simulate } = testing;
   const actions = [

@@ -274,7 +274,55 @@ function poolSetInPartition(sim: Simulator): string | undefined {
   );
 }
 
+/** The founder admits peers that have not started yet, and publishes that, as it does when it answers a join. */
+function admit(cluster: Cluster, count: number): readonly SimNode[] {
+  const founder = nodeAt(cluster, 0);
+  return Array.from({ length: count }, () => {
+    const joiner = cluster.addNode(founder);
+    const entries = cluster.replicas.admissions.proofOf(joiner.member);
+    founder.take({ type: 'membership', entries });
+    return joiner;
+  });
+}
+
+/** Peers are admitted together, and start one by one. Each must have six guardians with its first range, and keep those. */
+function crowdJoins(sim: Simulator, seed = 7, size = 12): string | undefined {
+  const large = { ...pool, prefix: '10.32.0.0/22' };
+  const cluster = startCluster(sim, seed, 1, { ranges: true, pools: [large], tuning });
+  const random = new Random(seed, 1);
+  const joiners = admit(cluster, size - 1);
+  for (const joiner of joiners) cluster.after(random.next() * 8_000, () => joiner.start());
+  const guardiansOf = ({ replica, member }: SimNode) => replica?.registers.latest(member);
+  const untilMs = cluster.nowMs + 30_000;
+  while (cluster.nowMs < untilMs) {
+    wait(cluster, 10);
+    const early = joiners.find(
+      (each) => each.program?.ranges.length && guardiansOf(each)?.members.length !== 6,
+    );
+    if (early) return `${early.name} has opened without six guardians`;
+  }
+  const late = joiners.find(({ program }) => program?.ranges.length === 0);
+  if (late) return `${late.name} has no range`;
+  const restless = cluster.nodes.find((each) => guardiansOf(each)?.epoch !== 2);
+  return restless ? `${restless.name} has changed its guardians again` : findProblem(cluster);
+}
+
+/** Three peers start, of nine that are admitted. They must not wait long for the others. */
+function crowdStaysAway(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 7, 1, { ranges: true, pools: [pool], tuning });
+  const started = admit(cluster, 8).slice(0, 2);
+  for (const joiner of started) joiner.start();
+  wait(cluster, 15_000);
+  const late = started.find(
+    ({ program, replica, member }) =>
+      program?.ranges.length === 0 || replica?.registers.latest(member)?.members.length !== 3,
+  );
+  return late ? `${late.name} lacks a range or its three guardians` : findProblem(cluster);
+}
+
 export const rangeSituations = {
+  crowdJoins,
+  crowdStaysAway,
   removedWhileStopped,
   poolSetAtOnce,
   poolSetInPartition,

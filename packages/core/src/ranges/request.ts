@@ -1,12 +1,14 @@
 /**
  * Gets new ranges. A peer requests each block as the plugin does for a container that can use none of the open ones.
  *
- * Guarantee: a request stores all its ranges in one write, or none.
+ * Guarantee: a request stores all its ranges in one write, or none. A peer stores its first ones only once it has the
+ * guardians that it can expect.
  */
 import { prefixOf } from '../address/index.ts';
 import { usableBlocks } from '../book/automatic.ts';
 import { bookPool } from '../book/index.ts';
 import type { Piece } from '../cluster/contract/index.ts';
+import { awaitsMoreGuardians } from '../cluster/register/index.ts';
 import { blockKey, listsBlock } from '../cluster/state/index.ts';
 import { findChoosableBlock, unchoosableBlocks } from '../cluster/supply/index.ts';
 import { maxPins } from '../membership/pins.ts';
@@ -24,6 +26,9 @@ export type RangeWant =
 
 /** The blocks of a request, a refusal, or undefined while it waits. */
 type Outcome = Result<readonly Piece[]> | undefined;
+
+/** A first request goes on with fewer guardians after this long, so that it can still succeed. Milliseconds. */
+const guardiansTimeoutMs = 45_000;
 
 /** One request for ranges. Its caller decides how long it may take. */
 export class RangeAttempt {
@@ -51,6 +56,7 @@ export class RangeAttempt {
   advance(): Outcome {
     const keeper = this.#keeper;
     if (keeper.settlement === undefined) return undefined;
+    if (this.#awaitsGuardians()) return undefined;
     if (this.#found === undefined) {
       const found = this.#findOpenBlocks();
       if (found === undefined || !found.ok) return found;
@@ -81,6 +87,15 @@ export class RangeAttempt {
   end(): void {
     if (this.#pending.length > 0) this.#keeper.abandon(this.#pending);
     this.#pending = [];
+  }
+
+  #awaitsGuardians(): boolean {
+    const { isNew, ports } = this.#keeper;
+    return (
+      isNew &&
+      ports.env.nowMs - this.#startedAtMs < guardiansTimeoutMs &&
+      awaitsMoreGuardians(ports)
+    );
   }
 
   #findOpenBlocks(): Outcome {

@@ -34,6 +34,13 @@ export const largeGuardianSetSize = 6;
 /** The cluster size from which every register has six guardians (`largeGuardianSetSize`). */
 export const minMembersForLargeSet = 9;
 
+/** How many guardians `chooseGuardians` picks among this many members without zones. */
+export function guardianCountAmong(memberCount: number): number {
+  if (memberCount < 3) return 1;
+  if (memberCount >= minMembersForLargeSet) return largeGuardianSetSize;
+  return Math.min(memberCount, smallGuardianSetSize);
+}
+
 /**
  * The guardians that `self` should have. `members` lists all current members, including `self`. By their number:
  *

@@ -9,7 +9,7 @@ import { earmarkOf } from '../../estate/earmarks.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import { sendGrantCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { markLeaving } from '../members/index.ts';
+import { markLeaving, stretchInCrowd } from '../members/index.ts';
 import {
   isCompleteRecord,
   isPublished,
@@ -123,7 +123,7 @@ export function resendGrantsSoon(turn: Turn, to: MemberId): void {
 /** Resets the resend backoff for a member that appears responsive. */
 function resetResendBackoff(turn: Turn, to: MemberId): void {
   const partner = grantPartnerState(turn, to);
-  partner.resendPauseMs = turn.state.tuning.resendMs;
+  partner.resendPauseMs = stretchInCrowd(turn.state, turn.state.tuning.resendMs);
   partner.resendAtMs = turn.env.nowMs + partner.resendPauseMs;
 }
 

@@ -16,6 +16,7 @@ import type { Message } from '../contract/index.ts';
 import {
   activeMembers,
   answerTimeoutMs,
+  expectedMemberCount,
   isDraining,
   isMemberDeleted,
   mayBeReachable,
@@ -132,7 +133,9 @@ export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Reque
  */
 function prefixLengthToRequest(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
-  const memberCount = pool.zone ? countInZones(pool.zone, zones) : activeMembers(turn).length;
+  const memberCount = pool.zone
+    ? countInZones(pool.zone, zones)
+    : Math.max(activeMembers(turn).length, expectedMemberCount(turn.state));
   const owners = ownersOf(turn, pool.name).filter((owner) => !isMemberDeleted(turn.state, owner));
   const shareCount = Math.max(2, memberCount, owners.length);
   const usableLength =

@@ -1,9 +1,10 @@
 /**
- * Owns: which members are reachable, the last contact with each, and this node's announcement.
+ * Owns: which members are reachable, the last contact with each, which are joining, and this node's announcement.
  * May call: writes.
  * Never: conclude from silence that an address is free.
  */
 export { announce, onAnnounce, onMembership } from './announce.ts';
+export { expectedMemberCount, stretchInCrowd, updateArrivals, watchArrivals } from './arrivals.ts';
 export {
   activeMembers,
   hasActiveDrainOrder,

@@ -14,6 +14,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
+import { stretchInCrowd } from './arrivals.ts';
 
 /** A node's state together with its replica, from which it knows the other members. */
 export interface NodeContext {
@@ -205,7 +206,8 @@ export function answerTimeoutMs(
   kind: 'stock' | 'grant',
 ): number {
   const roundTripMs = state.peers.get(member)?.roundTripMs ?? 0;
-  return state.tuning.requestTimeoutMs + (kind === 'grant' ? 3 : 1) * roundTripMs;
+  const workMs = stretchInCrowd(state, state.tuning.requestTimeoutMs);
+  return workMs + (kind === 'grant' ? 3 : 1) * roundTripMs;
 }
 
 /** True if the member is connected, or is this node itself. */

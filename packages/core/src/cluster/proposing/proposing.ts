@@ -32,7 +32,13 @@ import {
 } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { acceptorKey, registerRules } from '../guarding/index.ts';
-import { hasActiveDrainOrder, isDraining, isMemberDeleted, isReachable } from '../members/index.ts';
+import {
+  hasActiveDrainOrder,
+  isDraining,
+  isMemberDeleted,
+  isReachable,
+  stretchInCrowd,
+} from '../members/index.ts';
 import {
   estateOf,
   type ProposerWithTimer,
@@ -274,10 +280,16 @@ function isEnlistHopeless({ state }: Turn, { proposer: { phase } }: ProposerWith
 }
 
 /** Shortens the proposer's backoff after a member has reconnected, because that member may be a guardian. */
-export function shortenBackoff({ env, state }: Turn, proposing: ProposerWithTimer): void {
+export function shortenBackoff(turn: Turn, proposing: ProposerWithTimer): void {
+  const { env, state } = turn;
   if (proposing.timeoutAtMs === undefined) return;
   proposing.pauseMs = state.tuning.registerMs;
-  proposing.timeoutAtMs = Math.min(proposing.timeoutAtMs, env.nowMs + proposing.pauseMs);
+  proposing.timeoutAtMs = Math.min(proposing.timeoutAtMs, env.nowMs + timeoutMs(turn, proposing));
+}
+
+/** The time until the proposer's next try. A crowd lengthens the wait for answers, but not the pause after a conflict. */
+function timeoutMs({ state }: Turn, { proposer, pauseMs }: ProposerWithTimer): number {
+  return proposer.phase.kind === 'waiting' ? pauseMs : stretchInCrowd(state, pauseMs);
 }
 
 /** Repeats the current request to one guardian, if it has not answered. That counts as no further try. */
@@ -302,7 +314,8 @@ function applyStep(
   }
   if (step.state.goal === undefined) proposing.timeoutAtMs = undefined;
   else if (restartsTimer || proposing.timeoutAtMs === undefined) {
-    proposing.timeoutAtMs = turn.env.nowMs + proposing.pauseMs * (0.75 + turn.env.random() / 2);
+    proposing.timeoutAtMs =
+      turn.env.nowMs + timeoutMs(turn, proposing) * (0.75 + turn.env.random() / 2);
   }
   return step.outcome;
 }

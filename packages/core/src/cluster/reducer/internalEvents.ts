@@ -4,6 +4,7 @@ import { checkDisputes, closeContradictedBlocks, recountUsableAddresses } from '
 import { retryDeferredGrants } from '../exchange/index.ts';
 import { retryDeferredEnlist } from '../guarding/index.ts';
 import { reevaluateDrainOrder } from '../leaving/index.ts';
+import { updateArrivals } from '../members/index.ts';
 import { markPeersStale } from '../peering/index.ts';
 import {
   checkRecordsForRollback,
@@ -77,6 +78,7 @@ export function dispatchEvent(turn: Turn, event: InternalEvent): void {
       return onCheckpoint(turn, event.isChecked);
     case 'joined':
       // Request space now, because a joining node requests none before its first sync.
+      updateArrivals(turn);
       return turn.state.booted ? ensureSupply(turn) : undefined;
     case 'guardians':
       // Retry deferred grants, because a node accepts none while it is about to get its first guardians.

@@ -55,7 +55,7 @@ import {
   orderDrains,
   reviewDrainGuardians,
 } from '../leaving/index.ts';
-import { onAnnounce, onMembership, recordContact } from '../members/index.ts';
+import { onAnnounce, onMembership, recordContact, watchArrivals } from '../members/index.ts';
 import { onFindVm, onNamesMessage, onStickyRefused, onVmFound } from '../names/index.ts';
 import { nameRanges } from '../pools/index.ts';
 import {
@@ -208,6 +208,7 @@ function onHostInput(turn: Turn, input: Input): void {
 function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   if (input.isLeaving === true) beginLeaving(turn);
   initOfflineState(turn, input);
+  if (input.chosenBlocks) watchArrivals(turn);
   startHoldDowns(turn, input.probesHoldDowns);
   start(turn, input);
 }

@@ -31,7 +31,7 @@ import { addRequestedPool, endExchangeDeferral, retryDeferredGrants } from '../e
 import { applyFences } from '../fences/index.ts';
 import { advanceHandovers } from '../handover/index.ts';
 import { advanceLeave, drainUnusedSpace } from '../leaving/index.ts';
-import { announce } from '../members/index.ts';
+import { announce, updateArrivals } from '../members/index.ts';
 import { advanceNames } from '../names/index.ts';
 import { updatePeers } from '../peering/index.ts';
 import { applyPools } from '../pools/index.ts';
@@ -99,6 +99,10 @@ const stages: readonly Stage[] = [
   {
     run: advanceCheckpoints,
     orderReason: 'a checkpoint replaces the set that all other stages read',
+  },
+  {
+    run: updateArrivals,
+    orderReason: 'timeouts and the choice of guardians below depend on who is joining',
   },
   {
     run: applyPools,

@@ -8,6 +8,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import {
+  guardianCountAmong,
   largeGuardianSetSize,
   minMembersForLargeSet,
   smallGuardianSetSize,
@@ -15,11 +16,15 @@ import {
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import {
+  expectedMemberCount,
   hasSynchronized,
   isDraining,
   isDrainingOrDeleted,
   isMemberDeleted,
   isOnlyOneMemberStaying,
+  isReachable,
+  type NodeContext,
+  stretchInCrowd,
 } from '../members/index.ts';
 import { isBusy, repeatRequest, shortenBackoff } from '../proposing/index.ts';
 import { isLargeCluster, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
@@ -83,6 +88,10 @@ export function ensureGuardians(turn: Turn): void {
   const current = register.proposing?.proposer.set ?? { epoch: 1, members: [{ member, store }] };
   const lost = unreachableGuardians(turn, current);
   const members = changedGuardians(turn, current, lost, awaitedGuardians);
+  if (members !== undefined && mayGetMoreGuardiansSoon(turn, current, members)) {
+    register.lookAtMs = state.arrivals?.untilMs ?? env.nowMs;
+    return;
+  }
   if (members !== undefined && !areConnected(turn, members, awaitedGuardians !== undefined)) {
     if (awaitedGuardians === undefined)
       scheduleRedraw(turn, members, isUnguarded(member, current.members));
@@ -95,6 +104,32 @@ export function ensureGuardians(turn: Turn): void {
   register.relieved = undefined;
   recordReplacedGuardians(turn, lost, members);
   changeGuardians(turn, members);
+}
+
+/**
+ * True if members are arriving that allow a larger set than `next`, and no current guardian is missing. Otherwise each node
+ * of a crowd would move its register to three guardians, then to four, and then to six.
+ */
+function mayGetMoreGuardiansSoon(
+  { state }: Turn,
+  current: GuardianSet,
+  next: readonly Guardian[],
+): boolean {
+  return (
+    next.length < guardianCountAmong(expectedMemberCount(state)) &&
+    current.members.every(({ member }) => isReachable(state, member))
+  );
+}
+
+/** True while this node has fewer guardians than the members allow, and expects or enlists more. */
+export function awaitsMoreGuardians({ state, env }: NodeContext): boolean {
+  const { epoch = 1, members } = env.replica.registers.latest(state.member) ?? {};
+  const count = members?.length ?? 1;
+  if (count < guardianCountAmong(expectedMemberCount(state))) return true;
+  if (count >= guardianCountAmong(env.replica.present.size)) return false;
+  const { lookAtMs, proposing } = state.register;
+  const { goal, set } = proposing?.proposer ?? {};
+  return Number.isFinite(lookAtMs) || goal?.kind === 'move' || (set?.epoch ?? 1) > epoch;
 }
 
 /**
@@ -211,7 +246,9 @@ function scheduleRedraw(
   const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);
   register.drawn = isLarge ? members : [];
-  if (isLarge || isUrgent) register.lookAtMs = env.nowMs + connectTimeoutMs;
+  if (isLarge || isUrgent)
+    register.lookAtMs =
+      env.nowMs + (isLarge ? stretchInCrowd(state, connectTimeoutMs) : connectTimeoutMs);
 }
 
 /**

@@ -32,6 +32,7 @@ export {
   planGuardianSubstitution,
 } from './guardianChoice.ts';
 export {
+  awaitsMoreGuardians,
   ensureGuardians,
   isGuardianReviewDue,
   markGuardiansStale,

@@ -386,3 +386,21 @@ export interface AllocationRate {
 
 /** The rate before any allocation. */
 export const zeroAllocationRate: AllocationRate = { level: 0, headroom: 0, atMs: 0 };
+
+/** What a node knows about the members that are joining. */
+export interface Arrivals {
+  /** The size of the replicated set and the number of connected members at the last count. */
+  replicaSize: number;
+  connectedCount: number;
+  admittedCount: number;
+  /** When `admittedCount` last grew. */
+  admittedAtMs: number;
+  /** The admitted members that run, or may start soon. */
+  expectedCount: number;
+  /** Those of them whose first start is not complete, up to a limit. It is 0 from `untilMs` on. */
+  newcomerCount: number;
+  /** Grows whenever a member is admitted, starts or connects. */
+  progress: number;
+  /** Until when this node expects further arrivals. */
+  untilMs: number;
+}

@@ -33,6 +33,7 @@ import type { NameState } from './names.ts';
 import type {
   AddressSearch,
   AllocationRate,
+  Arrivals,
   BlockRequest,
   BlockState,
   GrantPartner,
@@ -77,6 +78,8 @@ export interface StateSlices {
      * run.
      */
     readonly refusedDialsAtMs: Map<MemberId, number>;
+    /** Absent unless this node follows the members that are joining. */
+    arrivals?: Arrivals;
   };
   readonly pools: {
     /** The pools, with the properties that this node currently applies. */

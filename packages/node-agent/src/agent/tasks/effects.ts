@@ -163,7 +163,8 @@ function createShellPorts(
       // and compaction would lose it.
       if (isPruningDue) pruneAfterCheckpoint(parts);
       isPruningDue = false;
-      if (isRoutine) statusPublisher.publishLater();
+      // No plugin reads the status of a peer, and `onIdle` wakes its program.
+      if (isRoutine || parts.ranges) statusPublisher.publishLater();
       else statusPublisher.publishSoon();
       parts.host?.tasks.hints.check();
       tasks.durable.check();
