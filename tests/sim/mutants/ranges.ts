@@ -82,7 +82,7 @@ export const ranges: readonly Mutant[] = [
     'a restored peer keeps the ranges that it has returned since',
     keeperFile,
     'const ranges = this.#rangesAfter(statement);',
-    'const ranges = [...this.stored, ...without(this.#rangesAfter(statement), this.stored)];',
+    'const ranges = blocksWith(this.stored, this.#rangesAfter(statement));',
   ),
   mainMixMutant(
     'churn',
@@ -169,7 +169,7 @@ export const ranges: readonly Mutant[] = [
     'rangePinUnsynced',
     'the pin of a stored range waits for a later sync',
     keeperFile,
-    ' && without(added, this.#pending).length === 0;',
+    ' && blocksWithout(added, this.#pending).length === 0;',
     ';',
   ),
   situationMutant(

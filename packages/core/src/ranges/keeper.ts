@@ -6,7 +6,7 @@
  */
 import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
 import type { Env, Input, OfflineMarks, Piece } from '../cluster/contract/index.ts';
-import { estateOf, listsBlock, type NodeState } from '../cluster/state/index.ts';
+import { blocksAmong, blocksWith, blocksWithout, estateOf, listsBlock, type NodeState } from '../cluster/state/index.ts';
 import { confirmedStatement, usableChosenBlocks } from '../cluster/supply/index.ts';
 import { containing } from '../estate/index.ts';
 import type { PinStatement } from '../membership/pins.ts';
@@ -61,12 +61,12 @@ export class RangeKeeper {
 
   /** The stored ranges, and the blocks that are about to become ranges. */
   get chosen(): readonly Piece[] {
-    return [...this.stored, ...this.#pending];
+    return blocksWith(this.stored, this.#pending);
   }
 
   /** The stored ranges that the program may use now. */
   get usable(): readonly Piece[] {
-    return common(this.stored, usableChosenBlocks(this.ports.state, this.ports.env));
+    return blocksAmong(this.stored, usableChosenBlocks(this.ports.state, this.ports.env));
   }
 
   /** Undefined until this start has compared its disk with what its guardians know. */
@@ -82,7 +82,7 @@ export class RangeKeeper {
     const isPinned = (block: Piece): boolean =>
       listsBlock(stored?.pinned, block) && listsBlock(writing?.pinned, block);
     if (!blocks.every(isPinned)) return false;
-    return without(blocks, usableChosenBlocks(state, env)).length === 0;
+    return blocksWithout(blocks, usableChosenBlocks(state, env)).length === 0;
   }
 
   /**
@@ -93,7 +93,7 @@ export class RangeKeeper {
     const statement = this.#settlement === undefined ? confirmedStatement(this.ports) : undefined;
     if (statement === undefined) return ok(undefined);
     const ranges = this.#rangesAfter(statement);
-    const settlement = { gained: without(ranges, this.stored), lost: without(this.stored, ranges) };
+    const settlement = { gained: blocksWithout(ranges, this.stored), lost: blocksWithout(this.stored, ranges) };
     if (settlement.gained.length + settlement.lost.length > 0) {
       const stored = this.#store(ranges);
       if (!stored.ok) return stored;
@@ -126,30 +126,30 @@ export class RangeKeeper {
     if (stored?.start !== next.start) return false;
     if (stored.confirmedAtMs === undefined || next.confirmedAtMs === undefined) return false;
     const [pinned, nextPinned] = [stored.pinned ?? [], next.pinned ?? []];
-    const dropped = [...without(stored.blocks, next.blocks), ...without(pinned, nextPinned)];
-    const added = [...without(next.blocks, stored.blocks), ...without(nextPinned, pinned)];
-    return dropped.length === 0 && added.length > 0 && without(added, this.#pending).length === 0;
+    const dropped = [...blocksWithout(stored.blocks, next.blocks), ...blocksWithout(pinned, nextPinned)];
+    const added = [...blocksWithout(next.blocks, stored.blocks), ...blocksWithout(nextPinned, pinned)];
+    return dropped.length === 0 && added.length > 0 && blocksWithout(added, this.#pending).length === 0;
   }
 
   /** Stores pinned blocks as ranges. Codes: those of `store`. */
   confirm(blocks: readonly Piece[]): Result<void> {
     const wasNew = this.isNew;
-    const stored = this.#store([...this.stored, ...without(blocks, this.stored)]);
+    const stored = this.#store(blocksWith(this.stored, blocks));
     if (!stored.ok) return stored;
-    this.#pending = without(this.#pending, blocks);
+    this.#pending = blocksWithout(this.#pending, blocks);
     if (wasNew && blocks.length === 0) this.#notifyReducer();
     return stored;
   }
 
   /** Undoes `choose`. */
   abandon(blocks: readonly Piece[]): void {
-    this.#pending = without(this.#pending, blocks);
+    this.#pending = blocksWithout(this.#pending, blocks);
     this.#notifyReducer();
   }
 
   /** Ends these ranges. Codes: those of `store`. */
   drop(blocks: readonly Piece[]): Result<void> {
-    const stored = this.#store(without(this.stored, blocks));
+    const stored = this.#store(blocksWithout(this.stored, blocks));
     if (stored.ok && this.#settlement !== undefined) this.#notifyReducer();
     return stored;
   }
@@ -161,7 +161,7 @@ export class RangeKeeper {
   #rangesAfter({ sequence, blocks }: PinStatement): readonly Piece[] {
     const isDiskOlder = sequence > (this.#record?.sequence ?? 0) && !this.ports.state.isLeaving;
     const ranges = isDiskOlder
-      ? [...common(this.stored, blocks), ...without(blocks, this.stored)]
+      ? [...blocksAmong(this.stored, blocks), ...blocksWithout(blocks, this.stored)]
       : this.stored;
     // A register without guardians is restored with its disk, so it has a later range in its reserve.
     const mayReopen = (block: Piece): boolean =>
@@ -180,7 +180,7 @@ export class RangeKeeper {
     const { state, env } = this.ports;
     const latest = env.replica.pins.of(state.member);
     const isAccountedFor =
-      latest !== undefined && without(latest.blocks, [...this.stored, ...ranges]).length === 0;
+      latest !== undefined && blocksWithout(latest.blocks, [...this.stored, ...ranges]).length === 0;
     const sequence = isAccountedFor ? latest.sequence : (this.#record?.sequence ?? 0);
     const stored = this.ports.store({ ranges, sequence });
     if (stored.ok) this.#record = { ranges, sequence };
@@ -190,12 +190,4 @@ export class RangeKeeper {
   #notifyReducer(): void {
     this.ports.dispatch({ type: 'chosen', blocks: this.chosen, isEstablished: !this.isNew });
   }
-}
-
-function without(blocks: readonly Piece[], others: readonly Piece[]): readonly Piece[] {
-  return blocks.filter((block) => !listsBlock(others, block));
-}
-
-function common(blocks: readonly Piece[], others: readonly Piece[]): readonly Piece[] {
-  return blocks.filter((block) => listsBlock(others, block));
 }

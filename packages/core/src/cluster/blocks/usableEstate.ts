@@ -3,6 +3,7 @@ import { enclosingPrefix, overlaps, prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { containing, type Estate, ofUse, without } from '../../estate/index.ts';
+import { getOrCompute } from '../../memoized.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Env } from '../contract/index.ts';
@@ -208,7 +209,15 @@ function withoutSpaceInDoubt(all: Holdings, state: NodeState, view: OwnershipVie
   // Space that was lost in a dispute resolution belongs to others, even if this node has not yielded it yet.
   const isLost = (each: Holdings[number]): boolean =>
     view.status(each.record) === 'fallen' || isContradictedByView(state, view, each);
-  return holdings.some(isLost) ? holdings.filter((each) => !isLost(each)) : holdings;
+  // Only a checkpoint can contradict a single holding. Before the first one, those of a record are lost together.
+  const checked = view.hasBase ? holdings : getOrCompute(onePerRecordCache, holdings, onePerRecord);
+  return checked.some(isLost) ? holdings.filter((each) => !isLost(each)) : holdings;
+}
+
+const onePerRecordCache = new WeakMap<Holdings, Holdings>();
+
+function onePerRecord(holdings: Holdings): Holdings {
+  return [...new Map(holdings.map((each) => [each.record, each])).values()];
 }
 
 /**

@@ -12,6 +12,7 @@ import type {
   SignedRegister,
   SignedRuling,
 } from '../../entries/types.ts';
+import { isPinStatement } from '../../membership/pins.ts';
 import type { Received, Sender, Update } from '../../replica/types.ts';
 import type { Turn } from '../state/index.ts';
 import { fetchGap, requestDiff } from './compare.ts';
@@ -34,6 +35,11 @@ function isCheckpointVoteEntry(entry: SignedEntry): boolean {
   return entry.type === 'register' && entry.body.owner === voteEnvelopeOwner;
 }
 
+/** True for a pin statement on a node whose program reads the statements itself. It changes no member, and no route of that node. */
+function isQuietStatement({ state }: Turn, entry: SignedEntry): boolean {
+  return state.offline?.chosen !== undefined && entry.type === 'register' && isPinStatement(entry);
+}
+
 /** Applies an update to the replicated set, and reports the new entries to the shell and to other modules. */
 export function applyUpdate(turn: Turn, update: Update, sender?: Sender): Received {
   const { replica } = turn.env;
@@ -48,7 +54,8 @@ export function applyUpdate(turn: Turn, update: Update, sender?: Sender): Receiv
   );
   const added = received.added
     .filter((entry) => !isPoolOrResolutionEntry(entry))
-    .filter((entry) => !isCheckpointVoteEntry(entry));
+    .filter((entry) => !isCheckpointVoteEntry(entry))
+    .filter((entry) => !isQuietStatement(turn, entry));
   for (const entry of added) {
     if (entry.type === 'ownership') records.push(entry);
     else if (entry.type === 'member') members.push(entry.body);

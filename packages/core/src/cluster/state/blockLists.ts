@@ -1,4 +1,8 @@
-/** Looks up blocks in lists. Every step searches the lists of offline blocks, which have up to 128 entries. */
+/**
+ * Looks up blocks in lists, and combines lists. Every step does so with the lists of offline blocks, which have up to 128 entries.
+ *
+ * Guarantee: the same lists yield the same result object, so a step in which no list was replaced walks none.
+ */
 import { getOrCompute } from '../../memoized.ts';
 import type { Piece } from '../contract/index.ts';
 
@@ -13,3 +17,40 @@ function indexOf(blocks: readonly Piece[]): ReadonlyMap<string, string> {
 export function listsBlock(blocks: readonly Piece[] | undefined, { pool, prefix }: Piece): boolean {
   return blocks !== undefined && getOrCompute(indexes, blocks, indexOf).get(prefix) === pool;
 }
+
+type Blocks = readonly Piece[];
+
+const noBlocks: Blocks = [];
+
+/** Caches `combine` for as long as both lists exist. A missing list counts as empty. */
+function cachedByLists(
+  combine: (blocks: Blocks, others: Blocks) => Blocks,
+): (blocks: Blocks | undefined, others: Blocks | undefined) => Blocks {
+  const results = new WeakMap<Blocks, WeakMap<Blocks, Blocks>>();
+  return (blocks = noBlocks, others = noBlocks) => {
+    const byOthers = getOrCompute(results, blocks, () => new WeakMap());
+    return getOrCompute(byOthers, others, () => {
+      const combined = combine(blocks, others);
+      if (combined.length === 0) return noBlocks;
+      return combined.length === blocks.length ? blocks : combined;
+    });
+  };
+}
+
+type ListOperation = ReturnType<typeof cachedByLists>;
+
+/** The blocks of the first list that the second has too. */
+export const blocksAmong: ListOperation = cachedByLists((blocks, others) =>
+  blocks.filter((block) => listsBlock(others, block)),
+);
+
+/** The blocks of the first list that the second lacks. */
+export const blocksWithout: ListOperation = cachedByLists((blocks, others) =>
+  blocks.filter((block) => !listsBlock(others, block)),
+);
+
+/** The first list, followed by the blocks that only the second has. */
+export const blocksWith: ListOperation = cachedByLists((blocks, others) => [
+  ...blocks,
+  ...blocksWithout(others, blocks),
+]);

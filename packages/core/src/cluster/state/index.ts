@@ -5,7 +5,7 @@
  * Never: change another module's slice.
  */
 
-export { listsBlock } from './blockLists.ts';
+export { blocksAmong, blocksWith, blocksWithout, listsBlock } from './blockLists.ts';
 export type {
   AddressRequest,
   Census,

@@ -74,7 +74,9 @@ const servingPhases: ReadonlySet<BlockPhase | undefined> = new Set([
 
 /** The chosen blocks that the program may use: they are pinned, and this start has opened them. */
 export function usableChosenBlocks(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
-  return pinnedBlocksOf(state, env).filter(({ pool, prefix }) =>
-    servingPhases.has(state.blocks.get(blockKey(pool, prefix))?.phase),
-  );
+  const pinned = pinnedBlocksOf(state, env);
+  const isServing = ({ pool, prefix }: Piece): boolean =>
+    servingPhases.has(state.blocks.get(blockKey(pool, prefix))?.phase);
+  // Return the same list if possible, so that callers can reuse what they have derived from it.
+  return pinned.every(isServing) ? pinned : pinned.filter(isServing);
 }

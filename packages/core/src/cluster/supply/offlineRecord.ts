@@ -26,6 +26,8 @@ import { isDraining } from '../members/index.ts';
 import { isQuarantinedForMachineId } from '../register/index.ts';
 import {
   blockKey,
+  blocksAmong,
+  blocksWithout,
   clearAlarm,
   estateOf,
   isOfflineBlock,
@@ -162,7 +164,7 @@ function nextOfflineRecord(turn: Turn, { stored }: OfflineState): OfflineMarks |
     return { blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) };
   }
   if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
-  const blocks = state.isLeaving ? [] : chooseOfflineBlocks(turn, retainedOfflineBlocks(state));
+  const blocks = state.isLeaving ? [] : chooseOfflineBlocks(turn);
   const confirmedAtField = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
   const pinned = pinnableBlocks(turn, blocks);
   const pinnedField = pinned.length === 0 ? {} : { pinned };
@@ -177,7 +179,8 @@ function mustStoreOfflineRecord(
   const before = stored?.blocks ?? [];
   if (before.length !== next.blocks.length) return true;
   if (stored === undefined || before.length === 0) return false;
-  if (!next.blocks.every((block, index) => isSameBlock(block, before[index]))) return true;
+  const isReplaced = next.blocks !== before;
+  if (isReplaced && !next.blocks.every((block, index) => isSameBlock(block, before[index]))) return true;
   if (stored.start !== next.start || stored.pinned?.length !== next.pinned?.length) return true;
   if ((stored.confirmedAtMs === undefined) !== (next.confirmedAtMs === undefined)) return true;
   return (
@@ -186,14 +189,12 @@ function mustStoreOfflineRecord(
 }
 
 /** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks, those with containers first. */
-function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
+function chooseOfflineBlocks(turn: Turn): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
   const owned = usableEstate(turn, 'own', { ...estate, holdings: openHoldings(estate.holdings) });
-  if (state.offline?.chosen)
-    return state.offline.chosen.filter(
-      (block) => isOpenInEstate(owned, block) && mayBeOfflineBlock(turn, block),
-    );
+  if (state.offline?.chosen) return markableBlocks(turn, openInEstate(owned, state.offline.chosen));
+  const recorded = retainedOfflineBlocks(state);
   const retained = recorded.filter(
     (block) =>
       isOpenInEstate(owned, block) &&
@@ -234,6 +235,15 @@ function isAbandonedRange(state: NodeState, block: Piece): boolean {
   return isUnused && isUnnamedRange(state, block);
 }
 
+/** Those of the program's open blocks that may be offline blocks. Only a dispute resolution can end one that is stored. */
+function markableBlocks(turn: Turn, blocks: readonly Piece[]): readonly Piece[] {
+  const { state, env } = turn;
+  const mayYield = env.replica.rulings.waiting.length > 0;
+  const doubtful = mayYield ? blocks : blocksWithout(blocks, state.offline?.stored?.blocks);
+  const isMarkable = (block: Piece): boolean => mayBeOfflineBlock(turn, block);
+  return doubtful.every(isMarkable) ? blocks : blocks.filter(isMarkable);
+}
+
 /** True if a block that the program has chosen may become an offline block, or stay one. */
 function mayBeOfflineBlock(turn: Turn, block: Piece): boolean {
   const { state } = turn;
@@ -272,8 +282,13 @@ function isYielded({ state, env }: Turn, { pool, prefix }: Piece): boolean {
 }
 
 /** True if the estate lists this block as open. */
-export function isOpenInEstate({ holdings }: Estate, block: Piece): boolean {
+function isOpenInEstate({ holdings }: Estate, block: Piece): boolean {
   return listsBlock(openHoldings(holdings), block);
+}
+
+/** Those of the blocks that the estate lists as open. */
+export function openInEstate({ holdings }: Estate, blocks: readonly Piece[]): readonly Piece[] {
+  return blocksAmong(blocks, openHoldings(holdings));
 }
 
 const openHoldingsCache = new WeakMap<Estate['holdings'], Estate['holdings']>();

@@ -19,6 +19,7 @@ import {
 } from '../register/index.ts';
 import {
   blockKey,
+  blocksAmong,
   estateOf,
   isOutsideZone,
   isSetOutdated,
@@ -27,7 +28,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOpenInEstate } from './offlineRecord.ts';
+import { openInEstate } from './offlineRecord.ts';
 
 /**
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
@@ -74,8 +75,8 @@ export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): re
   const { stored, chosen, count = 0 } = state.offline ?? {};
   if (stored === undefined || count === 0 || state.isLeaving) return [];
   const owned = usableEstate({ state, env }, 'own');
-  const blocks = stored.blocks.filter((block) => isOpenInEstate(owned, block));
-  if (chosen) return blocks.filter((block) => listsBlock(chosen, block));
+  const blocks = openInEstate(owned, stored.blocks);
+  if (chosen) return blocksAmong(blocks, chosen);
   const servedPools = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
   return servedPools.flatMap((name) => {
     const poolBlocks = blocks.filter(({ pool }) => pool === name);
@@ -97,7 +98,7 @@ export function pinnedBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): rea
   // A peer that waits only for a voucher has heard from the members that it knows, and its program keeps its ranges.
   const awaitsPeers = isUnconfirmedCopy(state) && !(state.booted && lacksVoucher(state));
   if (state.isInDoubt || isIsolated(state) || awaitsPeers) return [];
-  return offlineBlocksOf(state, env).filter((block) => listsBlock(pinned, block));
+  return blocksAmong(offlineBlocksOf(state, env), pinned);
 }
 
 /** Opens the offline blocks, and decides until when plugins may use them. */

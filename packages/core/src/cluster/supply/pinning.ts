@@ -20,8 +20,10 @@ import { isReachable, mayBeReachable, type NodeContext } from '../members/index.
 import { guardiansOf, storesRegisterAlone } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
+  blocksAmong,
+  blocksWith,
+  blocksWithout,
   isLargeCluster,
-  listsBlock,
   mayOpenBlocks,
   type NodeState,
   send,
@@ -65,15 +67,14 @@ function blocksToPin({ state, env }: NodeContext): readonly Piece[] {
   const { stored, writing, pins, chosen, awaitsChoice } = state.offline ?? {};
   const published = env.replica.pins.of(state.member)?.blocks ?? [];
   if (awaitsChoice && !state.isLeaving) return published;
-  const all = new Map<string, Piece>();
-  const keptBlocks = published.filter((block) => listsBlock(chosen, block));
-  for (const blocks of [stored?.pinned, writing?.pinned, keptBlocks, pins ? stored?.blocks : []])
-    for (const block of blocks ?? []) all.set(block.prefix, block);
-  return [...all.values()].slice(0, maxPins);
+  const pinned = blocksWith(stored?.pinned, writing?.pinned);
+  const kept = blocksWith(pinned, blocksAmong(published, chosen));
+  const all = pins ? blocksWith(kept, stored?.blocks) : kept;
+  return all.length > maxPins ? all.slice(0, maxPins) : all;
 }
 
 function isSubset(subset: readonly Piece[], all: readonly Piece[] | undefined): boolean {
-  return subset.every((block) => listsBlock(all, block));
+  return blocksWithout(subset, all).length === 0;
 }
 
 function isPublishingPins(state: NodeState): boolean {
@@ -236,5 +237,5 @@ export function pinnableBlocks({ state, env }: Turn, blocks: readonly Piece[]): 
     ? env.replica.pins.of(state.member)?.blocks
     : undefined;
   const { pinned } = state.offline.stored ?? {};
-  return blocks.filter((block) => listsBlock(pinned, block) || listsBlock(publishedPins, block));
+  return blocksAmong(blocks, blocksWith(pinned, publishedPins));
 }
