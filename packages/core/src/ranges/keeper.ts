@@ -6,7 +6,15 @@
  */
 import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
 import type { Env, Input, OfflineMarks, Piece } from '../cluster/contract/index.ts';
-import { blocksAmong, blocksWith, blocksWithout, estateOf, listsBlock, type NodeState } from '../cluster/state/index.ts';
+import {
+  blocksAmong,
+  blocksWith,
+  blocksWithout,
+  estateOf,
+  listsBlock,
+  type NodeState,
+} from '../cluster/state/index.ts';
+
 import { confirmedStatement, usableChosenBlocks } from '../cluster/supply/index.ts';
 import { containing } from '../estate/index.ts';
 import type { PinStatement } from '../membership/pins.ts';
@@ -93,7 +101,10 @@ export class RangeKeeper {
     const statement = this.#settlement === undefined ? confirmedStatement(this.ports) : undefined;
     if (statement === undefined) return ok(undefined);
     const ranges = this.#rangesAfter(statement);
-    const settlement = { gained: blocksWithout(ranges, this.stored), lost: blocksWithout(this.stored, ranges) };
+    const settlement = {
+      gained: blocksWithout(ranges, this.stored),
+      lost: blocksWithout(this.stored, ranges),
+    };
     if (settlement.gained.length + settlement.lost.length > 0) {
       const stored = this.#store(ranges);
       if (!stored.ok) return stored;
@@ -126,9 +137,17 @@ export class RangeKeeper {
     if (stored?.start !== next.start) return false;
     if (stored.confirmedAtMs === undefined || next.confirmedAtMs === undefined) return false;
     const [pinned, nextPinned] = [stored.pinned ?? [], next.pinned ?? []];
-    const dropped = [...blocksWithout(stored.blocks, next.blocks), ...blocksWithout(pinned, nextPinned)];
-    const added = [...blocksWithout(next.blocks, stored.blocks), ...blocksWithout(nextPinned, pinned)];
-    return dropped.length === 0 && added.length > 0 && blocksWithout(added, this.#pending).length === 0;
+    const dropped = [
+      ...blocksWithout(stored.blocks, next.blocks),
+      ...blocksWithout(pinned, nextPinned),
+    ];
+    const added = [
+      ...blocksWithout(next.blocks, stored.blocks),
+      ...blocksWithout(nextPinned, pinned),
+    ];
+    return (
+      dropped.length === 0 && added.length > 0 && blocksWithout(added, this.#pending).length === 0
+    );
   }
 
   /** Stores pinned blocks as ranges. Codes: those of `store`. */
@@ -180,7 +199,8 @@ export class RangeKeeper {
     const { state, env } = this.ports;
     const latest = env.replica.pins.of(state.member);
     const isAccountedFor =
-      latest !== undefined && blocksWithout(latest.blocks, [...this.stored, ...ranges]).length === 0;
+      latest !== undefined &&
+      blocksWithout(latest.blocks, [...this.stored, ...ranges]).length === 0;
     const sequence = isAccountedFor ? latest.sequence : (this.#record?.sequence ?? 0);
     const stored = this.ports.store({ ranges, sequence });
     if (stored.ok) this.#record = { ranges, sequence };

@@ -67,8 +67,12 @@ export function expectedMemberCount({ arrivals }: NodeState): number {
   return arrivals?.newcomerCount ? arrivals.expectedCount : 0;
 }
 
+/** True while many members are arriving. */
+export function isInCrowd({ arrivals }: NodeState): boolean {
+  return (arrivals?.newcomerCount ?? 0) >= minCrowdSize;
+}
+
 /** Lengthens a timeout by the number of newcomers, while they are a crowd. */
-export function stretchInCrowd({ arrivals }: NodeState, timeoutMs: number): number {
-  const count = arrivals?.newcomerCount ?? 0;
-  return count < minCrowdSize ? timeoutMs : count * timeoutMs;
+export function stretchInCrowd(state: NodeState, timeoutMs: number): number {
+  return state.arrivals && isInCrowd(state) ? state.arrivals.newcomerCount * timeoutMs : timeoutMs;
 }

@@ -4,7 +4,13 @@
  * Never: conclude from silence that an address is free.
  */
 export { announce, onAnnounce, onMembership } from './announce.ts';
-export { expectedMemberCount, stretchInCrowd, updateArrivals, watchArrivals } from './arrivals.ts';
+export {
+  expectedMemberCount,
+  isInCrowd,
+  stretchInCrowd,
+  updateArrivals,
+  watchArrivals,
+} from './arrivals.ts';
 export {
   activeMembers,
   hasActiveDrainOrder,

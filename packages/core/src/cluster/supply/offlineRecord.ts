@@ -180,7 +180,8 @@ function mustStoreOfflineRecord(
   if (before.length !== next.blocks.length) return true;
   if (stored === undefined || before.length === 0) return false;
   const isReplaced = next.blocks !== before;
-  if (isReplaced && !next.blocks.every((block, index) => isSameBlock(block, before[index]))) return true;
+  if (isReplaced && !next.blocks.every((block, index) => isSameBlock(block, before[index])))
+    return true;
   if (stored.start !== next.start || stored.pinned?.length !== next.pinned?.length) return true;
   if ((stored.confirmedAtMs === undefined) !== (next.confirmedAtMs === undefined)) return true;
   return (

@@ -16,8 +16,14 @@ import {
   signPins,
 } from '../../membership/pins.ts';
 import type { Message, Piece } from '../contract/index.ts';
-import { isReachable, mayBeReachable, type NodeContext } from '../members/index.ts';
-import { guardiansOf, storesRegisterAlone } from '../register/index.ts';
+import {
+  isInCrowd,
+  isReachable,
+  mayBeReachable,
+  type NodeContext,
+  stretchInCrowd,
+} from '../members/index.ts';
+import { awaitsMoreGuardians, guardiansOf, storesRegisterAlone } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
   blocksAmong,
@@ -107,6 +113,8 @@ export function advancePinning(turn: Turn): void {
     return;
   }
   if (latest === undefined) return;
+  // Without guardians, the poll would ask each member that connects, and again whenever another is admitted.
+  if (isFirstStatement(latest) && isInCrowd(state) && awaitsMoreGuardians(turn)) return;
   if (!awaitsChoice && isSubset(publishedPins, state.offline?.stored?.pinned)) return;
   const { id } = latest;
   slice.pinPoll =
@@ -129,8 +137,10 @@ function pollPinsIfDue(turn: Turn): void {
   const awaited = membersBlockingPins(turn);
   poll.isComplete = awaited.length === 0;
   const isForRange = state.offline?.chosen !== undefined && !state.offline.awaitsChoice;
-  const quorum = isForRange && poll.members === undefined ? smallestQuorum(state) : undefined;
-  poll.askAtMs = env.nowMs + (quorum ? quorumHeadStartMs : poll.pauseMs);
+  const asksQuorumFirst = (isForRange || isInCrowd(state)) && poll.members === undefined;
+  const quorum = asksQuorumFirst ? smallestQuorum(state) : undefined;
+  const pauseMs = quorum && !isInCrowd(state) ? quorumHeadStartMs : poll.pauseMs;
+  poll.askAtMs = env.nowMs + stretchInCrowd(state, pauseMs);
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
   poll.members = memberListHash(possibleHeirs(turn));
   const pinPollMessage = { type: 'pins', id: poll.id, members: poll.members } as const;
@@ -186,7 +196,10 @@ export function pollPinsSoon(turn: Turn): void {
   if (poll === undefined) return;
   // No member confirms a round that named another list of members.
   const isVoid = isAwaited(state) && poll.members !== memberListHash(possibleHeirs(turn));
-  poll.askAtMs = Math.min(poll.askAtMs, env.nowMs + (isVoid ? 0 : firstPollPauseMs));
+  poll.askAtMs = Math.min(
+    poll.askAtMs,
+    env.nowMs + (isVoid ? 0 : stretchInCrowd(state, firstPollPauseMs)),
+  );
   poll.pauseMs = firstPollPauseMs;
 }
 
