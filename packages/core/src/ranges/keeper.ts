@@ -14,7 +14,6 @@ import {
   listsBlock,
   type NodeState,
 } from '../cluster/state/index.ts';
-
 import { confirmedStatement, usableChosenBlocks } from '../cluster/supply/index.ts';
 import { containing } from '../estate/index.ts';
 import type { PinStatement } from '../membership/pins.ts';
