@@ -1,9 +1,8 @@
 /** Converts addresses as people write them to multiaddrs. Any other text stays as it is, and a later check refuses it. */
 import { parseAddress } from '@hedgerow/core/address';
-import type { AgentOptions } from '../contract/agent.ts';
 
 type AddressOptions = {
-  readonly [Name in 'listen' | 'advertise' | 'peers']?: AgentOptions[Name] | undefined;
+  readonly [Name in 'listen' | 'advertise' | 'peers']?: readonly string[] | undefined;
 };
 
 /** Converts each `HOST:PORT` in the options `listen`, `advertise` and `peers`, whose types must have been checked. */

@@ -1,9 +1,8 @@
 /** Tells a program that embeds the library of something that needs its operator. */
-import type { Log } from '../contract/log.ts';
 
 /** Writes a warning to the program's logger, if it has one. It is also a process warning, which programs listen for. */
 export function warnProgram(
-  log: Log | undefined,
+  log: { warn(fields: object, message: string): void } | undefined,
   code: `HEDGEROW_${string}`,
   message: string,
   detail?: string,
