@@ -21,7 +21,7 @@ export function renderSummary(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peersSection, dockerSection, agentSection, librarySection, meteredLinkSection, repairSection, flannelSection, throughputSection, churnSection, idleSection, scaleSection].flatMap((part) => part(report) ?? []).join('\n\n')}
+${[peersSection, dockerSection, agentSection, librarySection, waitsSection, meteredLinkSection, repairSection, flannelSection, throughputSection, churnSection, idleSection, scaleSection].flatMap((part) => part(report) ?? []).join('\n\n')}
 `;
 }
 
@@ -153,6 +153,19 @@ ${table([`<${phase}`, 'ms'], stalls)}
 
 [Method](${link}): three replicas of \`openIpam\`, or three etcd members with one transaction per name, hold ${extractMatch(text, /with (\S+) random names/)} names on one disk.
 Machine: ${machine}.`;
+}
+
+function waitsSection(report: string): string {
+  const title = 'The waits of a peer beside etcd';
+  const { rows, link, machine } = findSection(report, title);
+  const columns = ['wait in ms', 'Hedgerow', 'etcd'];
+  const lines = rows.map((row) => columns.map((column) => findCell([row], column)));
+  return `## ${title}
+
+${table(['<wait in ms', 'Hedgerow', 'etcd'], lines)}
+
+[Method](${link}): medians among five processes on loopback, each with a peer of \`openRanges\` or a client of three etcd members. One makes the call, and another watches.
+A client of etcd restarts by connecting and listing, and leaves by deleting its key. Machine: ${machine}.`;
 }
 
 function meteredLinkSection(report: string): string {

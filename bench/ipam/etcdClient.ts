@@ -72,6 +72,15 @@ export async function create(
   return fieldsOf(reply, 2).length > 0;
 }
 
+/** Writes the key, whether or not it exists. */
+export async function put(session: ClientHttp2Session, key: string, value: string): Promise<void> {
+  await call(session, 'KV/Put', Buffer.concat([field(1, key), field(2, value)]));
+}
+
+export async function remove(session: ClientHttp2Session, key: string): Promise<void> {
+  await call(session, 'KV/DeleteRange', field(1, key));
+}
+
 /** Reads all keys of the folder with their values, and returns the keys. */
 export async function list(
   session: ClientHttp2Session,
@@ -80,7 +89,7 @@ export async function list(
   return fieldsOf(await call(session, 'KV/Range', keysIn(folder)), 2).map(keyOf);
 }
 
-/** Reports each key of the folder that is written from now on. Resolves once etcd has confirmed the watch. */
+/** Reports each key of the folder that is written or deleted from now on. Resolves once etcd has confirmed the watch. */
 export function watch(
   session: ClientHttp2Session,
   folder: string,
