@@ -15,6 +15,7 @@ import { refuseAborted } from './errors.ts';
 import { becomeOperator } from './invitation.ts';
 import { poolSpecOf } from './poolDefinition.ts';
 import { changeableSettings, hasHadPrefix, type PoolKind, withoutRemovals } from './poolSpecs.ts';
+import { nextStep } from './ranges/peer.ts';
 import type { RunningMember } from './startMember.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
@@ -24,6 +25,8 @@ interface CallContext {
   readonly agent: Agent;
   readonly signer: Signer;
   readonly signal: AbortSignal;
+  /** Resolves when the call should check its progress again. */
+  pause(): Promise<void>;
 }
 
 /** See `Ipam.setPool` and `Ranges.setPool`. */
@@ -80,13 +83,17 @@ export async function checkSetPool(
   return mayBeReleased ? planWithCurrentNames(context.value, pool.name, spec) : plan;
 }
 
-function beginCall({ agent, membership }: RunningMember, signal: AbortSignal): Result<CallContext> {
+function beginCall(
+  { agent, membership, ranges }: RunningMember,
+  signal: AbortSignal,
+): Result<CallContext> {
   if (signal.aborted) return refuseAborted();
   const key = becomeOperator(agent, membership);
   if (!key.ok) return key;
   if (key.value === undefined)
     return refuse('not-allowed', 'A change of pools needs the authority key.');
-  return ok({ agent, signer: signerOf(key.value), signal });
+  const pause = () => (ranges ? nextStep({ ranges }) : sleep(pollIntervalMs));
+  return ok({ agent, signer: signerOf(key.value), signal, pause });
 }
 
 /** Passes the two codes that `addOrGrowPool` does not treat as refusals. */
@@ -203,7 +210,7 @@ function planProperties(
 
 /** Publishes the request for a new or wider pool, and waits until `plan` finds nothing left to do. */
 async function addOrGrowPool(
-  { agent, signer, signal }: CallContext,
+  { agent, signer, signal, pause }: CallContext,
   plan: () => Result<AdditionPlan>,
 ): Promise<Result<void>> {
   const timeout = AbortSignal.timeout(additionTimeoutMs);
@@ -224,7 +231,7 @@ async function addOrGrowPool(
     } else if (next.error.code === 'same') return ok(undefined);
     // A replica that has just joined announces its version in a moment.
     else if (next.error.code !== 'version-unknown') return next;
-    await sleep(pollIntervalMs);
+    await pause();
   }
   if (waitReason !== undefined)
     return refuse(
