@@ -78,6 +78,18 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
     },
   );
 
+  it.each([
+    ['a full pool', 0, 1024, 1],
+    ['one free range', 1, 1024, 0],
+    ['a disabled pool', 0, 0, 0],
+  ])('fires HedgerowNoFreeRange only for a full pool: %s', (_, free, capacity, alerts) => {
+    const input_series = [
+      { series: 'hedgerow_pool_ranges{pool="p",use="free"}', values: `${free}x20` },
+      { series: 'hedgerow_pool_capacity_addresses{pool="p"}', values: `${capacity}x20` },
+    ];
+    expectAlerts('HedgerowNoFreeRange', input_series, alerts);
+  });
+
   // One sample a minute. The rules are evaluated in minute 19.
   it.each([
     ['the first refusal', '0x15 1x5', '0x20', 1],

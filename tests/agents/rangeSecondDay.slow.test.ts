@@ -1,10 +1,12 @@
 // Peers of `openRanges` after the first day: a pool is full, or a host is reinstalled.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
-import { patiently, pods, refused, stop, useRangePeers } from '../support/rangePeers.ts';
+import { freePort } from '../support/freePort.ts';
+import { own, patiently, pods, refused, stop, useRangePeers } from '../support/rangePeers.ts';
 import { until } from '../support/until.ts';
 
-const { tryOpen, found, add } = useRangePeers();
+const { tryOpen, open, found, add } = useRangePeers();
 const fourRanges = 'pods=10.244.0.0/22,block=24';
 
 const guardiansOf = ({ agent, id }: Ranges) =>
@@ -35,4 +37,77 @@ it('a peer without ranges stays a guardian while it is off', async () => {
   await stop(proxy, a);
   must(await a.requestRange(patiently));
   expect(guardiansOf(a)).toContain(proxy.id);
+});
+
+it('peers(), pools() and the metrics show a proxy, a stopped peer and a full pool', async () => {
+  const pools = [`${fourRanges},static=10.244.3.0/24`, 'six=fd00::/48,block=64'];
+  const http = `127.0.0.1:${await freePort()}`;
+  const a = await open('a', { create: true, pools, http });
+  const proxy = await add('proxy', a, { ranges: [], value: { key: 'k' } });
+  const b = await add('b', a);
+  const ofB = own(b).sort();
+  must(await a.requestRange({ ...patiently, pools: ['pods'] }));
+  await stop(b, a);
+  const byName = Object.fromEntries(must(a.peers()).map((each) => [each.name, each]));
+  expect(byName).toMatchObject({
+    a: { isReachable: true },
+    b: { ranges: ofB, isReachable: false },
+    proxy: { id: proxy.id, value: { key: 'k' }, ranges: [], isReachable: true },
+  });
+  const use = [
+    { name: 'pods', cidr: '10.244.0.0/22', used: 3, free: 0 },
+    { name: 'six', cidr: 'fd00::/48', used: 2, free: 65_534 },
+  ];
+  expect(must(a.pools())).toEqual(use);
+  const metrics = await (await fetch(`http://${http}/metrics`)).text();
+  expect(metrics).toContain('hedgerow_pool_ranges{pool="pods",use="free"} 0\n');
+  expect(metrics).toContain('hedgerow_pool_capacity_addresses{pool="pods"} 768\n');
+  must(await a.remove(b.id));
+  expect(must(a.peers()).map(({ name }) => name)).not.toContain('b');
+  expect(must(a.pools())).toEqual(use);
+});
+
+it('a reinstalled host keeps its ranges twice, while another peer asks for them', async () => {
+  const a = await found(fourRanges);
+  const rival = await add('b', a);
+  let host = await add('host', a);
+  must(await host.requestRange(patiently));
+  const [ranges, firstId] = [own(host).sort(), host.id];
+  const join = must(await a.invite());
+  const early = await tryOpen('host-0', { join, replaces: host.id });
+  expect(early).toMatchObject(refused('cannot-remove'));
+  expect(await tryOpen('host-0', { replaces: 'host' })).toMatchObject({
+    error: { code: 'bad-option', message: expect.stringContaining(host.id) },
+  });
+  const ended = new AbortController();
+  const rivalry = (async () => {
+    while (!ended.signal.aborted) {
+      await rival.requestRange({ cidr: ranges[0], waitMs: 500 });
+      await rival.requestRange({ waitMs: 500 });
+      await sleep(50);
+    }
+  })();
+  for (const name of ['host-0', 'host-1']) {
+    await stop(host, a);
+    host = await open(name, { join, replaces: host.id });
+    expect(own(host).sort()).toEqual(ranges);
+  }
+  ended.abort();
+  await rivalry;
+  expect(own(rival)).toHaveLength(1);
+  expect(await tryOpen('host-2', { join, replaces: firstId })).toMatchObject({
+    error: { code: 'taken', message: expect.stringContaining(`replaces: '${host.id}'`) },
+  });
+  await host.close();
+  host = await open('host-1', { replaces: firstId });
+  must(await host.returnRange(ranges[0] as string));
+  expect(must(await rival.requestRange(patiently))).toMatchObject([{ cidr: ranges[0] }]);
+});
+
+it('one of two hosts is reinstalled, although its register had no guardians', async () => {
+  const a = await found(pods);
+  const lost = await add('b', a);
+  const ranges = own(lost);
+  await stop(lost, a);
+  expect(own(await add('b-again', a, { replaces: lost.id }))).toEqual(ranges);
 });

@@ -64,6 +64,21 @@ const rules: readonly Rule[] = [
     summary: 'Pool {{ $labels.pool }} is over 90% full, not counting hosts that are down.',
   },
   {
+    alert: 'HedgerowNoFreeRange',
+    // A disabled pool has no capacity.
+    expr: 'min by (pool) (hedgerow_pool_ranges{use="free"}) == 0 and max by (pool) (hedgerow_pool_capacity_addresses) > 0',
+    for: '5m',
+    advice: {
+      ...waitingCatalogue.space,
+      impact: 'requestRange() fails, and a new peer cannot open.',
+      steps: [
+        'Call peers() to see which peers have the ranges.',
+        'Widen the pool with setPool(), or free the ranges of a destroyed peer with remove() and `now: true`.',
+      ],
+    },
+    summary: 'Pool {{ $labels.pool }} has no free range.',
+  },
+  {
     alert: 'HedgerowGuardiansOutOfReach',
     expr: 'hedgerow_guardians{reachable="yes"} <= on (instance) (hedgerow_guardians{reachable="no"} > 0)',
     for: '5m',

@@ -107,9 +107,11 @@ export type {
 } from './contract/pools.ts';
 export type {
   AddressRange,
+  PeerReport,
   RangeAllocation,
   RangeChange,
   RangePeer,
+  RangePoolUse,
   RangeRemoval,
   RangeRequest,
   RangeScope,

@@ -20,6 +20,38 @@ const hostMutant = (features: readonly string[], ...parts: Parameters<typeof mut
 });
 
 export const ranges: readonly Mutant[] = [
+  situationMutant(
+    'reinstalledInFullPool',
+    'pinsEndedEarly',
+    'a replacement ends the pins of the former peer before it has the ranges',
+    'ranges/succession.ts',
+    'this.missing.length === 0 && keeper',
+    'keeper',
+  ),
+  situationMutant(
+    'reinstalledInFullPool',
+    'inheritedViaReserve',
+    'a replacement ends the hold-down of a range in one write, and opens it in the next',
+    'cluster/requests/inherit.ts',
+    "queueIntent(turn, { kind: 'change', change: { kind: 'commit', pool: name, block: prefix } });",
+    '',
+  ),
+  situationMutant(
+    'reinstalledInFullPool',
+    'inheritedDroppedAtStart',
+    'a replacement that restarts takes a range that it has opened, but not pinned, for a spare block',
+    keeperFile,
+    'return blocksWith(ranges, inherited);',
+    'return ranges;',
+  ),
+  situationMutant(
+    'reinstalledInFullPool',
+    'pinnedGrantedAsReserve',
+    'an heir ends the hold-down of a pinned block in order to grant it to the replacement',
+    'cluster/exchange/donor.ts',
+    'const staysInHoldDown = !isWaiting && holdsPinnedBlock(turn, { pool: pool.name, prefix: block });',
+    "const staysInHoldDown = false; if (!isWaiting && holdsPinnedBlock(turn, { pool: pool.name, prefix: block })) queueIntent(turn, { kind: 'change', change: { kind: 'rested', pool: pool.name, prefix: block } });",
+  ),
   hostMutant(
     ['smallPool'],
     'idleRangeCloses',
@@ -81,7 +113,7 @@ export const ranges: readonly Mutant[] = [
     'restoreKeepsReturned',
     'a restored peer keeps the ranges that it has returned since',
     keeperFile,
-    'const ranges = this.#rangesAfter(statement);',
+    'const ranges = this.#withInherited(this.#rangesAfter(statement));',
     'const ranges = blocksWith(this.stored, this.#rangesAfter(statement));',
   ),
   mainMixMutant(

@@ -60,6 +60,7 @@ import {
   unguardedRollback,
   unknownStart,
 } from './returning.ts';
+import { secondDaySituations } from './secondDaySituations.ts';
 import { starvationSituations } from './starving.ts';
 import { stickyNameSituations } from './stickyNames.ts';
 import { thirdHost } from './thirdHost.ts';
@@ -247,6 +248,7 @@ export const situations = {
   ...pinSituations,
   ...rangeSituations,
   ...rangeWaits,
+  ...secondDaySituations,
   ...hostRangeSituations,
   ...fixedAddresses,
   ...holdDowns,

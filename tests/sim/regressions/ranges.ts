@@ -5,6 +5,26 @@ import type { Regression } from './regression.ts';
 export const ranges: readonly Regression[] = [
   {
     ...mutant(
+      'refusedNewcomerGuards',
+      'a newcomer that found the pool full stays a guardian, so three peers survive no outage',
+      'cluster/register/newcomers.ts',
+      'state.offline?.chosen === undefined ||',
+      'true ||',
+    ),
+    situation: 'refusedNewcomer',
+  },
+  {
+    ...mutant(
+      'delayedSpaceIsNoSpace',
+      'a peer without a quorum reports its spare blocks as held, so a request fails with no-space',
+      'cluster/exchange/surveyAnswer.ts',
+      'return !quarantined && offline?.chosen !== undefined;',
+      'return false;',
+    ),
+    situation: 'donorWithoutQuorum',
+  },
+  {
+    ...mutant(
       'reservedOnlyBlockUsable',
       'a block with only its broadcast address left counts as usable, so a node opens and withdraws it without end',
       'book/automatic.ts',

@@ -13,4 +13,6 @@ export { announcesRanges, type ListedRange, listRanges, publishedRanges } from '
 export { RangeListFollower } from './listChanges.ts';
 export { freesRanges } from './removal.ts';
 export { RangeAttempt, type RangeWant } from './request.ts';
+export { Succession } from './succession.ts';
+export { countRanges } from './use.ts';
 export { wantOfPools, wantOfPrefixes } from './want.ts';

@@ -5,6 +5,7 @@
  * withdraws no block before it knows whether its disk lacks a range.
  */
 import { bitsOf, formatAddress, prefixOf } from '../address/index.ts';
+import { departedPins } from '../cluster/blocks/index.ts';
 import type { Env, Input, OfflineMarks, Piece } from '../cluster/contract/index.ts';
 import {
   blocksAmong,
@@ -99,7 +100,7 @@ export class RangeKeeper {
   settle(): Result<void> {
     const statement = this.#settlement === undefined ? confirmedStatement(this.ports) : undefined;
     if (statement === undefined) return ok(undefined);
-    const ranges = this.#rangesAfter(statement);
+    const ranges = this.#withInherited(this.#rangesAfter(statement));
     const settlement = {
       gained: blocksWithout(ranges, this.stored),
       lost: blocksWithout(this.stored, ranges),
@@ -187,6 +188,16 @@ export class RangeKeeper {
       listsBlock(blocks, block) &&
       this.ports.state.pools.get(block.pool)?.disabled !== true;
     return ranges.filter((block) => this.#useOf(block) === 'committed' || mayReopen(block));
+  }
+
+  /** Adds the open blocks that a departed peer pins. This peer replaces that one, and stopped before it had pinned them. */
+  #withInherited(ranges: readonly Piece[]): readonly Piece[] {
+    if (this.ports.state.isLeaving) return ranges;
+    const pinned = departedPins(this.ports.env).flatMap(({ blocks }) => blocks);
+    const inherited = estateOf(this.ports.state)
+      .holdings.filter((each) => each.use === 'committed' && listsBlock(pinned, each))
+      .map(({ pool, prefix }) => ({ pool, prefix }));
+    return blocksWith(ranges, inherited);
   }
 
   #useOf({ pool, prefix }: Piece): string | undefined {

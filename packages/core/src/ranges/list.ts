@@ -30,13 +30,20 @@ export function publishedRanges(replica: Replica): readonly ListedRange[] {
   return inAddressOrder(ownedRanges(replica));
 }
 
-/** The other member that has this block as a range. That includes a departed peer whose ranges were not freed. */
-export function findRangeHolder({ ports }: RangeKeeper, block: Piece): MemberId | undefined {
+/** The other member that has this block as a range. That includes a departed peer whose ranges were not freed, apart from `except`. */
+export function findRangeHolder(
+  { ports }: RangeKeeper,
+  block: Piece,
+  except?: MemberId,
+): MemberId | undefined {
   const { replica } = ports.env;
   const departed = pinnedRanges(replica).filter(({ member }) => replica.registers.isGone(member));
   return [...ownedRanges(replica), ...departed].find(
     ({ member, pool, prefix }) =>
-      member !== ports.state.member && pool === block.pool && prefix === block.prefix,
+      member !== ports.state.member &&
+      member !== except &&
+      pool === block.pool &&
+      prefix === block.prefix,
   )?.member;
 }
 

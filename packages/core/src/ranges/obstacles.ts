@@ -78,7 +78,7 @@ function refuseTaken({ ports }: RangeKeeper, holder: MemberId, { prefix }: Piece
     );
   return refuse(
     'taken',
-    `${prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or ${freeingCall(holder)} if its host is destroyed.`,
+    `${prefix} is a range of peer ${name} (${holder}). Call returnRange() there, or ${freeingCall(holder)} if its host is destroyed. If this host ran that peer, and lost its state, open it with \`replaces: '${holder}'\`.`,
   );
 }
 

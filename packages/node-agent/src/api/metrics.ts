@@ -161,6 +161,10 @@ function addSpaceMetrics(registry: Registry, sample: MetricsSample): void {
       for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
         metric.set({ pool: counts.pool, use }, counts[use]);
   });
+  gauge(registry, 'pool_ranges', 'Ranges of a whole pool', ['pool', 'use'], (metric) => {
+    for (const { pool, ranges } of sample.pools)
+      for (const [use, count] of Object.entries(ranges ?? {})) metric.set({ pool, use }, count);
+  });
   gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (metric) => {
     for (const { name, durableAddresses = 0 } of sample.status.pools)
       metric.set({ pool: name }, durableAddresses);

@@ -64,6 +64,8 @@ export interface PoolCounts {
   readonly withheld: number;
   /** The number of addresses that this node may allocate automatically, whether they are free or in use. */
   readonly capacity: number;
+  /** Only on a peer of `openRanges`, whose counts cover the whole pool and have no cap. Each address of a range counts as used. */
+  readonly ranges?: { readonly used: number; readonly free: number };
 }
 
 /** The result of `hedgerow addr gc`. */

@@ -20,6 +20,11 @@ export interface RangesOptions<Value = unknown> extends IpamOptions {
   readonly ranges?: readonly string[] | undefined;
   /** Up to 1,024 bytes of JSON that other peers see as `range.peer.value`, such as a public key. Pass it at every start. */
   readonly value?: Value | undefined;
+  /**
+   * The id of the peer that this host ran before it lost its state directory. The start removes that peer, and gets its ranges,
+   * which are never free in between. It refuses with `cannot-remove` while that peer runs. Once it has succeeded, it has no effect.
+   */
+  readonly replaces?: string | undefined;
 }
 
 /** The peer that has a range. */
@@ -31,6 +36,25 @@ export interface RangePeer<Value = unknown> {
   readonly addresses: readonly string[];
   /** The peer's option `value`, if it has published one. */
   readonly value?: Value;
+}
+
+/** A member of the cluster, with or without ranges. */
+export interface PeerReport<Value = unknown> extends RangePeer<Value> {
+  /** The `cidr` of each of its ranges, in address order. */
+  readonly ranges: readonly string[];
+  /** Whether this peer is connected to it. Undefined if this peer cannot tell: in a large cluster, most pairs need no connection. */
+  readonly isReachable: boolean | undefined;
+}
+
+/** How full a pool is, in ranges. */
+export interface RangePoolUse {
+  readonly name: string;
+  /** The pool's prefix. */
+  readonly cidr: string;
+  /** The ranges that peers and hosts have, or that removed peers keep unused. */
+  readonly used: number;
+  /** The ranges that peers can still get without naming them, so none in a `static` or `exclude` area or a disabled pool. */
+  readonly free: number;
 }
 
 /** A prefix that belongs to one peer. */
@@ -107,6 +131,10 @@ export interface Ranges<Value = unknown> extends AsyncDisposable {
   returnRange(cidr: string): Promise<IpamResult<void>>;
   /** Lists the ranges of all peers and hosts in address order, as far as gossip has reported them. No two overlap. */
   list(): IpamResult<readonly AddressRange<Value>[]>;
+  /** Lists the current peers and hosts, including this peer and those without a range. */
+  peers(): IpamResult<readonly PeerReport<Value>[]>;
+  /** Counts the used and the free ranges of each pool, as far as gossip has reported them. */
+  pools(): IpamResult<readonly RangePoolUse[]>;
   /**
    * Reports each range of `list` as `added`, and then the changes of that list. A slow reader gets only the net changes.
    * The iteration ends when `signal` aborts or the peer closes.

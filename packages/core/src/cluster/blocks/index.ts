@@ -66,7 +66,7 @@ export {
   openOfflineBlockEarly,
   reopenWithdrawnBlock,
 } from './open.ts';
-export { applyHoldDownWaivers, departedPins, pinsOfOthers } from './pinned.ts';
+export { applyHoldDownWaivers, departedPins, holdsPinnedBlock, pinsOfOthers } from './pinned.ts';
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export {

@@ -1,14 +1,16 @@
 /**
  * The heir's side of pins. A forgotten member may boot at any time and allocate from the blocks that it pinned.
  *
- * Guarantee: `endHoldDown`, the only way out of a hold-down, leaves every block that another member pins in it.
+ * Guarantee: `endHoldDown` leaves every block that another member pins in hold-down. The only other way out is for that
+ * member's replacement (requests/inherit.ts).
  */
 import { covers, formatPrefix, overlaps, prefixOf, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { containing } from '../../estate/index.ts';
 import type { PinStatement } from '../../membership/pins.ts';
 import type { Env, Piece } from '../contract/index.ts';
-import { estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { estateOf, listsBlock, type NodeState, type Turn } from '../state/index.ts';
 import { isChangePending, queueIntent } from '../writes/index.ts';
 
 type Node = { readonly state: NodeState; readonly env: Pick<Env, 'replica'> };
@@ -49,6 +51,14 @@ export function createPinCheck(node: Node): (piece: Piece) => boolean {
     byPool.set(pool, pins);
     return pins.length > 0 && subtract(prefixOf(prefix), pins).length === 0;
   };
+}
+
+/** True if this node has the block in hold-down, and a departed member pins it. */
+export function holdsPinnedBlock({ state, env }: Node, block: Piece): boolean {
+  const holding = containing(estateOf(state).holdings, block.pool, prefixOf(block.prefix));
+  return (
+    holding?.use === 'resting' && departedPins(env).some(({ blocks }) => listsBlock(blocks, block))
+  );
 }
 
 /** Queues the end of a prefix's hold-down, except for its pinned blocks. */

@@ -8,6 +8,7 @@ import { earmarkOf, isSameTarget } from '../../estate/earmarks.ts';
 import {
   applyChange,
   type Change,
+  containing,
   type Estate,
   grantBody,
   type Holding,
@@ -163,15 +164,16 @@ function intentToChange(
   };
 }
 
-/** Builds the grant of the holding that the intent names, with its durable addresses, if it is still in hold-down. */
+/** Builds the grant of the prefix that the intent names, with its durable addresses, if it is still in hold-down. */
 function grantInHoldDown(
   turn: Turn,
   estate: Estate,
   { to, pool, prefix }: Extract<Intent, { kind: 'grant' }>,
 ): Change | undefined {
-  const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === prefix);
+  if (prefix === undefined) return undefined;
+  const holding = containing(estate.holdings, pool, prefixOf(prefix));
   if (holding?.use !== 'resting') return undefined;
-  const body = grantBody(estate, turn.state.network, pool, holding.prefix, to);
+  const body = grantBody(estate, turn.state.network, pool, prefix, to);
   return {
     kind: 'grant',
     to,

@@ -143,7 +143,10 @@ export type Message =
        * grants it without another request.
        */
       readonly isWaiting?: true;
-      /** With `isWaiting`: the container requests an address of this block, so no other block would do. */
+      /**
+       * No other block would do. With `isWaiting`, the container requests an address of this block. Without, the requester
+       * also accepts a pinned block that stays in hold-down.
+       */
       readonly isRequested?: true;
       /**
        * With `isWaiting`, marks the request as part of a burst. After `more`, the donor waits briefly for the next

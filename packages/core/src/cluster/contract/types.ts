@@ -172,6 +172,8 @@ export type Input =
   | { readonly type: 'namedRanges'; readonly ranges: readonly Cidr[] }
   /** Replaces the `chosenBlocks` of the start. `isEstablished` means that the peer's first start has succeeded. */
   | { readonly type: 'chosen'; readonly blocks: readonly Piece[]; readonly isEstablished: boolean }
+  /** The program of a peer replaces the departed member `former`, and asks for one of the blocks that it pins. */
+  | ({ readonly type: 'inherit'; readonly former: MemberId } & Piece)
   /** The program of a peer confirms that its copied state directory lacks nothing. */
   | { readonly type: 'restoreConfirmed' }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */

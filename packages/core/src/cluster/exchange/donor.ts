@@ -31,6 +31,7 @@ import { hasUsedHalfOfLimit } from '../../replica/limits.ts';
 import {
   capacityOf,
   closeBlock,
+  holdsPinnedBlock,
   isClosable,
   overlapSize,
   usableEstate,
@@ -143,7 +144,7 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, usage?: 
   const { block } = message;
   if (block === undefined || message.isRequested !== true)
     return grantSpace(turn, from, pool, message);
-  const why = grantRequestedBlock(turn, from, pool, block, usage);
+  const why = grantRequestedBlock(turn, from, pool, { ...message, block }, usage);
   if (why !== undefined) refuse(why);
 }
 
@@ -155,7 +156,7 @@ function grantRequestedBlock(
   turn: Turn,
   to: MemberId,
   pool: Pool,
-  block: Cidr,
+  { block, isWaiting }: Request & { readonly block: Cidr },
   usage: BlockStock | undefined,
 ): GrantRefusal | undefined {
   const { state } = turn;
@@ -166,7 +167,10 @@ function grantRequestedBlock(
     intent.prefix === block;
   if (isIntentPending(state, isQueued)) return undefined;
   if (!quotaAllowsBlock(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
-  const { refusal, shouldClose } = checkRequestedBlock(turn, pool, block, usage);
+  const staysInHoldDown = !isWaiting && holdsPinnedBlock(turn, { pool: pool.name, prefix: block });
+  const { refusal, shouldClose } = staysInHoldDown
+    ? {}
+    : checkRequestedBlock(turn, pool, block, usage);
   if (refusal !== undefined && !shouldClose) return refusal;
   const isRenewal = shouldClose && state.promised.get(blockKey(pool.name, block))?.to === to;
   const cost = isSticky(state, pool.name, block) ? stickyGrantTokenCost : waitingGrantTokenCost;
@@ -174,7 +178,13 @@ function grantRequestedBlock(
     return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
   if (shouldClose) closeForRequester(turn, to, pool, block);
-  else queueIntent(turn, { ...grant, minLeft: 0, prefix: block });
+  else
+    queueIntent(turn, {
+      ...grant,
+      minLeft: 0,
+      prefix: block,
+      ...(staysInHoldDown && { rest: true }),
+    });
   return refusal;
 }
 

@@ -25,6 +25,7 @@ import {
   isOfflineBlock,
   isOutsideZone,
   isSticky,
+  listsBlock,
   type NodeState,
   send,
   type Turn,
@@ -78,11 +79,13 @@ export function buildSurveyAnswer(
   const inCooldownCount = mayGrant
     ? countAddresses(usableEstate(turn, 'grantSoon'), 'reserve') - offeredCount
     : 0n;
+  const delayedCount = !mayGrant && grantsLater(state) ? countAddresses(usable, 'reserve') : 0n;
   const unavailableCount =
     countAddresses(estate, 'resting') +
     countAddresses(usable, 'reserve') -
     offeredCount -
-    inCooldownCount;
+    inCooldownCount -
+    delayedCount;
   // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
   // their records.
   const unstoredHoldings = estate.holdings.filter(
@@ -109,12 +112,24 @@ export function buildSurveyAnswer(
     ...counts,
     ...(inCooldownCount > 0n && withReserveInCooldown(turn, pool, counts, inCooldownCount)),
     stranded: toSafeNumber(BigInt(counts.stranded)),
-    moving: toSafeNumber(incomingReserve + unopenedCount + movingInBlocks),
+    moving: toSafeNumber(incomingReserve + unopenedCount + movingInBlocks + delayedCount),
     reserve,
     idle: idle.slice(0, maxOfferedBlocks),
     held: toSafeNumber(unavailableCount + BigInt(counts.held)),
     owned: toSafeNumber(ownedCount),
   };
+}
+
+/**
+ * True for a peer of `openRanges` that cannot grant only while it leaves or lacks a quorum. Its spare blocks count as
+ * moving, because a program that hears of no free block is told to widen the pool.
+ */
+function grantsLater({ quarantined, offline }: NodeState): boolean {
+  return !quarantined && offline?.chosen !== undefined;
+}
+
+function classifyUngrantable({ state }: Turn, block: Block): BlockAvailability {
+  return grantsLater(state) && !listsBlock(state.offline?.chosen, block) ? 'moving' : 'held';
 }
 
 /** Adds the reserve addresses whose cooldown has come from a draining node to those of the open blocks. */
@@ -187,7 +202,9 @@ function countFreeInBlocks(
     // free, although the pool is not full.
     const usage = isOutsideZone(turn.state, pool.name) ? withFreeCount(reported) : reported;
     if (usage.free <= 0) continue;
-    const availability = mayGrant ? classifyBlock(turn, block, usage) : 'held';
+    const availability = mayGrant
+      ? classifyBlock(turn, block, usage)
+      : classifyUngrantable(turn, block);
     if (availability === 'idle') idle.push(block);
     else counts[availability] += usage.free;
     if (availability === 'cooling') cooldowns.push(Math.ceil(usage.cooldownMs));

@@ -37,6 +37,7 @@ import {
   isDraining,
   isMemberDeleted,
   isReachable,
+  seemsAlive,
   stretchInCrowd,
 } from '../members/index.ts';
 import {
@@ -266,16 +267,20 @@ export function checkTimeout(turn: Turn, proposing: ProposerWithTimer): GoalOutc
 
 /**
  * True if a change of guardians waits only for drained or deleted members that are unreachable. The retries would take
- * half a minute, in which the current guardians may be drained and switched off too.
+ * half a minute, in which the current guardians may be drained and switched off too. A peer of `openRanges` waits for
+ * no unreachable member, because its program's requests queue behind the change.
  */
-function isEnlistHopeless({ state }: Turn, { proposer: { phase } }: ProposerWithTimer): boolean {
-  if (phase.kind !== 'enlisting' || !hasActiveDrainOrder(state)) return false;
+function isEnlistHopeless(turn: Turn, { proposer: { phase } }: ProposerWithTimer): boolean {
+  const { state } = turn;
+  const isPeer = state.offline?.chosen !== undefined;
+  if (phase.kind !== 'enlisting' || !(isPeer || hasActiveDrainOrder(state))) return false;
   return phase.next.members
     .filter((each) => !phase.ready.includes(guardianKey(each)))
     .every(
       ({ member }) =>
         isMemberDeleted(state, member) ||
-        (isDraining(state, member) && !isReachable(state, member)),
+        (isDraining(state, member) && !isReachable(state, member)) ||
+        (isPeer && !seemsAlive(turn, member)),
     );
 }
 

@@ -91,7 +91,7 @@ import {
   syncIfDue,
   syncNextPeer,
 } from '../replication/index.ts';
-import { onAddressRequested, onRequestRefused } from '../requests/index.ts';
+import { onAddressRequested, onInheritBlock, onRequestRefused } from '../requests/index.ts';
 import { isClone, type LocalMessage, type Turn } from '../state/index.ts';
 import {
   initOfflineState,
@@ -186,6 +186,8 @@ function onHostInput(turn: Turn, input: Input): void {
       return input.requested === undefined
         ? onBlockWanted(turn, input)
         : onAddressRequested(turn, input.pool, input.requested);
+    case 'inherit':
+      return onInheritBlock(turn, input);
     case 'published':
       return onBlockPublished(turn, input);
     case 'withdrawn':

@@ -28,7 +28,7 @@ export type Intent =
       readonly promisedTo?: HandoverTarget;
       /** Present if `prefix` is a withdrawn block that is granted with its durable addresses. */
       readonly keepsDurable?: true;
-      /** Present if `prefix` is a holding in hold-down, which is granted as it is. */
+      /** Present if `prefix` is in hold-down, and is granted as it is. */
       readonly rest?: true;
     }
   | { readonly kind: 'publish'; readonly entries: readonly SignedEntry[] }

@@ -32,7 +32,7 @@ import { oneOwnerPerBlock } from './ownerCounts.ts';
 import { onlyPinsOpened, pinsRespected } from './pins.ts';
 import { noExcludedAllocation, withinRanges } from './poolRules.ts';
 import { idleTrafficBounded, noWriteStorm } from './quiet.ts';
-import { rangeListsConverge, rangesDisjoint, rangesKept } from './ranges.ts';
+import { rangeListsConverge, rangesDisjoint, rangesInherited, rangesKept } from './ranges.ts';
 import { deadSpaceReclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
@@ -41,6 +41,10 @@ import { stopsAfterRemoval } from './stopsAfterRemoval.ts';
 import { unconfirmedDiskChecker } from './unconfirmedDisk.ts';
 import { unionLaws } from './unionLaws.ts';
 import { movedToZone, withinZone } from './zones.ts';
+
+function rangeSafetyCheckers(): readonly Checker[] {
+  return [rangesDisjoint(), rangesKept(), rangesInherited()];
+}
 
 /** One checker for each invariant. */
 export function allCheckers(): readonly Checker[] {
@@ -58,8 +62,7 @@ export function allCheckers(): readonly Checker[] {
     offlineBlocksExpire(),
     pinsRespected(),
     onlyPinsOpened(),
-    rangesDisjoint(),
-    rangesKept(),
+    ...rangeSafetyCheckers(),
     hostRangesKept(),
     noNeedlessRange(),
     allocationsSurvive(),

@@ -93,6 +93,8 @@ export function pinsRespected(): Checker {
     const { cluster, member, name } = node;
     const { from, to } = cluster.space.range(holding.pool, holding.prefix);
     for (const pinner of cluster.nodes.filter((each) => each.member !== member)) {
+      // The peer that replaces the pinner runs on the same host.
+      if (holding.use === 'committed' && node.program?.replaces?.former === pinner.member) continue;
       if (pinner.disk.revived?.includes(holding.prefix))
         cluster.excuse('S24', 'offline blocks of a restored disk');
       for (const block of pins.claimedBlocks(pinner)) {

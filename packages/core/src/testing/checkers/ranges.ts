@@ -98,6 +98,44 @@ export function rangesKept(): Checker {
   };
 }
 
+/**
+ * S26 for reinstalled hosts. Until its new peer reports a range that the host still uses, that range is in no reserve, and
+ * no other program uses it. An operator who removes the former peer with `now` declares that the host uses nothing.
+ */
+export function rangesInherited(): Checker {
+  const forgetNowCommands = new ForgetNowCommands();
+  const freed = new Set<string>();
+  const awaited = ({ nodes }: World): readonly (readonly [Machine, Cidr])[] =>
+    nodes.flatMap((host) => {
+      const { former = '', ranges = [] } = host.program?.replaces ?? {};
+      if (host.isDead || freed.has(former) || isRemoved(host.cluster, host.member)) return [];
+      return ranges
+        .filter((range) => !limitOfRange(host, range))
+        .map((range) => [host, range] as const);
+    });
+  return {
+    invariant: 'S26',
+    says: 'the ranges of a reinstalled host are never free',
+    register(node, _, { holdings }) {
+      const reserve = holdings.filter(({ use }) => use === 'reserve');
+      const [host, range] =
+        awaited(node.cluster).find(([, each]) =>
+          reserve.some(({ prefix }) => covers(prefixOf(prefix), prefixOf(each))),
+        ) ?? [];
+      return host && `${host.name} uses ${range}, which is in the reserve of ${node.name}`;
+    },
+    stepped(node, input) {
+      const { replaces, ranges } = node.program ?? {};
+      if (ranges === undefined) return undefined;
+      for (const { member } of forgetNowCommands.stepped(node, input))
+        if (replaces?.former !== member || !replaces.hasEndedPins) freed.add(member);
+      const [host, range] =
+        awaited(node.cluster).find(([, each]) => !node.isDead && ranges.includes(each)) ?? [];
+      return host && `${host.name} and ${node.name} both use ${range}`;
+    },
+  };
+}
+
 /** L18: at the end, each peer can use its ranges, and all peers list the same ones. */
 export function rangeListsConverge(): Checker {
   return {

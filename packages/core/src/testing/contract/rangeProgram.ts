@@ -9,6 +9,18 @@ export interface PoolCall {
   readonly outcome: 'ok' | 'refused' | undefined;
 }
 
+/** @internal What a host that lost its state directory keeps of its former peer. */
+export interface Reinstallation {
+  /** The former peer's member id. */
+  readonly former: string;
+  /** The ranges that the host still uses, and that the new peer has not reported yet. */
+  ranges: readonly Cidr[];
+  /** True once the program has ordered the end of the former peer's pins. */
+  hasEndedPins?: boolean;
+  /** Orders the former peer's removal. */
+  remove(now: boolean): void;
+}
+
 /**
  * A program that uses its ranges on its host, also while its peer is down. A call returns false if it is refused at
  * once, as while the peer is down or suspended.
@@ -42,6 +54,10 @@ export interface RangeProgram {
   ): { readonly member: string; readonly now: boolean } | undefined;
   /** @internal Applies one setting, such as `static+=CIDR`. Signing an attempt takes `signMs` milliseconds. */
   setPool(pool: string, setting: string, signMs?: number): PoolCall;
+  /** @internal The error code of the last request that has ended. Undefined if it succeeded. */
+  readonly lastRefusal: string | undefined;
+  /** @internal Set on a reinstalled host before its first start. */
+  replaces: Reinstallation | undefined;
   /** @internal Gives the peer another name, from its next start. */
   rename(name: string): void;
   /** @internal True if the peer stores this record of its offline blocks without a sync. */

@@ -1,7 +1,7 @@
 /** The events of a run with the option `ranges`: what programs call, and how operators replace their hosts. */
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Argument, FaultEvent, Machine } from '../contract/index.ts';
-import { allowGoBackAgain } from '../truth/index.ts';
+import { allowGoBackAgain, isRemoved } from '../truth/index.ts';
 import { nodeDeathEvent, tellForget } from './departures.ts';
 import { guardedRollbackEvent } from './disks.ts';
 import { nodeAt, rateOf } from './pick.ts';
@@ -13,7 +13,8 @@ export type RangeEventName =
   | 'returnRange'
   | 'killInCall'
   | 'restoreAfterCall'
-  | 'replacePeer';
+  | 'replacePeer'
+  | 'reinstallPeer';
 
 const arg = (name: string, says: string, most = 1023): Argument => ({ name, says, least: 0, most });
 const nodeArg = arg('node', 'the peer');
@@ -181,6 +182,38 @@ function remove(caller: Machine, lost: string, name: string): void {
   tellForget(caller, member, now);
 }
 
+const reinstallPeer = defineEvent(
+  'reinstallPeer',
+  [
+    arg('node', 'the host that loses its state directory'),
+    arg('joinMs', 'when it starts a new peer', 60_000),
+    arg('killMs', 'when that peer is killed once', 10_000),
+  ],
+  rateOf('churn'),
+  (cluster, [pick = 0, joinMs = 0, killMs = 0]) => {
+    const lost = nodeAt(cluster, pick);
+    const { member: former, program } = lost;
+    if (program?.own === undefined || isRemoved(cluster, former)) return undefined;
+    if (cluster.nodesOf(former).length > 1 || cluster.liars.has(former)) return undefined;
+    const { ranges } = program;
+    if (nodeDeathEvent.play(cluster, [pick]) === undefined) return undefined;
+    lost.buriedBy = undefined;
+    cluster.tried.add('die');
+    cluster.after(joinMs, () => {
+      const successor = cluster.addNode();
+      const remove = (now: boolean): void => {
+        cluster.tried.add('forget');
+        // The program calls from within a step of its agent.
+        cluster.after(0, () => successor.isUp && tellForget(successor, former, now));
+      };
+      if (successor.program) successor.program.replaces = { former, ranges, remove };
+      successor.start();
+      cluster.after(killMs, () => restart(successor, replacementRestartMs));
+    });
+    return `${lost.name} loses its state directory, while its host uses ${ranges.join(' ')}`;
+  },
+);
+
 /** The ordinary calls of a program. */
 export const rangeWorkloadEvents: readonly FaultEvent[] = calls;
 
@@ -190,6 +223,7 @@ export const rangeEvents: readonly FaultEvent[] = [
   killInCall,
   restoreAfterCall,
   replacePeer,
+  reinstallPeer,
 ];
 
 /** The events that need containers, a run directory, or an option that `openRanges` lacks. */

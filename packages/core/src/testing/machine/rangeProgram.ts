@@ -12,6 +12,7 @@ import {
   RangeKeeper,
   RangeListFollower,
   type RangeRecord,
+  Succession,
   wantOfPools,
   wantOfPrefixes,
 } from '../../ranges/index.ts';
@@ -21,6 +22,8 @@ import { beginPoolCall } from './poolChanges.ts';
 
 /** The `waitMs` of each request. */
 const requestWaitMs = 10_000;
+/** The least time between two orders to remove the peer that this one replaces. Milliseconds. */
+const removalRetryMs = 5_000;
 
 /** What the program needs of one start of its agent. */
 export interface PeerAgent {
@@ -45,6 +48,8 @@ export class SimRangeProgram implements RangeProgram {
   name: string;
   ranges: readonly Cidr[] = [];
   outdated: readonly Cidr[] = [];
+  lastRefusal: string | undefined;
+  replaces: RangeProgram['replaces'];
   readonly #node: Machine;
   /** The keeper of the running agent. */
   #keeper: RangeKeeper | undefined;
@@ -53,6 +58,9 @@ export class SimRangeProgram implements RangeProgram {
     | { readonly follower: RangeListFollower; readonly seen: Map<Cidr, ListedRange> }
     | undefined;
   readonly #requests = new Set<Request>();
+  /** This start's work on `replaces`, until that is done. */
+  #succession: Succession | undefined;
+  #removedAtMs = Number.NEGATIVE_INFINITY;
   /** True once this start has read its settled ranges. */
   #hasReadOwn = false;
 
@@ -81,7 +89,8 @@ export class SimRangeProgram implements RangeProgram {
   /** The keeper, if the program can call it now. */
   get #callableKeeper(): RangeKeeper | undefined {
     const { pausedUntilMs, slowMs, cluster } = this.#node;
-    return pausedUntilMs > cluster.nowMs + slowMs ? undefined : this.#activeKeeper;
+    const isOpening = this.#succession !== undefined;
+    return isOpening || pausedUntilMs > cluster.nowMs + slowMs ? undefined : this.#activeKeeper;
   }
 
   /** Loads the ranges before the reducer starts. A peer that has never stored any requests its first ones. */
@@ -92,13 +101,16 @@ export class SimRangeProgram implements RangeProgram {
     this.#keeper = new RangeKeeper(ports, this.#node.disk.ranges);
     this.#watch = { follower: new RangeListFollower(this.#keeper), seen: new Map() };
     this.#hasReadOwn = false;
-    if (this.#keeper.isNew) this.#begin(undefined, 6 * requestWaitMs);
+    this.#succession = this.replaces && new Succession(this.#keeper, this.replaces.former);
+    if (this.#succession !== undefined) this.#repeatWhile(this.#succession);
+    else if (this.#keeper.isNew) this.#begin(undefined, 6 * requestWaitMs);
   }
 
   /** Ends all calls, because the process was killed. */
   killed(): void {
     this.#keeper = undefined;
     this.#watch = undefined;
+    this.#succession = undefined;
     this.#requests.clear();
     this.outdated = [];
   }
@@ -109,6 +121,7 @@ export class SimRangeProgram implements RangeProgram {
     if (keeper === undefined) return;
     keeper.settle();
     this.#readOwn(keeper);
+    this.#advanceSuccession(keeper);
     for (const request of this.#requests) this.#advanceRequest(keeper, request);
   }
 
@@ -226,6 +239,8 @@ export class SimRangeProgram implements RangeProgram {
     const added = ranges.filter((each) => !this.ranges.includes(each));
     if (added.length === 0) return;
     this.ranges = [...this.ranges, ...added];
+    if (this.replaces)
+      this.replaces.ranges = this.replaces.ranges.filter((each) => !added.includes(each));
     this.#node.cluster.say(() => `${this.#node.name} uses the ranges ${added.join(' ')}`);
   }
 
@@ -233,12 +248,34 @@ export class SimRangeProgram implements RangeProgram {
     const { cluster } = this.#node;
     const request = { cidr, untilMs: cluster.nowMs + waitMs };
     this.#requests.add(request);
+    this.#repeatWhile(request);
+  }
+
+  /** Advances the program at intervals, for as long as this work is under way. */
+  #repeatWhile(work: Request | Succession): void {
+    const { cluster } = this.#node;
     const repeat = (): void => {
-      if (!this.#requests.has(request)) return;
+      if (work instanceof Succession ? work !== this.#succession : !this.#requests.has(work))
+        return;
       if (this.#node.pausedUntilMs <= cluster.nowMs) this.advance();
       cluster.after(RangeAttempt.repeatMs, repeat);
     };
     cluster.after(RangeAttempt.repeatMs, repeat);
+  }
+
+  /** Unlike the library, the program never gives up: that stands for a service manager that starts it again. */
+  #advanceSuccession(keeper: RangeKeeper): void {
+    const { replaces } = this;
+    const step = keeper === this.#activeKeeper ? this.#succession?.advance() : undefined;
+    if (replaces === undefined || !step?.ok || keeper !== this.#keeper) return;
+    const { nowMs } = this.#node.cluster;
+    if (step.value !== 'remove') this.#use(prefixesOf(keeper.usable));
+    if (step.value === 'done') this.#succession = undefined;
+    else if (nowMs - this.#removedAtMs >= removalRetryMs) {
+      this.#removedAtMs = nowMs;
+      replaces.hasEndedPins ||= step.value === 'end-pins';
+      replaces.remove(step.value === 'end-pins');
+    }
   }
 
   #advanceRequest(keeper: RangeKeeper, request: Request): void {
@@ -248,8 +285,9 @@ export class SimRangeProgram implements RangeProgram {
     if (isActive && outcome === undefined && cluster.nowMs < request.untilMs) return;
     if (!this.#requests.delete(request)) return;
     request.attempt?.end();
+    this.lastRefusal = outcome?.ok ? undefined : (outcome?.error.code ?? 'not-ready');
     if (outcome?.ok) this.#use(prefixesOf(outcome.value));
-    else cluster.say(() => `${name} gets no range: ${outcome?.error.code ?? 'not-ready'}`);
+    else cluster.say(() => `${name} gets no range: ${this.lastRefusal}`);
   }
 
   #attempt(keeper: RangeKeeper, request: Request): Result<readonly Piece[]> | undefined {

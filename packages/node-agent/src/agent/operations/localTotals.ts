@@ -1,6 +1,13 @@
 /** Counts the addresses that this node owns, each under exactly one state. */
 
-import { type Address, contains, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
+import {
+  type Address,
+  bitsOf,
+  contains,
+  type Prefix,
+  prefixOf,
+  subtract,
+} from '@hedgerow/core/address';
 import { bookPool, countAllocatable } from '@hedgerow/core/internal/book';
 import {
   locateBinding,
@@ -11,6 +18,7 @@ import {
 } from '@hedgerow/core/internal/claims';
 import { isClusterSticky, shownHoldings } from '@hedgerow/core/internal/cluster';
 import type { Pool } from '@hedgerow/core/internal/pool';
+import { countRanges } from '@hedgerow/core/internal/ranges';
 import type { PoolCounts } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/nodeFiles.ts';
 import type { Steps } from '../../support/turns.ts';
@@ -103,8 +111,19 @@ function rangeTotals(ranges: OwnRanges, pool: Pool): Counts & { pool: string } {
   return { ...zeroCounts(), pool: pool.name, inUse, kept, heldDown, free: free > 0n ? free : 0n };
 }
 
+/** A peer's counts of a whole pool. */
+function rangePoolCounts(keeper: OwnRanges, pool: Pool): PoolCounts {
+  const ranges = countRanges(keeper, pool);
+  const size = 2 ** (bitsOf(prefixOf(pool.prefix).family) - pool.blockLength);
+  const [used, free] = [ranges.used * size, ranges.free * size];
+  const capacity = pool.disabled ? 0 : used + free;
+  return { pool: pool.name, used, free, reserve: 0, static: 0, withheld: 0, capacity, ranges };
+}
+
 /** Counts this node's addresses in each pool, in the categories that the metrics use. */
 export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
+  const { ranges } = parts;
+  if (ranges) return rangePools(parts).map((pool) => rangePoolCounts(ranges, pool));
   const toSafeNumber = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
   return (yield* poolInventories(parts)).map(({ pool, owned, inUse, kept }) => {
     const stickyBlocks = isClusterSticky(pool) ? kept.open : 0n;

@@ -23,6 +23,7 @@ import { leaveCluster, removePeers } from './departures.ts';
 import { describeAllRanges, describeRange } from './list.ts';
 import { checkPeerOpen, closePeer, type Peer, usableRanges } from './peer.ts';
 import { selectPools } from './pools.ts';
+import { describePeers, describePools } from './reports.ts';
 import { requestRanges } from './request.ts';
 import { setRangePool } from './setPool.ts';
 import { watchRanges } from './watch.ts';
@@ -64,6 +65,8 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
     returnRange: async (cidr, options = {}) =>
       callChecked(peer, options, {}, () => returnRange(peer, allocations, cidr)),
     list: (options = {}) => callChecked(peer, options, {}, () => ok(describeAllRanges(peer))),
+    peers: (options = {}) => callChecked(peer, options, {}, () => ok(describePeers(peer))),
+    pools: (options = {}) => callChecked(peer, options, {}, () => ok(describePools(peer))),
     watch: (options = {}) =>
       callChecked(peer, options, signalOptionSchema, () =>
         ok(endOnReturn(options.signal, (signal) => watchRanges(peer, signal))),

@@ -32,14 +32,22 @@ export function describeRange(
   block: Piece,
   id: string = peer.agent.member,
 ): AddressRange {
-  const { members, pools } = peer.ranges.node.env.replica;
-  const { name = '', nodeAddresses = [], value } = members.get(id) ?? {};
-  const pool = pools.current.get(block.pool);
+  const pool = peer.ranges.node.env.replica.pools.current.get(block.pool);
   const gateway = pool && ipEntry(bookPool(pool), prefixOf(block.prefix)).gateway;
+  return new Range(block, gateway, describePeer(peer, id));
+}
+
+/** Describes the member with this id, as it has announced itself. */
+export function describePeer(peer: Peer, id: string): RangePeer {
+  const {
+    name = '',
+    nodeAddresses = [],
+    value,
+  } = peer.ranges.node.env.replica.members.get(id) ?? {};
   // The program sees its own value at once, even while other peers cannot.
   const json = id === peer.agent.member ? peer.ranges.value : value;
   const valueField = json !== undefined && { value: JSON.parse(json) };
-  return new Range(block, gateway, { id, name, addresses: [...nodeAddresses], ...valueField });
+  return { id, name, addresses: [...nodeAddresses], ...valueField };
 }
 
 /** Implements `Ranges.list`. */

@@ -31,14 +31,17 @@ export async function openRanges<Value = unknown>(
 }
 
 async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
-  const { ranges: cidrs, value, ...options } = { ...allOptions };
+  const { ranges: cidrs, value, replaces, ...options } = { ...allOptions };
   const settings = parseSettings(options, parseRangePools, { nodeAddresses: optional.strings }, [
     'ranges',
     'value',
+    'replaces',
   ]);
   if (!settings.ok) return settings;
   const rangesCheck = checkFirstRanges(allOptions, settings.value);
   if (!rangesCheck.ok) return rangesCheck;
+  const replacesCheck = checkReplaces(allOptions, settings.value);
+  if (!replacesCheck.ok) return replacesCheck;
   const lanCheck = mayFound(allOptions, settings.value)
     ? checkFoundingAvoidsLan(settings.value.pools)
     : ok(undefined);
@@ -61,6 +64,7 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
     ...options,
     pools: settings.value.specs,
     ranges: cidrs,
+    replaces,
   });
   if (!prepared.ok) {
     await agent.stop();
@@ -99,6 +103,22 @@ function checkFirstRanges(
   return options.ranges === undefined
     ? wantOfPools(pools, zone, false)
     : wantOfPrefixes(pools, zone, ranges);
+}
+
+/** Checks the option `replaces` before anything is stored. Only a member knows the ids. */
+function checkReplaces(
+  { replaces, create }: RangesOptions,
+  { invitation }: Omit<Settings, 'role'>,
+): Result<void> {
+  if (replaces === undefined) return ok(undefined);
+  if (typeof replaces !== 'string' || replaces === '')
+    return refuse(
+      'bad-option',
+      "`replaces` must be a peer's id. Find it with peers() on a running peer.",
+    );
+  return create && !invitation
+    ? refuse('bad-option', '`replaces` needs an existing cluster. Pass `join` instead of `create`.')
+    : ok(undefined);
 }
 
 /** A peer opens no block ahead of need. */

@@ -9,6 +9,7 @@ import { waitForGuardians } from '../untilGuarded.ts';
 import { applyPools, applyRanges } from './editedOptions.ts';
 import { requestLevel } from './level.ts';
 import { type Peer, type WaitOptions, waitFor } from './peer.ts';
+import { replacePeer } from './replace.ts';
 import { requestRanges } from './request.ts';
 
 /** The opening waits this many milliseconds for the peer's ranges. */
@@ -22,8 +23,9 @@ export async function prepareRanges(
   {
     pools,
     ranges: cidrs,
+    replaces,
     signal,
-  }: Pick<RangesOptions, 'ranges' | 'signal'> & { readonly pools: readonly string[] },
+  }: Pick<RangesOptions, 'ranges' | 'replaces' | 'signal'> & { readonly pools: readonly string[] },
 ): Promise<Result<void>> {
   const { agent, ranges } = peer;
   const wait = { waitMs: openTimeoutMs, signal };
@@ -38,8 +40,14 @@ export async function prepareRanges(
   if (!published.ok) return published;
   const edited = await applyPools(peer, pools, signal);
   if (!edited.ok) return edited;
-  if (ranges.isNew) {
-    const requested = await requestRanges(peer, wait, cidrs);
+  const former = replaces === undefined ? ok([]) : await replacePeer(peer, replaces, wait);
+  if (!former.ok) return former;
+  if (ranges.isNew || former.value.length > 0) {
+    const requested = await requestRanges(
+      peer,
+      wait,
+      former.value.length > 0 ? former.value : cidrs,
+    );
     if (!requested.ok) return requested;
   }
   if (isFirstStart) await waitForGuardians(agent, signal, peer.log);
