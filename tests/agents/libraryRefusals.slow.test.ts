@@ -3,7 +3,16 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { createAgent, must, openIpam, type RangesOptions } from '@hedgerow/node-agent';
 import { expect, it, onTestFinished } from 'vitest';
-import { backUp, listed, own, pods, refused, useRangePeers } from '../support/rangePeers.ts';
+import { checkRequestedBlock } from '../../packages/core/src/cluster/exchange/specificBlock.ts';
+import {
+  backUp,
+  listed,
+  own,
+  pods,
+  refused,
+  useRangePeers,
+  withInternals,
+} from '../support/rangePeers.ts';
 import { until } from '../support/until.ts';
 
 const { add, dirOf, found, open, tryOpen } = useRangePeers();
@@ -104,6 +113,18 @@ it('gives a returned range to the next request, and refuses one that is in use',
   await until('b lists the range', () => listed(b).includes(cidr));
   must(await a.returnRange(cidr));
   expect(await b.requestRange()).toMatchObject({ value: [{ cidr }] });
+});
+
+it('answers that a range is on its way while its pin outlasts its return', async () => {
+  const [a, ranges] = await withInternals(() => found(pods));
+  const [cidr = ''] = own(a);
+  const { state, env } = ranges.ports;
+  const ask = (chosen: typeof ranges.stored) => {
+    const turn = { state: { ...state, offline: { ...state.offline, chosen } }, env };
+    return checkRequestedBlock(turn as never, state.pools.get('pods') as never, cidr).refusal
+      ?.cause;
+  };
+  expect([ask(ranges.stored), ask([])]).toEqual(['offline', 'moving']);
 });
 
 it('refuses a peer that has reached its quota', async () => {
