@@ -44,7 +44,7 @@ it('a power cut after any write of a request loses no range that the program use
   expect(rangeWaits.powerCutsInRequest(testing)).toBe(undefined);
 });
 
-it.each([12, 20])('each of %i peers that join at once opens with six guardians', (size) => {
+it.each([4, 12, 20])('each of %i peers that join at once opens with all its guardians', (size) => {
   expect(rangeSituations.crowdJoins(testing, 7, size)).toBe(undefined);
 });
 

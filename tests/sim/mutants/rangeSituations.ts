@@ -285,26 +285,33 @@ function admit(cluster: Cluster, count: number): readonly SimNode[] {
   });
 }
 
-/** Peers are admitted together, and start one by one. Each must have six guardians with its first range, and keep those. */
+/** Peers are admitted together, and start one by one. Each must have all its guardians with its first range, and keep those. */
 function crowdJoins(sim: Simulator, seed = 7, size = 12): string | undefined {
   const large = { ...pool, prefix: '10.32.0.0/22' };
   const cluster = startCluster(sim, seed, 1, { ranges: true, pools: [large], tuning });
   const random = new Random(seed, 1);
   const joiners = admit(cluster, size - 1);
-  for (const joiner of joiners) cluster.after(random.next() * 8_000, () => joiner.start());
+  const spreadMs = Math.min(8_000, size * 700);
+  for (const joiner of joiners) cluster.after(random.next() * spreadMs, () => joiner.start());
   const guardiansOf = ({ replica, member }: SimNode) => replica?.registers.latest(member);
+  const count = size < 9 ? 4 : 6;
   const untilMs = cluster.nowMs + 30_000;
   while (cluster.nowMs < untilMs) {
     wait(cluster, 10);
     const early = joiners.find(
-      (each) => each.program?.ranges.length && guardiansOf(each)?.members.length !== 6,
+      (each) => each.program?.ranges.length && guardiansOf(each)?.members.length !== count,
     );
-    if (early) return `${early.name} has opened without six guardians`;
+    if (early) return `${early.name} has opened without ${count} guardians`;
   }
   const late = joiners.find(({ program }) => program?.ranges.length === 0);
   if (late) return `${late.name} has no range`;
   const restless = cluster.nodes.find((each) => guardiansOf(each)?.epoch !== 2);
   return restless ? `${restless.name} has changed its guardians again` : findProblem(cluster);
+}
+
+/** The same with too few newcomers to count as a crowd. */
+function fewJoin(sim: Simulator): string | undefined {
+  return crowdJoins(sim, 7, 4);
 }
 
 /** Three peers start, of nine that are admitted. They must not wait long for the others. */
@@ -323,6 +330,7 @@ function crowdStaysAway(sim: Simulator): string | undefined {
 export const rangeSituations = {
   crowdJoins,
   crowdStaysAway,
+  fewJoin,
   removedWhileStopped,
   poolSetAtOnce,
   poolSetInPartition,

@@ -85,9 +85,9 @@ export const ranges: readonly Mutant[] = [
     'const ranges = false',
   ),
   situationMutant(
-    'crowdJoins',
+    'fewJoin',
     'opensUnguarded',
-    'a peer in a crowd gets its first range before its guardians',
+    'a peer that joins with others gets its first range before its guardians',
     'ranges/request.ts',
     'if (this.#awaitsGuardians()) return undefined;',
     '',
@@ -201,8 +201,8 @@ export const ranges: readonly Mutant[] = [
     'rangePinUnsynced',
     'the pin of a stored range waits for a later sync',
     keeperFile,
-    ' && blocksWithout(added, this.#pending).length === 0;',
-    ';',
+    'blocksWithout(added, this.#pending).length === 0',
+    'true',
   ),
   situationMutant(
     'callsWithoutTimers',
