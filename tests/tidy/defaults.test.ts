@@ -69,6 +69,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     exclusions: ['pool/exclusions.ts maxExcludedPrefixes', 'pool/settings.ts maxUnmergedItems'],
     'addresses that [follow': ['claims/messages/namesFile.ts maxNames'],
     '`offline-blocks`': ['contract/tuning.ts maxOfflineBlocks'],
+    'ranges of one peer': ['membership/pins.ts maxPins'],
+    'wait of a first start': ['library/ranges/start.ts openTimeoutMs'],
     'time until an empty block': [tuning.withdrawAfterMs],
     genesis: ['membership/genesis.ts maxGenesisBytes'],
     authorities: ['entries/clusterShape.ts maxAuthorities'],

@@ -97,6 +97,7 @@ function reinstalledInFullPool(sim: Simulator, seed = 7): string | undefined {
     const victim = seed % 3 === 0 ? (others[random.below(others.length)] ?? host) : host;
     victim.crash('crash', true);
     wait(cluster, 6_000);
+    if (host.program?.replaces) host.program.replaces.resumesAtMs = cluster.nowMs + 20_000;
     victim.start();
     const isPinned = (): boolean =>
       host.replica?.pins.inForce().some(({ member }) => member === former) !== false;

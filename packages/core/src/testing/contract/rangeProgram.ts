@@ -17,6 +17,8 @@ export interface Reinstallation {
   ranges: readonly Cidr[];
   /** True once the program has ordered the end of the former peer's pins. */
   hasEndedPins?: boolean;
+  /** A start waits until this virtual time before it continues the replacement, as for its value or an edit of its pools. */
+  resumesAtMs?: number;
   /** Orders the former peer's removal. */
   remove(now: boolean): void;
 }

@@ -266,6 +266,7 @@ export class SimRangeProgram implements RangeProgram {
   /** Unlike the library, the program never gives up: that stands for a service manager that starts it again. */
   #advanceSuccession(keeper: RangeKeeper): void {
     const { replaces } = this;
+    if (this.#node.cluster.nowMs < (replaces?.resumesAtMs ?? 0)) return;
     const step = keeper === this.#activeKeeper ? this.#succession?.advance() : undefined;
     if (replaces === undefined || !step?.ok || keeper !== this.#keeper) return;
     const { nowMs } = this.#node.cluster;
