@@ -271,6 +271,19 @@ groups:
             3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
             Risk: If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/full-pool.md
+      - alert: HedgerowNoFreeRange
+        expr: min by (pool) (hedgerow_pool_ranges{use="free"}) == 0 and max by (pool) (hedgerow_pool_capacity_addresses) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Pool {{ $labels.pool }} has no free range."
+          description: |-
+            requestRange() fails, and a new peer cannot open.
+            1. Call peers() to see which peers have the ranges.
+            2. Widen the pool with setPool(), or free the ranges of a destroyed peer with remove() and `now: true`.
+            Risk: If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
+          runbook: docs/runbooks/full-pool.md
       - alert: HedgerowGuardiansOutOfReach
         expr: hedgerow_guardians{reachable="yes"} <= on (instance) (hedgerow_guardians{reachable="no"} > 0)
         for: 5m
