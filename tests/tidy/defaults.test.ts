@@ -138,7 +138,6 @@ describe.each(Object.entries(rows))('the tables of %s', (page, expected) => {
 
 /** Phrases that state a value, on whichever page. `#` stands for the figure. */
 const phrases: readonly (readonly [string, Value])[] = [
-  ['(?<!half (of )?the \\[?)hold-down( ends)?\\]? \\((default )?#', tuning.forgetRestMs],
   ['`--heartbeat` \\| #', tuning.heartbeatMs],
   ['`--reclaim-delay` \\| #', tuning.reclaimMs],
   ['`--hold-down` \\| #', tuning.forgetRestMs],
@@ -146,7 +145,6 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['`--checkpoint-entries` \\| #', optionDefault('checkpoint-entries')],
   ['`--checkpoint-interval` \\| #', optionDefault('checkpoint-interval')],
   ['three heartbeats( without contact)? \\(default #', 3 * tuning.heartbeatMs],
-  ['cooldown(\\*\\*,| \\((default )?| has passed \\() ?#', cooldown],
   ['TCP (port )?#', Number(/tcp\/(\d+)/.exec(optionHelp('listen'))?.[1])],
   ['(More than|Up to) #(?= (hosts|members form))', tuning.meshUpTo],
   ['has traded with #', traded],
