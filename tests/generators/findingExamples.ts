@@ -39,7 +39,7 @@ export const findingExamples: Examples<FindingArguments> = {
     full: [{ ...stateDirectory, left: '0 files' }],
     'nearly-full': [{ ...stateDirectory, left: '12 MiB' }],
   },
-  port: { closed: [{ address }], 'in-use': [{ address }] },
+  port: { closed: [{ address }], 'in-use': [{ address }], foreign: [{ address }] },
   peer: {
     isolated: [{}],
     unreachable: [{ target, detail }],
@@ -120,6 +120,7 @@ export const findingExamples: Examples<FindingArguments> = {
   },
   service: {
     'driver-down': [{ command }],
+    'no-spec': [{ command }],
     disabled: [{ units: ['hedgerow.service'], command }],
     'docker-disabled': [{ units: ['docker.service'], command }],
   },

@@ -38,6 +38,7 @@ export interface ContainerFindingArguments {
   };
   service: {
     'driver-down': { readonly command: string };
+    'no-spec': { readonly command: string };
     disabled: DisabledUnits;
     'docker-disabled': DisabledUnits;
   };
@@ -169,6 +170,11 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
       'driver-down': ({ command }) => ({
         message:
           "Hedgerow's driver for Docker does not answer, so Docker cannot start containers on Hedgerow's networks",
+        remedy: `run: ${command}`,
+      }),
+      'no-spec': ({ command }) => ({
+        message:
+          "hedgerow.spec is missing, so after its next start Docker will not find Hedgerow's driver",
         remedy: `run: ${command}`,
       }),
       disabled: ({ units, command }) => ({

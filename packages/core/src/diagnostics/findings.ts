@@ -47,7 +47,11 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
   'up-unfinished': { interrupted: NoArguments };
   directory: { unusable: Detail; full: DiskSpaceArgs; 'nearly-full': DiskSpaceArgs };
-  port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
+  port: {
+    closed: { readonly address: string };
+    'in-use': { readonly address: string };
+    foreign: { readonly address: string };
+  };
   peer: {
     isolated: NoArguments;
     unreachable: Detail & { readonly target: string };
@@ -327,6 +331,11 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     steps: applyRemedySteps,
     runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
+      foreign: ({ address }) => ({
+        message: `the agent cannot listen on ${address} at its next start, because this host does not have that address`,
+        remedy:
+          'set the option "listen" to an address of this host, or remove it to listen on all of them',
+      }),
       closed: ({ address }) => ({
         message: `nothing answers on ${address}, where the agent should listen`,
         remedy: 'restart the agent',

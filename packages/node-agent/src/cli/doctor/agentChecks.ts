@@ -146,8 +146,10 @@ function checkDirectory(
   return [faultFinding('directory', cause, { what, path, left: freeText })];
 }
 
-/** Checks that a running agent listens on its ports, and that they are free otherwise. */
-export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
+/** Checks that a running agent listens on its ports, and that they are free otherwise. An address that this host lacks comes first. */
+export function checkPorts({ ports, agent, foreignListen = [] }: Facts): readonly Finding[] {
+  if (foreignListen.length > 0)
+    return foreignListen.map((address) => faultFinding('port', 'foreign', { address }));
   return ports.map(({ address, answers, lacksIpv6 }) => {
     if (lacksIpv6) return skippedFinding(`${address} is untested, because IPv6 is off on lo`);
     if (agent.status !== undefined) {

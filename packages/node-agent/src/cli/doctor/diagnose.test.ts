@@ -167,6 +167,11 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ],
   [
     'services',
+    { services: { hasSystemd: true, isDriverDown: false, lacksPluginSpec: true, disabled: [] } },
+    /^problem hedgerow.spec is missing.* echo unix:\S+ >\/etc\/docker\/plugins\/hedgerow.spec$/,
+  ],
+  [
+    'services',
     withDisabledUnit('hedgerow-docker.service', true),
     /^problem .* do: run: systemctl unmask hedgerow-docker.service$/,
   ],

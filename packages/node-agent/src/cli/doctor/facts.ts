@@ -23,6 +23,8 @@ export interface Facts {
   readonly isUpUnfinished?: boolean;
   /** True if the configuration sets neither `pin-blocks` nor an option that rules out offline blocks. */
   readonly isPinningUnset?: boolean;
+  /** The configured listen addresses that this host does not have. A running agent may still use older ones. */
+  readonly foreignListen?: readonly string[];
   /** How the kernel differs from the agent's desired state. Undefined if that is unknown. */
   readonly kernel?: readonly KernelDifference[] | undefined;
   readonly agent: AgentFacts;
@@ -75,6 +77,8 @@ export interface ServiceFacts {
   readonly disabled: readonly { readonly unit: string; readonly isMasked: boolean }[];
   /** True if Docker runs, and Hedgerow's driver does not answer. */
   readonly isDriverDown: boolean;
+  /** True if Docker uses the driver, and lacks the file through which it finds the driver when it starts. */
+  readonly lacksPluginSpec?: boolean;
 }
 
 /** A Docker network that lacks Hedgerow's driver, so that Docker itself allocates addresses of a pool. */

@@ -3,9 +3,12 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Host } from '../system/host.ts';
 import { envIn, runCommand } from '../testCli.ts';
 import type { Diagnosis } from './diagnose.ts';
+import type { Facts } from './facts.ts';
 import { gatherCni } from './gatherCni.ts';
+import { gatherServices } from './services.ts';
 
 let base = '';
 beforeEach(() => {
@@ -90,6 +93,28 @@ test('doctor runs on a host without an agent or a plugin, reports both, and exit
   expect(bad).toEqual(expect.arrayContaining(['agent', 'port', 'plugin']));
   expect({ code, problems }).toEqual({ code: 1, problems: bad.length });
 });
+
+test('doctor reports a configured listen address that this host lacks', async () => {
+  const env = { ...envIn(base), HEDGEROW_LISTEN: '/ip4/203.0.113.99/tcp/4710' };
+  const { findings } = JSON.parse((await runCommand(['--json', 'doctor'], env)).out) as Diagnosis;
+  expect(findings.filter(({ check }) => check === 'port')).toMatchObject([
+    { level: 'problem', cause: 'foreign' },
+  ]);
+});
+
+test.each([
+  [[], true],
+  [['/usr/lib/docker/plugins/hedgerow.spec'], false],
+  [['/etc/docker/plugins/hedgerow.spec'], false],
+])(
+  'with the files %j, Docker lacks the spec of the driver: %s',
+  async (files: string[], lacksPluginSpec) => {
+    const facts = { runtimes: [{ id: 'docker', wasConfigured: true, isUnreachable: true }] };
+    const host = { exists: (path: string) => files.includes(path) };
+    const services = await gatherServices(facts as unknown as Facts, host as Host);
+    expect(services).toMatchObject({ lacksPluginSpec });
+  },
+);
 
 test.each(['missing', 'empty'])(
   'doctor advises only "up" if the state directory is %s',

@@ -1,6 +1,8 @@
 /** Collects the facts for the checks. A source that fails does not affect the others. */
 
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { dnsProbePath } from '@hedgerow/core/internal/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
@@ -86,6 +88,7 @@ async function gatherNodeFacts(
 ): Promise<Facts> {
   const agent = await gatherAgentFacts(config, host);
   const pools = readRunDirPools(config.run);
+  const foreignListen = await foreignAddresses(config.listen);
   const { state, bootstrapAddresses, removal } = inspectState(config, agent);
   const [cni, firewall, routes, overlaps, ports, dialAttempts, probes, kernel] = await Promise.all([
     gatherCni(cniDirs, pools),
@@ -94,7 +97,7 @@ async function gatherNodeFacts(
     agent.status === undefined
       ? hostOverlapWarnings(pools, config.state, config.run)
       : noticesOf(agent.status).host,
-    connectToOwnPorts(agent.status?.listen ?? config.listen),
+    foreignListen.length > 0 ? [] : connectToOwnPorts(agent.status?.listen ?? config.listen),
     dialUnreachablePeers(agent.nodes, bootstrapAddresses),
     probeMembers(config.run, agent),
     gatherKernelDifferences(config.run, agent.status !== undefined),
@@ -123,6 +126,7 @@ async function gatherNodeFacts(
     unloadableRulesets: unloadableRulesets(host),
     routes,
     ports,
+    foreignListen,
     dialAttempts,
     probes,
     kernel,
@@ -159,6 +163,22 @@ async function gatherAgentFacts(config: Config, host: Host): Promise<AgentFacts>
 
 /** The errors of a connection to ::1 if sysctls or the kernel's command line turn IPv6 off. */
 const noIpv6Codes: ReadonlySet<unknown> = new Set(['EADDRNOTAVAIL', 'ENETUNREACH', 'EAFNOSUPPORT']);
+
+/** Returns the listen addresses that the kernel refuses to bind, because this host does not have them. */
+async function foreignAddresses(listen: readonly string[]): Promise<readonly string[]> {
+  const attempts = listen.map(async (address) => {
+    const host = endpointOf(address)?.host;
+    if (host === undefined || address.startsWith('/ip6/::/')) return [];
+    const server = createServer().listen(0, host);
+    return once(server, 'listening')
+      .then(
+        () => [],
+        ({ code }: NodeJS.ErrnoException) => (code === 'EADDRNOTAVAIL' ? [address] : []),
+      )
+      .finally(() => server.close());
+  });
+  return (await Promise.all(attempts)).flat();
+}
 
 function connectToOwnPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
   const endpoints = listen.flatMap((address) => {

@@ -1,6 +1,7 @@
 /** Checks the services that containers need: that Docker's driver answers now, and that systemd starts each of them at the next boot. */
 import { defaultSocket } from '../../integrations/docker/defaults.ts';
 import { callEngine } from '../../integrations/docker/engine.ts';
+import { hasPluginSpec } from '../system/docker.ts';
 import { type Host, hasService } from '../system/host.ts';
 import type { Facts, RuntimeFacts, ServiceFacts } from './facts.ts';
 import { type Finding, faultFinding } from './findings.ts';
@@ -11,6 +12,7 @@ const dnsUnit = 'hedgerow-dns.service';
 const driverSocket = 'hedgerow-docker.socket';
 const driverUnit = 'hedgerow-docker.service';
 const dockerUnit = 'docker.service';
+const writeSpecCommand = `mkdir -p /etc/docker/plugins && echo unix://${defaultSocket} >/etc/docker/plugins/hedgerow.spec`;
 
 /** Inspects the services of a host that `up` has set up. Undefined on any other host. */
 export async function gatherServices(
@@ -36,6 +38,7 @@ export async function gatherServices(
     hasSystemd,
     disabled: hasSystemd ? await disabledUnits(host, units) : [],
     isDriverDown: asksDriver && !(await callEngine(defaultSocket, '/Plugin.Activate')).ok,
+    lacksPluginSpec: docker !== undefined && !hasPluginSpec(host),
   };
 }
 
@@ -89,6 +92,9 @@ export function checkServices(facts: Facts): readonly Finding[] {
   const docker = disabledAmong(facts, dockerUnit);
   return [
     ...(services.isDriverDown ? [driverFinding(facts)] : []),
+    ...(services.lacksPluginSpec
+      ? [faultFinding('service', 'no-spec', { command: writeSpecCommand })]
+      : []),
     ...(own.length > 0 ? [disabledFinding('disabled', own)] : []),
     ...(docker.length > 0 ? [disabledFinding('docker-disabled', docker)] : []),
   ];

@@ -167,14 +167,16 @@ function rangesOf({ Name, IPAM }: DockerNetwork): readonly UsedRange[] {
   );
 }
 
+/** True if the file exists through which Docker finds the driver. */
+export function hasPluginSpec(host: Host): boolean {
+  return ['/usr/lib', '/etc'].some((root) => host.exists(`${root}/docker/plugins/hedgerow.spec`));
+}
+
 async function installDriver(host: Host): Promise<Result<unknown>> {
-  const hasPluginSpec = ['/usr/lib', '/etc'].some((root) =>
-    host.exists(`${root}/docker/plugins/hedgerow.spec`),
-  );
   const specPath = '/etc/docker/plugins/hedgerow.spec';
   const socketUrl = `unix://${defaultSocket}\n`;
   const written = writeOwnFiles(host, {
-    ...(!hasPluginSpec && { [specPath]: socketUrl }),
+    ...(!hasPluginSpec(host) && { [specPath]: socketUrl }),
     // Write a second copy for Docker's snap, which has an /etc/docker of its own.
     ...(host.exists(snapCommand) && { [`/var/snap/docker/current${specPath}`]: socketUrl }),
   });
