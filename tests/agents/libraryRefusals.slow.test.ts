@@ -67,6 +67,9 @@ it('takes a pool as an object, and an item off its lists any number of times', a
   for (const _ of [1, 2])
     must(await a.setPool(`${pods},static-=10.244.4.0/24,exclude-=10.244.11.0/24`));
   expect(a.agent.pools()).toMatchObject([{ ...pool, ...lists, static: ['10.244.8.0/24'] }]);
+  expect(await a.setPool({ name: 'pods', cidr: pool.prefix } as never)).toMatchObject({
+    error: { code: 'bad-pool', message: expect.stringMatching(/no option "cidr".* prefix/) },
+  });
   must(await a.setPool({ ...pool, static: [], quota: 50 }));
   expect(a.agent.pools()[0]).toMatchObject({ quota: 50 });
   expect(a.agent.pools()[0]?.static ?? []).toEqual([]);

@@ -4,7 +4,13 @@ import { quote } from '@hedgerow/core/address';
 import { poolProperties, poolSettings } from '@hedgerow/core/internal/pool';
 import * as z from 'zod';
 import type { PoolDefinition } from '../contract/ipam.ts';
-import { checkStrictOptions, type OptionSchemas, optional, required } from '../support/options.ts';
+import {
+  checkOptionNames,
+  checkOptions,
+  type OptionSchemas,
+  optional,
+  required,
+} from '../support/options.ts';
 
 /** A comma or an equals sign would begin another setting. */
 const word = required.string.regex(/^[^,=]+$/, 'must be one value, without "," or "="');
@@ -36,7 +42,9 @@ export function poolSpecOf(pool: string | PoolDefinition): Result<string> {
       'bad-pool',
       `A pool must be a string such as "vpn=10.8.0.0/19", or an object with \`name\` and \`prefix\`, not ${quote(pool)}.`,
     );
-  const checked = checkStrictOptions(pool, definitionSchemas);
+  // A misnamed key, such as `cidr`, is the cause of the required one that is then missing.
+  const named = checkOptionNames(pool, Object.keys(definitionSchemas));
+  const checked = named.ok ? checkOptions(pool, definitionSchemas) : named;
   if (!checked.ok)
     return refuse('bad-pool', `In the definition of a pool: ${checked.error.message}`);
   const values: Partial<Record<string, unknown>> = { ...pool };
