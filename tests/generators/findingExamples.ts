@@ -42,7 +42,8 @@ export const findingExamples: Examples<FindingArguments> = {
   port: { closed: [{ address }], 'in-use': [{ address }], foreign: [{ address }] },
   peer: {
     isolated: [{}],
-    unreachable: [{ target, detail }],
+    unreachable: [{ target, detail, port: 4710 }],
+    'ufw-blocks': [{ port: 4710 }],
     'not-connected': [{ target, detail: undefined }],
     unresponsive: [{ name: 'birch' }],
     'port-closed': [{ name: 'birch', address: '192.0.2.2', port: 4710 }],

@@ -96,9 +96,8 @@ export async function checkDriverlessProject(founder: BareHost, careless: BareHo
 export async function checkGrownPool(host: BareHost): Promise<void> {
   await host.sh(`hedgerow pool grow loose ${grownSubnet} --yes
     hedgerow pool set loose exclude+=${subnet}`);
-  const option = /--subnet \S+$/.exec(await soleRemedy(host, 'attach'))?.[0];
-  await host.sh(`docker network rm loose; docker network create --ipam-driver hedgerow ${option} loose
-    docker run --rm --network loose busybox true`);
+  await followAdvice(host, 'attach');
+  await host.sh('docker run --rm --network loose busybox true');
   expect(await problemsOf(host)).toEqual([]);
   await host.sh('docker network rm loose');
 }

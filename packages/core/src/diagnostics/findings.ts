@@ -54,7 +54,8 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
   peer: {
     isolated: NoArguments;
-    unreachable: Detail & { readonly target: string };
+    unreachable: Detail & { readonly target: string; readonly port?: number };
+    'ufw-blocks': { readonly port: number };
     'not-connected': { readonly target: string; readonly detail: string | undefined };
     unresponsive: { readonly name: string };
     'port-closed': { readonly name: string; readonly address: string; readonly port: number };
@@ -289,7 +290,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
           'run "hedgerow up --pin-blocks on", or set that option in config.yaml. The value off hides this advice',
       }),
       'small-pool': ({ pool, family }) => ({
-        message: `if this host boots while the others are off, its containers in pool ${pool} wait for them, because the pool is too small for pinned blocks`,
+        message: `if this host boots while the others are off, its containers in pool ${pool} cannot start until they are back. The pool is too small to set addresses aside for each host to use alone`,
         remedy: `if they must start then, add a larger pool with "hedgerow pool add", and move them to a network on it. ${loneBootSizes(family)}`,
       }),
       awaited: ({ awaited }) => ({
@@ -359,10 +360,13 @@ export const findings: Catalogue<FindingArguments, Wording> = {
           'this host is isolated: it allocates its free addresses, but may be unable to get more',
         remedy: `start the other hosts, or repair the network to them. ${replaceHostAdvice}`,
       }),
-      unreachable: ({ target, detail }) => ({
+      unreachable: ({ target, detail, port }) => ({
         message: `${target} is unreachable: ${detail}`,
-        remedy:
-          'check that the host is on and runs Hedgerow. If so, open its TCP port in the firewalls between the two hosts',
+        remedy: `check that the host is on and runs Hedgerow. If so, open its TCP port in the firewalls between the two hosts${port ? `. With ufw, run there: ufw allow ${port}/tcp` : ''}`,
+      }),
+      'ufw-blocks': ({ port }) => ({
+        message: `ufw on this host blocks TCP port ${port}, so other hosts cannot open a connection to its agent`,
+        remedy: `delete any ufw rule that denies the port, and run on this host: ufw allow ${port}/tcp`,
       }),
       'not-connected': ({ target, detail }) => ({
         message: `${target} answers, but is not connected`,

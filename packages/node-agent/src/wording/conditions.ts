@@ -1,4 +1,5 @@
 /** Formats a node's alarms and waiting entries for the commands, the log, the live map and Kubernetes Events. */
+import { covers, prefixOf } from '@hedgerow/core/address';
 import {
   adviceFor,
   causesAndEffects,
@@ -6,6 +7,7 @@ import {
   riskOf,
 } from '@hedgerow/core/internal/diagnostics';
 import type { NodeAlarm, Status } from '../contract/status.ts';
+import { withPrefixLength } from '../support/addresses.ts';
 import { printable } from '../support/text.ts';
 import { type Host, rewordUnansweredDials } from './unansweredHosts.ts';
 
@@ -53,6 +55,27 @@ export function poolsWithoutAddress(
       code === 'space' && args?.['free'] === 0 && !(args['isRestricted'] && hasSpareBlocks(pool)),
   );
   return [...new Set([...full.map(({ pool = '' }) => pool), ...blockedPools])];
+}
+
+/** True if a network that may use only a part of its pool can get no more addresses there. */
+export function isFullNetwork({ code, cause, args }: Status['waiting'][number]): boolean {
+  return (
+    code === 'space' &&
+    (cause === 'full' || cause === 'stranded') &&
+    args?.['isRestricted'] === true
+  );
+}
+
+/** True for an entry about held addresses that all lie in these subnets. */
+export function isHeldWithin(
+  { code, args }: Status['waiting'][number],
+  subnets: readonly string[],
+): boolean {
+  const held = args?.['addresses'];
+  if (code !== 'held' || !Array.isArray(held)) return false;
+  return held.every(({ address }) =>
+    subnets.some((subnet) => covers(prefixOf(subnet), prefixOf(withPrefixLength(address)))),
+  );
 }
 
 /** True if the node knows that it was forgotten or revoked. */

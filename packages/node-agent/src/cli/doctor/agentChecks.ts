@@ -5,7 +5,13 @@ import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { formatList, plural, roundedDurationText } from '../../support/text.ts';
-import { isRemoved, poolsWithoutAddress, servesContainers } from '../../wording/conditions.ts';
+import {
+  isFullNetwork,
+  isHeldWithin,
+  isRemoved,
+  poolsWithoutAddress,
+  servesContainers,
+} from '../../wording/conditions.ts';
 import { overlapOutage } from '../../wording/overlapOutage.ts';
 import { checkConnections } from './connections.ts';
 import { isDriverlessOverlap } from './driverlessNetworks.ts';
@@ -42,7 +48,8 @@ const warningsCheckedElsewhere: ReadonlySet<string> = new Set([
 /** Checks that the agent answers and allocates, and reports its alarms and waiting entries. */
 export function checkAgent(facts: Facts): readonly Finding[] {
   const { agent, run, version } = facts;
-  const status = agent.status && withoutQuarantineEffects(agent.status);
+  const status =
+    agent.status && withoutNetworkEffects(withoutQuarantineEffects(agent.status), facts);
   if (agent.removal !== undefined) return [toFinding('problem', agent.removal)];
   if (status === undefined) {
     const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
@@ -62,7 +69,9 @@ export function checkAgent(facts: Facts): readonly Finding[] {
     ...(isIsolatedHost ? [faultFinding('peer', 'isolated', {})] : []),
     ...unreachableSpaceFaults(status, agent),
     ...status.alarms.map((alarm) => toFinding('problem', alarm)),
-    ...status.waiting.filter(({ code }) => !codesCheckedElsewhere.has(code)).map(waitingFinding),
+    ...status.waiting
+      .filter(({ code }) => !codesCheckedElsewhere.has(code))
+      .map((each) => waitingFinding(each, status)),
     ...slowNotices.map((each) => toFinding('warning', each)),
   ];
   if (status.version !== version) {
@@ -83,6 +92,16 @@ function withoutQuarantineEffects(status: Status): Status {
   return { ...status, waiting: status.waiting.filter(({ code }) => code !== 'space') };
 }
 
+/** Omits what follows from a full network or one without the driver. The finding that names the network has the remedy. */
+function withoutNetworkEffects(status: Status, { packets = [], driverless = [] }: Facts): Status {
+  const poolsOfFullNetworks = packets.flatMap(({ fullIn = [] }) => fullIn);
+  const driverlessSubnets = driverless.map(({ subnet }) => subnet);
+  const waiting = status.waiting
+    .filter((each) => !(isFullNetwork(each) && poolsOfFullNetworks.includes(each.pool ?? '')))
+    .filter((each) => !isHeldWithin(each, driverlessSubnets));
+  return { ...status, waiting };
+}
+
 /** The alarms that follow from a removal, and end when the host joins again. */
 const alarmsCausedByRemoval: ReadonlySet<string> = new Set(['strays', 'isolated', 'abstains']);
 
@@ -97,11 +116,14 @@ function removalFindings({ alarms }: Status): readonly Finding[] {
  * Turns a waiting entry of the status into a finding. `doctor` does not print the entry's recovery steps, so the
  * finding warns of a risky command only if the message itself names that command.
  */
-function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
+function waitingFinding({ risk: _, ...entry }: Status['waiting'][number], status: Status): Finding {
   const risk = riskOf('waiting', entry);
   const refusesNames = entry.code === 'names' && entry.cause !== 'leaving';
+  // `allocationFaults` has the problem if the whole pool lacks addresses.
+  const stopsOneNetwork =
+    isFullNetwork(entry) && !poolsWithoutAddress(status.waiting, status).includes(entry.pool ?? '');
   const label = entry.code === 'space' && entry.pool ? `pool ${entry.pool}` : 'waiting';
-  return toFinding(refusesNames ? 'problem' : 'warning', {
+  return toFinding(refusesNames || stopsOneNetwork ? 'problem' : 'warning', {
     ...entry,
     message: `${label}: ${entry.message}`,
     ...(risk && { risk }),
@@ -196,7 +218,9 @@ function checkUnconnectedPeers({ agent, dialAttempts }: Facts): readonly Finding
   }
   return dialAttempts.map(({ name, address, problem: why }) => {
     const target = name === '' ? address : `${name} at ${address}`;
-    if (why !== undefined) return faultFinding('peer', 'unreachable', { target, detail: why });
+    const port = Number(address.split(':').at(-1));
+    if (why !== undefined)
+      return faultFinding('peer', 'unreachable', { target, detail: why, port });
     if (agent.status === undefined) return okFinding(`${target} answers`);
     return faultFinding('peer', 'not-connected', { target, detail: lastDialError(agent, name) });
   });

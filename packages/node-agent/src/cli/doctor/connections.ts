@@ -4,6 +4,7 @@ import { nameOrId } from '../../support/text.ts';
 import { endpointOf, tryConnect } from './dial.ts';
 import type { ClosedPort, Facts } from './facts.ts';
 import { type Finding, faultFinding } from './findings.ts';
+import { ufwBlocksTcp } from './firewall/ufw.ts';
 
 /** Opens a new TCP connection to each host that answers the agent, and returns the ports that accept none. */
 export async function findClosedPorts(
@@ -26,7 +27,7 @@ async function closedPortOf(node: NodeReport): Promise<ClosedPort | undefined> {
   return { name: nameOrId(node), address: first.host, port: first.port };
 }
 
-/** Reports the connected hosts that do not answer, or accept no new connection. */
+/** Reports the connected hosts that do not answer, or accept no new connection. That includes this host. */
 export function checkConnections(facts: Facts): readonly Finding[] {
   const { closedPorts = [], probes } = facts;
   // `checkRoutes` reports a host that drops the containers' packets too.
@@ -39,7 +40,15 @@ export function checkConnections(facts: Facts): readonly Finding[] {
     ...closedPorts
       .filter(({ name }) => !dropsAllPackets(name))
       .map((closed) => faultFinding('peer', 'port-closed', closed)),
+    ...portsClosedByUfw(facts).map((port) => faultFinding('peer', 'ufw-blocks', { port })),
   ];
+}
+
+/** The agent's ports that this host's ufw closes to the other members. A lone host needs none. */
+function portsClosedByUfw({ agent: { nodes = [] }, ports, firewall = [] }: Facts): number[] {
+  if (!nodes.some(({ state }) => state === 'connected' || state === 'silent')) return [];
+  const ownPorts = new Set(ports.flatMap(({ address }) => endpointOf(address)?.port ?? []));
+  return [...ownPorts].filter((port) => ufwBlocksTcp(firewall, port));
 }
 
 /** The names of the connected hosts that answered neither of two queries, unless another finding has the cause. */

@@ -107,6 +107,7 @@ const dualStack = [
   { name: 'back6', prefix: 'fd00:72::/64', blockLength: 122, subnet: 'pool' },
 ] as const;
 const back = {
+  name: 'back',
   label: 'the Docker network back',
   pools: ['back', 'back6'],
   link: { type: 'bridge', bridge: 'back0' },
@@ -752,4 +753,79 @@ test('a connected host is reported only if it answers neither of two queries', (
   };
   expect(causes(['birch'])).toEqual(['unresponsive']);
   expect(causes([])).toEqual([]);
+});
+
+const faultsOf = (change: Partial<Facts>) =>
+  diagnose({ ...well, ...change }).findings.filter(({ level }) =>
+    ['problem', 'warning'].includes(level),
+  );
+
+describe.each([0, 64])('a full network, with %i spare addresses of its pool here,', (reserve) => {
+  const full = waitingFor('space', 'full', { pool: 'default', free: 0, isRestricted: true });
+  const pools = [{ ...pool, holdings: [], free: { committed: 0, reserve } }];
+  const agent = { status: { ...status, pools, waiting: [full] }, nodes };
+
+  test('is one problem, but not for up', () => {
+    expect(diagnose({ ...well, agent }).problems).toBe(1);
+    expect(diagnoseSetUp({ ...well, agent }).problems).toBe(0);
+  });
+
+  test("has only the packet probe's finding, which names the network", () => {
+    const probed = { label: 'back', failure: 'full', repair: 'recreate', paths: [] };
+    const packets = [{ ...probed, fullIn: ['default'] }];
+    expect(faultsOf({ agent, packets })).toMatchObject([{ level: 'problem', todo: 'recreate' }]);
+  });
+});
+
+test.each([
+  ['10.0.5.2', ['no-driver']],
+  ['10.0.6.2', ['no-driver', 'no-claim']],
+])('a network without the driver explains only its own held addresses: %s', (address, causes) => {
+  const addresses = [{ address, where: 'a container' }];
+  const held = waitingFor('held', 'no-claim', { pool: 'default', addresses });
+  const found = faultsOf({
+    agent: { status: { ...status, waiting: [held] }, nodes },
+    driverless: [{ name: 'a', device: 'br-a', pool: 'default', subnet: '10.0.5.0/24', remedy: '' }],
+  });
+  expect(found.map(({ cause }) => cause)).toEqual(causes);
+});
+
+describe("a ufw that closes the agent's TCP port", () => {
+  const ufw = (rule: string) => [
+    parseIptables(
+      'iptables',
+      `-P INPUT DROP\n-N ufw-user-input\n-N ufw-user-limit-accept\n-A ufw-user-input ${rule}`,
+    ),
+  ];
+  const onlyUdp = ufw('-p udp -m udp --dport 4710 -j ACCEPT');
+
+  test('is reported on its own host, if there are others', () => {
+    expect(faultsOf({ firewall: onlyUdp })).toMatchObject([
+      { todo: expect.stringMatching(/: ufw allow 4710\/tcp$/) },
+    ]);
+    expect(faultsOf({ firewall: ufw('-p tcp -m tcp --dport 4710 -j ACCEPT') })).toEqual([]);
+    const limit = '-p tcp --dport 4710 -j ufw-user-limit-accept';
+    expect(faultsOf({ firewall: ufw(limit) })).toEqual([]);
+    expect(faultsOf({ firewall: ufw('-i wg0 -j ACCEPT') })).toEqual([]);
+    expect(faultsOf({ firewall: onlyUdp, agent: { status, nodes: nodes.slice(0, 1) } })).toEqual(
+      [],
+    );
+  });
+
+  test('gets its command from a host that cannot connect', () => {
+    const dialAttempts = [{ name: 'birch', address: '192.0.2.2:4799', problem: 'no answer' }];
+    expect(faultsOf({ dialAttempts })[0]?.todo).toMatch(/: ufw allow 4799\/tcp$/);
+  });
+});
+
+test('the advice for a small pool explains itself without the term "pinned"', () => {
+  const pools = [
+    { ...pool, holdings: [], free: { committed: 0, reserve: 0 }, isTooSmallForOffline: true },
+  ] as const;
+  const peers = [{ member: 'b', name: 'birch', connected: true, lastHeardMs: 1 }];
+  const agent = { status: { ...status, pools, peers, blockedPools: ['default'] } };
+  const { findings } = diagnose({ ...well, agent });
+  expect(findings.find(({ cause }) => cause === 'small-pool')?.message).toMatch(
+    /too small to set addresses aside for each host/,
+  );
 });

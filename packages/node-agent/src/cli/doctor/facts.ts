@@ -116,7 +116,7 @@ export interface RemovedNetwork {
 }
 
 /** A Docker or Podman network that uses Hedgerow's driver. */
-export interface RuntimeNetwork extends Omit<StoredNetwork, 'name' | 'uses' | 'removal'> {
+export interface RuntimeNetwork extends Omit<StoredNetwork, 'uses' | 'removal'> {
   /** The network's name in messages, such as "the Docker network back". */
   readonly label: string;
   readonly pools: readonly string[];

@@ -113,7 +113,7 @@ function checkProbe(
       return okFinding(`${reachedAddress} on ${name} answers through ${ownMode}`);
     if (areShadowed(overlaps, probedAddresses))
       return skippedFinding(`the path to ${name} is untested until the overlap is removed`);
-    if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
+    if (tunnel && chains.some((chain) => ufwBlocks(chain, 'udp', tunnel.port)))
       return faultFinding('routing', 'ufw-blocks', { name, port: tunnel.port });
     return faultFinding('routing', 'no-answer', {
       name,

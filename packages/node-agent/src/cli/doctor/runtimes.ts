@@ -40,6 +40,7 @@ function networkFacts(
 ): RuntimeNetwork {
   return {
     ...settings,
+    name,
     label: name === networkName ? `the ${runtime} network` : `the ${runtime} network ${name}`,
     pools: pools.filter(uses).map((pool) => pool.name),
   };

@@ -27,6 +27,6 @@ function isOnlyWarningDuringUp(
   if (code === 'route' && cause === 'encryption') return hasAgentRun;
   // The holder to stop is usually on another host.
   if (code === 'duplicate' && cause === 'two-nodes') return true;
-  if (code === 'dns-lookup' || code === 'names') return true;
+  if (code === 'dns-lookup' || code === 'names' || code === 'space') return true;
   return code === 'no-allocation' && cause === 'no-address';
 }

@@ -136,6 +136,7 @@ async function toStoredNetwork(host: Host, network: DockerNetwork): Promise<Stor
     name,
     uses: (pool) => usesPool(network, pool),
     fits: (pool) => rangesOf(network).some(({ prefix }) => fitsPool(prefix, pool)),
+    ipRanges: (network.IPAM.Config ?? []).flatMap(({ IPRange }) => IPRange || []),
     removal: `docker network rm ${name}`,
     isInternal: Internal,
     ...(Driver === 'bridge' && {

@@ -24,6 +24,8 @@ export interface StoredNetwork {
   fits?(pool: PoolReport): boolean;
   /** The pools that the network uses only while another is full. */
   readonly fallbacks?: readonly string[];
+  /** The values of Docker's `--ip-range`. */
+  readonly ipRanges?: readonly string[];
   /** The command that removes this network. */
   readonly removal: string;
   /** How the network connects containers to the host. Undefined for macvlan, whose packets bypass the host. */

@@ -149,3 +149,12 @@ test('after a machine id change, status gives one step, which warns that the nod
   expect(text.match(/^ +\d\. \w+/gm)).toEqual(['  1. Confirm']);
   expect(text).toMatch(/is a copy, stop.*\n +Risk: .*\n +hedgerow confirm-disk$/);
 });
+
+test('status gives one remedy for the containers of a Docker network without the driver', () => {
+  const addresses = [{ address: '10.0.5.2', where: 'a container' }];
+  const held = waiting('held', 'no-claim', { pool: 'default', addresses });
+  const args = { pool: 'default', prefix: '10.0.0.0/16', network: '10.0.5.0/24', device: 'br-a' };
+  const notices = [warning('overlap', 'docker-network', args)];
+  expect(textOf({ waiting: [held] })).toContain('hedgerow import');
+  expect(textOf({ waiting: [held], notices })).not.toContain('hedgerow import');
+});

@@ -11,7 +11,7 @@ import type {
   StatusAdvice,
   StatusNotice,
 } from '../../contract/status.ts';
-import { explainWaiting, waitingText } from '../../wording/conditions.ts';
+import { explainWaiting, isHeldWithin, waitingText } from '../../wording/conditions.ts';
 import { furtherStepsHint, safeStepsIfCutOff } from '../../wording/outageSteps.ts';
 import { isRoutineWait } from '../leaveProgress.ts';
 import { colourByTone, type Tone } from './terminal.ts';
@@ -38,12 +38,22 @@ export function healthText(
   const warnings = notices.filter(({ severity }) => severity !== 'info');
   const paragraphs: readonly Paragraph[] = [
     ['ALARMS', 'bad', alarmLines(status)],
-    ...(isVerbose ? verboseParagraphs(status) : causeAndNextStep(withoutRoutineEntries(status))),
+    ...(isVerbose
+      ? verboseParagraphs(status)
+      : causeAndNextStep(withoutRoutineEntries(withoutDriverlessAddresses(status, host)))),
     ['warnings', 'doubtful', noticeLines(warnings, isVerbose)],
   ];
   return paragraphs
     .filter(([, , lines]) => lines.length > 0)
     .map(([title, tone, lines]) => [colourByTone(title, tone, colour), ...lines].join('\n'));
+}
+
+/** Omits the held addresses of Docker networks that lack the driver, because their warning has the remedy. */
+function withoutDriverlessAddresses(status: Status, notices: readonly StatusNotice[]): Status {
+  const subnets = notices
+    .filter(({ cause }) => cause === 'docker-network')
+    .map(({ args }) => String(args['network']));
+  return { ...status, waiting: status.waiting.filter((each) => !isHeldWithin(each, subnets)) };
 }
 
 /** Omits the grants by which a leaving node hands its space to connected members. */

@@ -51,7 +51,7 @@ function parseRule(
   const verdict = actionByTarget.get(target);
   if (verdict !== undefined) return [{ conditions, action: verdict, text: words.join(' ') }];
   const action = words[end] === '-g' ? 'goto' : 'jump';
-  return chains.has(target) ? [{ conditions, action, chain: target }] : [];
+  return chains.has(target) ? [{ conditions, action, chain: target, text: words.join(' ') }] : [];
 }
 
 function parseCondition(option: string, value: string, isNegated: boolean): Condition {

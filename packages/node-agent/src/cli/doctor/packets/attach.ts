@@ -9,6 +9,7 @@ import { allocate } from '../../../allocator/allocate.ts';
 import { nodeHost } from '../../../allocator/context.ts';
 import { releaseProbe } from '../../../host/leaks/index.ts';
 import { nodeFiles, readBootId } from '../../../rundir/index.ts';
+import { familyOf } from '../../../support/addresses.ts';
 import { probeNetwork } from '../../../support/holderNames.ts';
 import { runProgram } from '../../../support/programs.ts';
 import { searchPath } from '../../system/host.ts';
@@ -94,7 +95,7 @@ function parseReply(text: string): CniReply {
  */
 async function attachToBridge(
   namespace: ProbeNamespace,
-  { bridge = '', pools, poolPrefix }: ProbedNetwork,
+  { bridge = '', pools, poolPrefix, ipRanges = [] }: ProbedNetwork,
   { runDir }: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
   const link = await linkOf(hostNamespace, bridge);
@@ -102,10 +103,11 @@ async function attachToBridge(
   if (link === undefined || gateway === undefined)
     return refuse('failed', `the bridge ${bridge} is missing or has no address`);
   // A network keeps its subnet when its pool grows, and the driver allocates only inside that subnet.
-  const subnets = parseRanges(`${gateway.local}/${gateway.prefixlen}`, bridge).map(
+  const ipv4Range = ipRanges.find((range) => familyOf(range) === 4);
+  const usable = parseRanges(ipv4Range ?? `${gateway.local}/${gateway.prefixlen}`, bridge).map(
     ({ prefix }) => prefix,
   );
-  const exclude = poolPrefix ? subtract(prefixOf(poolPrefix), subnets).map(formatPrefix) : [];
+  const exclude = poolPrefix ? subtract(prefixOf(poolPrefix), usable).map(formatPrefix) : [];
   const allocated = await allocate(
     { host: nodeHost, root: runDir, network: probeNetwork },
     { attachment: namespace.id, pools, exclude, waitMs: exclude.length > 0 ? blockWaitMs : 0 },
@@ -113,7 +115,7 @@ async function attachToBridge(
   if (!allocated.ok && exclude.length > 0)
     return refuse(
       'subnet-full',
-      `this host has no free address in its subnet ${subnets.map(formatPrefix)}, which is only a part of its pool`,
+      `this host has no free address in its ${ipv4Range ? '--ip-range' : 'subnet'} ${usable.map(formatPrefix)}, which is only a part of its pool`,
     );
   if (!allocated.ok) return refuse('no-address', allocated.error.message);
   const addresses = allocated.value.map(({ address }) => address);

@@ -4,11 +4,11 @@ import { forwardingSysctls } from '../../../host/machine/forwarding.ts';
 import { publishedState } from '../../../host/network/index.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { shellQuote } from '../../../support/text.ts';
-import { poolsWithoutAddress } from '../../../wording/conditions.ts';
 import type { Host } from '../../system/host.ts';
 import { installAdvice } from '../../system/packages.ts';
 import type { Facts } from '../facts.ts';
 import { attach, detach, type ProbeDirectories } from './attach.ts';
+import { explainFullNetwork } from './fullNetwork.ts';
 import { lookUpAtGateway } from './lookup.ts';
 import { openNamespace } from './namespace.ts';
 import { probedNetworks } from './networks.ts';
@@ -57,17 +57,11 @@ async function examineNetwork(
     : await runPacketProbe(network, dirs, targets, facts.lookup !== undefined).catch(
         ({ message }: Error) => ({ skipped: message }),
       );
-  // The check of the agent reports a host that has no address in the whole pool.
-  if (outcome.isSubnetFull && !allocatesFrom(facts, network))
-    return { label: network.label, repair: network.repair, paths: [], skipped: noAddressText };
-  return { label: network.label, repair: network.repair, paths: [], ...outcome };
-}
-
-function allocatesFrom({ agent: { status }, pools }: Facts, network: ProbedNetwork): boolean {
-  if (status?.state !== 'ready') return false;
-  const disabled = pools.filter((pool) => pool.disabled).map(({ name }) => name);
-  const unusable = [...disabled, ...poolsWithoutAddress(status.waiting, status)];
-  return !network.pools.some((pool) => unusable.includes(pool));
+  const untested = { label: network.label, repair: network.repair, paths: [] };
+  if (!outcome.isSubnetFull) return { ...untested, ...outcome };
+  const explanation = await explainFullNetwork(network, facts, host);
+  if (explanation === undefined) return { ...untested, skipped: noAddressText };
+  return { ...untested, ...outcome, ...explanation };
 }
 
 function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
@@ -89,15 +83,13 @@ function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): stri
 }
 
 function refusedOutcome(
-  { bridge = '', poolPrefix }: ProbedNetwork,
+  { bridge = '' }: ProbedNetwork,
   { code, message: failure }: Refusal,
 ): ProbeOutcome {
   if (code === 'no-address') return { skipped: noAddressText };
   if (code === 'bridge-down')
     return { failure, repair: `run: ip link set ${shellQuote(bridge)} up` };
-  if (code !== 'subnet-full') return { failure };
-  const repair = `remove some of its containers, or create the network again on each host with --subnet ${poolPrefix}`;
-  return { failure, repair, isSubnetFull: true };
+  return { failure, isSubnetFull: code === 'subnet-full' };
 }
 
 async function runPacketProbe(

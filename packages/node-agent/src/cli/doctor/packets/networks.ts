@@ -55,7 +55,14 @@ function fromRuntimeNetwork(
     bridge: link.bridge,
   };
   if (id === 'docker')
-    return [{ ...commonFields, repair: `restart ${name}, which recreates its bridge` }];
+    return [
+      {
+        ...commonFields,
+        dockerName: network.name,
+        ipRanges: network.ipRanges ?? [],
+        repair: `restart ${name}, which recreates its bridge`,
+      },
+    ];
   return [
     { ...commonFields, createsBridgeLate: true, repair: 'run "podman network reload --all"' },
   ];

@@ -18,6 +18,10 @@ export interface ProbedNetwork {
   readonly bridge?: string | undefined;
   /** The prefix of the pool of a runtime's bridge. The bridge has only a part of it if the pool has grown since. */
   readonly poolPrefix?: string;
+  /** The network's name in Docker. */
+  readonly dockerName?: string;
+  /** The values of `--ip-range`, outside which a container gets no address. */
+  readonly ipRanges?: readonly string[];
   /** True if the network's containers are not meant to reach outside addresses. */
   readonly isInternal?: boolean;
   /** True if the runtime creates `bridge` only with the network's first container. */
@@ -72,6 +76,8 @@ export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   readonly skipped?: string;
   /** Why the packet probe's namespace could not be attached to the network. */
   readonly failure?: string;
+  /** The network's pools, if it failed because it has used up its part of them. */
+  readonly fullIn?: readonly string[];
   readonly paths: readonly ProbedPaths[];
   readonly lookup?: DnsLookupResult | undefined;
 }
