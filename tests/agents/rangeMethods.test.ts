@@ -303,7 +303,7 @@ it('a first start refuses if no pool serves its zone', async () => {
 
 it('the refusal of an unknown option lists `ranges` and `value` too', async () => {
   expect(await tryOpen('a', { range: [] } as object)).toMatchObject({
-    error: { message: expect.stringMatching(/Available options: .*\branges, value\./) },
+    error: { message: expect.stringMatching(/Available options: .*\branges, value, replaces\./) },
   });
 });
 

@@ -49,7 +49,5 @@ test('the blocks of docs/how-to/embed-agent.md run as one program', async () => 
   const program = [...page.matchAll(/^```js\n(.*?)^```$/gms)].map(([, block]) => block).join('');
   const node = [process.execPath, '--input-type=module', '-e', program];
   const { stdout } = await mustRun('env', ['-C', folder, ...node], { env: { TMPDIR: scratch } });
-  expect(stdout).toMatch(
-    /^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nwest has the change\n$/,
-  );
+  expect(stdout).toMatch(/^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nwest has the change\n$/);
 });

@@ -186,9 +186,11 @@ describe('an allocator on a host where no agent has run', () => {
   });
 });
 
-it('the allocator imports no third-party package, and no agent, store or transport code', async () => {
+it('the allocator imports no third-party package but zod, and no agent, store or transport code', async () => {
   const inputs = await listImportedModules(new URL('index.ts', import.meta.url));
-  expect(inputs.filter((path) => path.includes('node_modules'))).toEqual([]);
+  expect(inputs.filter((path) => path.includes('node_modules') && !path.includes('/zod/'))).toEqual(
+    [],
+  );
   expect(inputs.filter((path) => /node-agent\/src\/(agent|store|transport)/.test(path))).toEqual(
     [],
   );

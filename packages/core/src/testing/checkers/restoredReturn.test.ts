@@ -7,7 +7,10 @@ import { survivableFaultEvents } from '../events/index.ts';
 import { simulate } from '../run/index.ts';
 import { offlineBlocksRetained } from './offline.ts';
 
-/** The events of seed 62828186 in the main mix of 0.7.0. At 67.5 s, n4 returns a range while its register lacks a quorum. */
+/**
+ * The events of seed 62828186 in the main mix of 0.7.0. At 67.5 s, n4 returns a range while its register lacks a quorum.
+ * The run takes its delays from another seed, with which that return is still under way at the restore.
+ */
 const events: readonly (readonly [atMs: number, name: string, ...args: number[]])[] = [
   [143.685, 'requestRange', 602],
   [766.05, 'announce', 260, 151],
@@ -57,7 +60,7 @@ const events: readonly (readonly [atMs: number, name: string, ...args: number[]]
 it('seed 62828186: a return that ends after a restore counts as the limit of snapshots', () => {
   const actions = events.map(([atMs, name, ...args]) => ({ atMs, name, args }));
   const { violation, cluster } = simulate(
-    { seed: 62828186, nodes: 6, lastsMs: 600_000, events: { actions, net: [], writeErrors: 0 } },
+    { seed: 62828187, nodes: 6, lastsMs: 600_000, events: { actions, net: [], writeErrors: 0 } },
     {
       ranges: true,
       pools: ['default=10.96.0.0/20,block=26'],

@@ -82,20 +82,20 @@ it('a node dials only current members, and notifies a revoked member before it d
   expect([toldOut, cutOff]).toEqual([['Kd'], []]);
   vi.runAllTimers();
   vi.useRealTimers();
-  expect(peers).toEqual([[[{ member: 'Kb', dial: ['/at/Kb'] }], new Set(['Kc', 'Kd'])]]);
+  expect(peers).toEqual([[[{ member: 'Kb', dial: ['/at/Kb'] }], new Set(['Kc', 'Kd']), false]]);
   expect(cutOff).toEqual(['Kd']);
 });
 
 it('a node of a large cluster does not dial members that the reducer has not chosen', () => {
   const { parts, peers } = node({}, {}, new Map([['Kc', 1]]));
   updateTransportPeers(parts);
-  expect(peers).toEqual([[[], new Set(['Kc'])]]);
+  expect(peers).toEqual([[[], new Set(['Kc']), false]]);
 });
 
 it('does not dial a retired member that the configuration still names', () => {
   const { parts, peers } = node({ peers: ['/at/x/p2p/Kretired', '/at/y/p2p/Kb'] }, {}, new Map());
   updateTransportPeers(parts);
-  expect(peers).toEqual([[[], new Set(['Kretired'])]]);
+  expect(peers).toEqual([[[], new Set(['Kretired']), false]]);
 });
 
 describe('a start', () => {
