@@ -365,7 +365,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         remedy: `check that the host is on and runs Hedgerow. If so, open its TCP port in the firewalls between the two hosts${port ? `. With ufw, run there: ufw allow ${port}/tcp` : ''}`,
       }),
       'ufw-blocks': ({ port }) => ({
-        message: `ufw on this host blocks TCP port ${port}, so other hosts cannot open a connection to its agent`,
+        message: `ufw on this host denies TCP port ${port}, so other hosts cannot open a connection to its agent`,
         remedy: `delete any ufw rule that denies the port, and run on this host: ufw allow ${port}/tcp`,
       }),
       'not-connected': ({ target, detail }) => ({
