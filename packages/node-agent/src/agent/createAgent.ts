@@ -36,14 +36,16 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 /** An agent, and the parts of it that the library uses directly. */
 interface StartedAgent {
   readonly agent: Agent;
+  readonly genesis: Store['identity']['genesis'];
   readonly notes: Pick<Store, 'note' | 'putNotes'>;
   readonly ranges: OwnRanges | undefined;
 }
 
-/** Like `createAgent`, but the library can state the member's kind, and gets a peer's ranges. */
+/** Like `createAgent`, but the library can state the member's kind, may refuse its state, and gets a peer's ranges. */
 export async function startAgent(
   options: AgentOptions,
   role?: LibraryRole,
+  checkState: (state: OpenedState) => Result<void> = () => ok(undefined),
 ): Promise<Result<StartedAgent>> {
   const checked = checkAgentOptions(options);
   if (!checked.ok) return checked;
@@ -52,7 +54,10 @@ export async function startAgent(
   const state = openState(options.stateDir);
   if (!state.ok) return state;
   await nextTurn();
-  const partsResult = await openParts(withMultiaddrs(options), state.value, role);
+  const stateCheck = checkState(state.value);
+  const partsResult = stateCheck.ok
+    ? await openParts(withMultiaddrs(options), state.value, role)
+    : stateCheck;
   if (!partsResult.ok) {
     state.value.store.close();
     return partsResult;
@@ -93,7 +98,8 @@ export async function startAgent(
     stopTasks();
     await stopParts(parts, stopReason(parts));
   });
-  return ok({ agent, notes: state.value.store, ranges });
+  const { store } = state.value;
+  return ok({ agent, genesis: store.identity.genesis, notes: store, ranges });
 }
 
 /** Builds the parts for the kind of this agent. Nothing runs yet. @internal */

@@ -24,13 +24,12 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 
 /** Like `createAgent`, for any kind of agent. @internal */
 export async function startWithServers(
-  options: AgentOptions,
-  role?: LibraryRole,
+  ...[options, role, checkState]: Parameters<typeof startAgent>
 ): ReturnType<typeof startAgent> {
   // Load the agent on demand. It is most of the library's code, so a static import would stall the program longer.
   const loaded = await import('../agent/createAgent.ts');
   await nextTurn();
-  const started = await loaded.startAgent(options, role);
+  const started = await loaded.startAgent(options, role, checkState);
   if (!started.ok) return started;
   const served = await withServers(started.value.agent, options, role);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;

@@ -7,7 +7,7 @@ import type { OwnRanges } from '../agent/runtime/ownRanges.ts';
 import type { LibraryRole } from '../agent/runtime/parts.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import type { Log } from '../contract/log.ts';
-import { openState, type Store } from '../store/index.ts';
+import type { OpenedState, Store } from '../store/index.ts';
 import { detach } from '../support/bugs.ts';
 import { nextTurn } from '../support/turns.ts';
 import { warnProgram } from '../support/warnProgram.ts';
@@ -34,15 +34,15 @@ export async function startMember(
   invitation?: Invitation,
 ): Promise<Result<RunningMember>> {
   await nextTurn();
-  const membership = loadMembership(options, role, invitation);
-  if (!membership.ok) return membership;
-  await nextTurn();
-  const started = await startWithServers(options, role);
+  const { stateDir, peers = [], log } = options;
+  const started = await startWithServers(options, role, (state) =>
+    checkMembership(state, stateDir, role, invitation),
+  );
   if (!started.ok) return started;
-  const { agent } = started.value;
-  agent.on('failed', (error) => warnOfFailure(options.log, role, error));
+  const { agent, genesis, notes, ranges } = started.value;
+  agent.on('failed', (error) => warnOfFailure(log, role, error));
   if (invitation !== undefined) detach(agent.reconnect(invitation.token));
-  return ok({ ...started.value, membership: membership.value, log: options.log });
+  return ok({ agent, membership: { stateDir, genesis, peers }, notes, log, ranges });
 }
 
 function warnOfFailure(log: Log | undefined, { kind }: LibraryRole, { stack = '' }: Error): void {
@@ -54,18 +54,15 @@ function warnOfFailure(log: Log | undefined, { kind }: LibraryRole, { stack = ''
   );
 }
 
-/** Reads the genesis, and refuses a removed replica or an invitation to another cluster. */
-function loadMembership(
-  options: AgentOptions,
+/** Refuses a removed replica, or an invitation to another cluster. */
+function checkMembership(
+  state: OpenedState,
+  stateDir: string,
   { kind }: LibraryRole,
   invitation: Invitation | undefined,
-): Result<Membership> {
-  const { stateDir } = options;
-  const state = openState(stateDir);
-  if (!state.ok) return state;
-  const { genesis, network } = state.value.store.identity;
-  const departure = readMembershipEnd(state.value);
-  state.value.store.close();
+): Result<void> {
+  const { genesis, network } = state.store.identity;
+  const departure = readMembershipEnd(state);
   if (!departure.ok) return departure;
   if (departure.value !== undefined) return kind === 'peer' ? refusePeerRemoved() : refuseRemoved();
   if (invitation !== undefined && invitation.network !== network)
@@ -79,5 +76,5 @@ function loadMembership(
       'cannot-join',
       `${stateDir} belongs to a cluster of openIpam, whose pools have no ranges. Found a cluster with \`create\` in another \`stateDir\`.`,
     );
-  return ok({ stateDir, genesis, peers: options.peers ?? [] });
+  return ok(undefined);
 }
