@@ -7,12 +7,13 @@ import type { Agent } from '../../contract/agent.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RangeRemoval } from '../../contract/ranges.ts';
+import type { NodeReport } from '../../contract/status.ts';
 import { nameOrId } from '../../support/text.ts';
 import { refuseAborted } from '../errors.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { findLostReplica, waitUntilRemoved } from '../removeReplica.ts';
-import { checkActiveMember, checkPeerOpen, nextStep, type Peer } from './peer.ts';
+import { checkActiveMember, checkPeerOpen, type Peer } from './peer.ts';
 
 /** Implements `Ranges.remove`. */
 export async function removePeers(
@@ -134,7 +135,7 @@ export async function leaveCluster(
   if (agent.leaving().state === 'no') {
     const answered = await waitUntilConnectedAnswer(peer, signal);
     if (!answered.ok) return answered;
-    const precheck = await checkOthersKeepQuorum(agent);
+    const precheck = checkOthersKeepQuorum(agent, answered.value);
     if (!precheck.ok) return precheck;
     const unusedCheck = checkUnused();
     if (!unusedCheck.ok) return unusedCheck;
@@ -148,7 +149,23 @@ export async function leaveCluster(
     const openCheck = checkPeerOpen(peer);
     return openCheck.ok ? ok(waiting[0]?.message ?? 'it is leaving.') : openCheck;
   };
-  return waitUntilRemoved('this peer', signal, checkProgress, () => nextStep(peer));
+  return waitUntilRemoved('this peer', signal, checkProgress, () => pauseUntilLeft(agent));
+}
+
+/** A report of the progress costs a whole status, so a leave asks for one only this often. Milliseconds. */
+const progressIntervalMs = 100;
+
+/** Resolves as soon as the peer has left, or when the next report is due. */
+function pauseUntilLeft(agent: Agent): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(wake, progressIntervalMs);
+    function wake(): void {
+      clearTimeout(timer);
+      agent.off('left', wake);
+      resolve();
+    }
+    agent.on('left', wake);
+  });
 }
 
 /** After a power cut, a connection seems open for less than this many milliseconds. */
@@ -157,22 +174,23 @@ const askIntervalMs = 250;
 
 /**
  * Waits until each connected peer has answered or disconnected. One that has just lost power would count towards the
- * quorums, and could be granted space that it never accepts.
+ * quorums, and could be granted space that it never accepts. Returns the latest reports.
  */
 async function waitUntilConnectedAnswer(
   peer: Peer,
   signal: AbortSignal | undefined,
-): Promise<Result<void>> {
+): Promise<Result<readonly NodeReport[]>> {
   const deadline = performance.now() + answerTimeoutMs;
   const answered = new Set<string>();
   for (;;) {
-    const connected = (await peer.agent.nodes()).filter(({ state }) => state === 'connected');
+    const nodes = await peer.agent.nodes();
+    const connected = nodes.filter(({ state }) => state === 'connected');
     for (const { member, told } of connected) if (told !== undefined) answered.add(member);
     const mute = connected.filter(({ member }) => !answered.has(member));
     const openCheck = checkPeerOpen(peer);
     if (!openCheck.ok) return openCheck;
     if (signal?.aborted) return refuseAborted();
-    if (mute.length === 0) return ok(undefined);
+    if (mute.length === 0) return ok(nodes);
     if (performance.now() > deadline)
       return refuse(
         'not-ready',
@@ -183,8 +201,7 @@ async function waitUntilConnectedAnswer(
 }
 
 /** A leave cannot be undone, so it must not begin if the peers that stay would have no quorum without this one. */
-async function checkOthersKeepQuorum(agent: Agent): Promise<Result<void>> {
-  const nodes = await agent.nodes();
+function checkOthersKeepQuorum(agent: Agent, nodes: readonly NodeReport[]): Result<void> {
   const started = agent.members().filter(({ isGone, name }) => !isGone && name !== '');
   if (started.length < 2)
     return refuse(
