@@ -14,9 +14,11 @@ const maxCachedKeys = 8192;
 /** Length of an Ed25519 peer id in base58btc. Anything else is refused before it is decoded. */
 const memberIdLength = 52;
 
-/** Creates a function that verifies members' signatures, with its own cache of up to `capacity` parsed public keys. */
-export function createVerify(capacity: number = maxCachedKeys): Verify {
-  const cache = new Map<MemberId, KeyObject>();
+/** Creates a function that verifies members' signatures, and keeps up to `capacity` parsed public keys in `cache`. */
+export function createVerify(
+  capacity: number = maxCachedKeys,
+  cache: Map<MemberId, KeyObject> = new Map(),
+): Verify {
   return (member, bytes, signature) => {
     if (signature.length !== signatureLength) return false;
     const key = cache.get(member) ?? publicKeyOf(member);
@@ -28,15 +30,17 @@ export function createVerify(capacity: number = maxCachedKeys): Verify {
   };
 }
 
+const parsedKeys = new Map<MemberId, KeyObject>();
+
 /** Checks Ed25519 signatures (RFC 8032) with one cache for the whole process. */
-export const verify: Verify = createVerify();
+export const verify: Verify = createVerify(maxCachedKeys, parsedKeys);
 
 /**
  * True if this is the canonical spelling of an Ed25519 member id. Other encodings of a key, such as a CID, are refused,
  * or one member could pass for two.
  */
 export function isMemberId(text: string): boolean {
-  return publicKeyOf(text) !== undefined;
+  return parsedKeys.has(text) || publicKeyOf(text) !== undefined;
 }
 
 function publicKeyOf(member: MemberId): KeyObject | undefined {
