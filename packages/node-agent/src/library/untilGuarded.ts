@@ -10,6 +10,8 @@ import type { MemberReport } from '../contract/members.ts';
 import { warnProgram } from '../support/warnProgram.ts';
 
 type AgentReports = Pick<Agent, 'member' | 'members' | 'status'>;
+/** Resolves when the guardians should be checked again. */
+type Pause = () => Promise<void>;
 
 /** The longest wait, in milliseconds. Names need no guardians, so a replica that cannot get any still opens. */
 const guardiansTimeoutMs = 15_000;
@@ -22,13 +24,18 @@ export function waitForGuardians(
   agent: AgentReports,
   signal: AbortSignal | undefined,
   log?: Log,
+  pause: Pause = () => sleep(pollIntervalMs),
 ): Promise<void> {
   const hasNameLog = agent.status().sharedNames !== undefined;
-  return hasNameLog ? waitAsReplica(agent, signal) : waitAsPeer(agent, signal, log);
+  return hasNameLog ? waitAsReplica(agent, signal, pause) : waitAsPeer(agent, signal, pause, log);
 }
 
-function waitAsReplica(agent: AgentReports, signal: AbortSignal | undefined): Promise<void> {
-  return waitUntil(signal, (waitedMs) => {
+function waitAsReplica(
+  agent: AgentReports,
+  signal: AbortSignal | undefined,
+  pause: Pause,
+): Promise<void> {
+  return waitUntil(signal, pause, (waitedMs) => {
     const { voters = [] } = agent.status().sharedNames ?? {};
     if (voters.length < minMembersForGuardians || waitedMs >= guardiansTimeoutMs) return true;
     return connectedWithoutGuardians(currentMembers(agent)).length === 0;
@@ -39,10 +46,11 @@ function waitAsReplica(agent: AgentReports, signal: AbortSignal | undefined): Pr
 async function waitAsPeer(
   agent: AgentReports,
   signal: AbortSignal | undefined,
+  pause: Pause,
   log: Log | undefined,
 ): Promise<void> {
   let isUnguarded = false;
-  await waitUntil(signal, (waitedMs) => {
+  await waitUntil(signal, pause, (waitedMs) => {
     const current = currentMembers(agent);
     const started = current.filter(({ name }) => name !== '');
     const lacking =
@@ -64,10 +72,11 @@ async function waitAsPeer(
 
 async function waitUntil(
   signal: AbortSignal | undefined,
+  pause: Pause,
   isDone: (waitedMs: number) => boolean,
 ): Promise<void> {
   const startedAtMs = performance.now();
-  while (!isDone(performance.now() - startedAtMs) && !signal?.aborted) await sleep(pollIntervalMs);
+  while (!isDone(performance.now() - startedAtMs) && !signal?.aborted) await pause();
 }
 
 function currentMembers(agent: AgentReports): readonly MemberReport[] {

@@ -84,14 +84,23 @@ export async function closePeer(peer: Peer): Promise<void> {
 
 /** Resolves once the reducer has run, or when a request must be repeated. */
 export function nextStep({ ranges }: Pick<Peer, 'ranges'>): Promise<void> {
+  return nextCallOf(ranges.waiters);
+}
+
+/** Like `nextStep`, but skips the steps that add no entry to the replicated set. */
+export function nextEntry({ ranges }: Peer): Promise<void> {
+  return nextCallOf(ranges.listeners);
+}
+
+function nextCallOf(callbacks: Set<() => void>): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(wake, RangeAttempt.repeatMs);
     function wake(): void {
       clearTimeout(timer);
-      ranges.waiters.delete(wake);
+      callbacks.delete(wake);
       resolve();
     }
-    ranges.waiters.add(wake);
+    callbacks.add(wake);
   });
 }
 

@@ -8,7 +8,7 @@ import { warnProgram } from '../../support/warnProgram.ts';
 import { waitForGuardians } from '../untilGuarded.ts';
 import { applyPools, applyRanges } from './editedOptions.ts';
 import { requestLevel } from './level.ts';
-import { type Peer, type WaitOptions, waitFor } from './peer.ts';
+import { nextEntry, type Peer, type WaitOptions, waitFor } from './peer.ts';
 import { replacePeer } from './replace.ts';
 import { requestRanges } from './request.ts';
 
@@ -50,7 +50,7 @@ export async function prepareRanges(
     );
     if (!requested.ok) return requested;
   }
-  if (isFirstStart) await waitForGuardians(agent, signal, peer.log);
+  if (isFirstStart) await waitForGuardians(agent, signal, peer.log, () => nextEntry(peer));
   return applyRanges(peer, cidrs ?? [], wait);
 }
 
