@@ -40,12 +40,15 @@ it('refuses every bad option before the peer joins', async () => {
     [{ advertise: many(65, (at) => `192.0.2.${at}:4710`) }, 'bad-option', '64 entries, not 65'],
     [{ tuning: { heartbeatMs: '1s' } }, 'bad-option', '`tuning.heartbeatMs` must be a number'],
     [{ listen: ['127.0.0.1'] }, 'bad-option', 'HOST:PORT'],
+    [{ listen: ['localhost:99999'] }, 'bad-option', '"localhost:99999"'],
+    [{ peers: ['127.0.0.1:99999'] }, 'bad-option', '"127.0.0.1:99999"'],
+    [{ replaces: 'a' }, 'bad-option', 'peers()'],
     [{ listen: [busy] }, 'cannot-start', 'EADDRINUSE'],
     [{ http: busy }, 'cannot-start', 'EADDRINUSE'],
     [{ api: true, runDir: '/dev/null/run' }, 'cannot-start', '`runDir`'],
     [{ ranges: many(129, (at) => `10.244.${at}.0/24`) }, 'limit', 'at most 128'],
     [{ pools: [pods, 'more=10.244.1.0/24,block=26'] }, 'bad-pool', 'overlap'],
-    [{ pools: [{ name: 'pods', cidr: '10.244.0.0/16' }] }, 'bad-pool', '`prefix` must be a string'],
+    [{ pools: [{ name: 'pods', cidr: '10.244.0.0/16' }] }, 'bad-pool', 'no option "cidr"'],
   ];
   for (const [options, code, text] of cases)
     expect(await tryOpen('b', { join, ...options })).toMatchObject({
@@ -55,6 +58,18 @@ it('refuses every bad option before the peer joins', async () => {
   const zoned = { stateDir: dirOf('c'), zone: 'EU West' };
   expect(await openIpam({ ...zoned, join })).toMatchObject(refused('bad-option'));
   expect(await createAgent(zoned)).toMatchObject(refused('bad-option'));
+});
+
+it('frees a part of an excluded area, and refuses a part that frees no range', async () => {
+  const pool = 'pods=10.244.0.0/21,block=24';
+  const a = await found(`${pool},exclude=10.244.5.0/25`);
+  expect(await a.setPool(`${pool},exclude-=10.244.5.0/26`)).toMatchObject({
+    error: { code: 'bad-pool', message: expect.stringContaining('exclude-=10.244.5.0/24') },
+  });
+  expect(a.agent.pools()).toMatchObject([{ exclude: ['10.244.5.0/25'] }]);
+  must(await a.setPool(`${pool},exclude+=10.244.4.0/23`));
+  must(await a.setPool(`${pool},exclude-=10.244.5.0/24`));
+  must(await a.requestRange({ cidr: '10.244.5.0/24' }));
 });
 
 it('takes a pool as an object, and an item off its lists any number of times', async () => {

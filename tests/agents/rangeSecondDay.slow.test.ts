@@ -4,7 +4,6 @@ import { must, type Ranges } from '@hedgerow/node-agent';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/freePort.ts';
 import { own, patiently, pods, refused, stop, useRangePeers } from '../support/rangePeers.ts';
-import { until } from '../support/until.ts';
 
 const { tryOpen, open, found, add } = useRangePeers();
 const fourRanges = 'pods=10.244.0.0/22,block=24';
@@ -12,21 +11,25 @@ const fourRanges = 'pods=10.244.0.0/22,block=24';
 const guardiansOf = ({ agent, id }: Ranges) =>
   agent.members().find(({ member }) => member === id)?.guardians?.members ?? [id];
 
-it.each([2, 3])('%i peers survive an outage after a newcomer was refused', async (count) => {
+it.each([
+  [2, 'no-space', {}],
+  [3, 'no-space', {}],
+  [3, 'outside', { ranges: ['10.9.0.0/24'] }],
+])('%i peers survive an outage right after a newcomer got %s', async (count, code, options) => {
   const a = await found(fourRanges);
   const peers = [a];
   for (const name of ['b', 'c'].slice(0, count - 1)) peers.push(await add(name, a));
   for (let taken = count; taken < 4; taken += 1) must(await a.requestRange(patiently));
   const join = must(await a.invite());
-  expect(await tryOpen('late', { join })).toMatchObject(refused('no-space'));
-  must(await a.setPool('pods=10.244.0.0/20'));
-  const ids = peers.map(({ id }) => id);
-  await until('the newcomer is no guardian', () =>
-    peers.flatMap(guardiansOf).every((member) => ids.includes(member)),
-  );
+  expect(await tryOpen('late', { join, ...options })).toMatchObject(refused(code));
+  const guardians = peers.flatMap(guardiansOf);
   await stop(peers.at(-1) as Ranges, a);
+  expect(peers.map(({ id }) => id)).toEqual(expect.arrayContaining(guardians));
+  const [returned = ''] = own(a);
+  must(await a.returnRange(returned));
   must(await a.requestRange(patiently));
-  must(await tryOpen('late'));
+  must(await a.returnRange(returned));
+  expect(own(await open('late'))).toEqual([returned]);
 });
 
 it('a peer without ranges stays a guardian while it is off', async () => {

@@ -256,6 +256,7 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     type: 'cooldowns',
     blocks: [{ pool: 'p', prefix: '10.0.0.0/26', leftMs: 1 }],
   } as const),
+  standDown: fc.constant({ type: 'standDown' } as const),
   pinsStored: fc.constant({ type: 'pinsStored', id: 'ab'.repeat(32) } as const),
   handOut: fc.constant({ type: 'handOut', pool: 'default', block: '10.0.0.0/26' } as const),
   stillUsed: fc.constant({ type: 'stillUsed', pool: 'default', prefix: '10.0.0.0/26' } as const),

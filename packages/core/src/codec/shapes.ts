@@ -269,6 +269,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   }),
   z.strictObject({ type: z.literal('pins'), id: hash, members: hash }),
   z.strictObject({ type: z.literal('pinsStored'), id: hash }),
+  z.strictObject({ type: z.literal('standDown') }),
   z.strictObject({
     type: z.literal('drains'),
     order: z.strictObject({

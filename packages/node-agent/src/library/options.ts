@@ -74,6 +74,8 @@ export function parseSettings(
   if (!schemasCheck.ok) return schemasCheck;
   const namesCheck = checkOptionNames(options, [...Object.keys(schemas), ...callerOptions]);
   if (!namesCheck.ok) return namesCheck;
+  const addresses = checkAddresses(options);
+  if (!addresses.ok) return addresses;
   const {
     pools: definitions = [],
     join,
@@ -116,8 +118,6 @@ export function parseSettings(
 function agentOptionsOf(input: AgentOptions): Result<AgentOptions> {
   const { stateDir, runDir } = input;
   if (stateDir === '') return refuse('bad-option', '`stateDir` must not be empty.');
-  const addresses = checkAddresses(input);
-  if (!addresses.ok) return addresses;
   const options = {
     ...input,
     stateDir: resolve(stateDir),
@@ -127,11 +127,11 @@ function agentOptionsOf(input: AgentOptions): Result<AgentOptions> {
   return checked.ok ? ok(options) : checked;
 }
 
-function checkAddresses(options: AgentOptions): Result<void> {
+function checkAddresses(options: IpamOptions): Result<void> {
   for (const name of ['listen', 'advertise', 'peers'] as const) {
     for (const address of options[name] ?? []) {
       try {
-        parseAgentAddress(address);
+        withMultiaddrs({ [name]: [address] })[name]?.forEach(parseAgentAddress);
       } catch {
         return refuse(
           'bad-option',

@@ -17,12 +17,12 @@ export interface DirectProtocolVersion {
  */
 const version16: DirectProtocolVersion = {
   version: 16,
-  encode: encodeMessage,
+  encode: (message) => (message.type === 'standDown' ? undefined : encodeMessage(message)),
   decode: decodeMessage,
 };
 
-/** Has the messages of version 16. It shows that the agent can announce feature level 8, before any member does. */
-const version17: DirectProtocolVersion = { ...version16, version: 17 };
+/** Adds `standDown`. It also shows that the agent can announce feature level 8, before any member does. */
+const version17: DirectProtocolVersion = { ...version16, version: 17, encode: encodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectProtocolVersions = readonly [DirectProtocolVersion, ...DirectProtocolVersion[]];

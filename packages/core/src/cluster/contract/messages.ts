@@ -304,6 +304,8 @@ export type Message =
   | { readonly type: 'pins'; readonly id: RecordId; readonly members: string }
   /** Answers `pins`: that statement is the receiver's latest, it is on the sender's disk, and both know the same members. */
   | { readonly type: 'pinsStored'; readonly id: RecordId }
+  /** The sender's first start was refused. It stops once it is no longer a guardian. */
+  | { readonly type: 'standDown' }
   /** The latest drain order that the sender knows, which lapses after `leftMs`. Any member may forward it. */
   | { readonly type: 'drains'; readonly order: DrainOrder; readonly leftMs: number }
   /** The remaining cooldowns of blocks that a draining node has withdrawn, and that the receiver may come to own. */

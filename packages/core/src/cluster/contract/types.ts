@@ -176,6 +176,8 @@ export type Input =
   | ({ readonly type: 'inherit'; readonly former: MemberId } & Piece)
   /** The program of a peer confirms that its copied state directory lacks nothing. */
   | { readonly type: 'restoreConfirmed' }
+  /** The first start of a peer was refused, so the connected members should replace it as a guardian. */
+  | { readonly type: 'standDown' }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }
   /**

@@ -30,6 +30,7 @@ export {
   markConnected,
   markDisconnected,
   markLeaving,
+  markStandingDown,
   noteAwaitsOperator,
   pruneStalePeers,
   recordContact,

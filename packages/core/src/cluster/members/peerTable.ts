@@ -60,6 +60,7 @@ export function markConnected(turn: Turn, member: MemberId, roundTripMs?: number
   sliceOf(turn.state, 'members').nonMembers.delete(member);
   const peer = peerOf(turn, member);
   peer.connected = true;
+  if (peer.standsDown) peer.standsDown = false;
   peer.connectedAtMs = turn.env.nowMs;
   peer.metAtMs ??= turn.env.nowMs;
   if (roundTripMs !== undefined) peer.roundTripMs = roundTripMs;
@@ -89,6 +90,11 @@ export function noteAwaitsOperator(
   const peer = sliceOf(state, 'members').peers.get(member);
   if (peer !== undefined && (isAwaitingOperator || peer.awaitsOperator))
     peer.awaitsOperator = isAwaitingOperator;
+}
+
+/** Records that a member's first start was refused. That holds until it connects again. */
+export function markStandingDown(turn: Turn, member: MemberId): void {
+  peerOf(turn, member).standsDown = true;
 }
 
 /** Records that a member is leaving, which is irreversible. */

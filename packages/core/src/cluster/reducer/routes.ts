@@ -72,9 +72,11 @@ import {
   onHeartbeatReply,
   onIsolated,
   onOwnRegisterAnswer,
+  onStandDown,
   onSuspended,
   passesCloneCheck,
   sendLastHeartbeat,
+  standDown,
   start,
   withholdsVote,
 } from '../register/index.ts';
@@ -204,6 +206,8 @@ function onHostInput(turn: Turn, input: Input): void {
       return clearWipedAlarm(turn);
     case 'restoreConfirmed':
       return markCopyVouchedFor(turn);
+    case 'standDown':
+      return standDown(turn);
   }
 }
 
@@ -288,6 +292,8 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
       return onHeartbeat(turn, from, message);
     case 'heartbeatReply':
       return onHeartbeatReply(turn, from, message.bootNonce);
+    case 'standDown':
+      return onStandDown(turn, from);
     case 'collect':
       return onCollectNotice(turn, message.owner);
     case 'errand':

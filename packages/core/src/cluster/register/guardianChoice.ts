@@ -36,6 +36,7 @@ import {
   isUnreachable,
   withoutFlappingCandidates,
 } from './lostGuardians.ts';
+import { isStandingDown } from './newcomers.ts';
 import { withoutDecliningCandidates } from './nonVoting.ts';
 
 /** The cluster size from which guardians store a register, instead of its owner alone. */
@@ -86,6 +87,7 @@ export function wantedGuardians(
   for (const member of isOwn ? sampleMembers(turn, alwaysSampledMembers) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnRegisterSealed(turn)) continue;
+    if (isStandingDown(turn, member)) continue;
     const isCurrent = current.some((each) => each.member === member);
     if (!isCurrent && awaitsOperator(state, member)) continue;
     const isAvailable =
@@ -322,6 +324,7 @@ function substituteCandidates(
     !awaitsOperator(state, member) &&
     !set.members.some((each) => each.member === member) &&
     state.peers.get(member)?.isLeaving !== true &&
+    !isStandingDown(turn, member) &&
     !isDrainingOrDeleted(state, member) &&
     (isReachable(state, member) || isWorthDialling(turn, member));
   const eligible = currentMembers(turn)

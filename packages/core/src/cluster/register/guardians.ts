@@ -23,6 +23,7 @@ import {
   isMemberDeleted,
   isOnlyOneMemberStaying,
   isReachable,
+  markStandingDown,
   type NodeContext,
   stretchInCrowd,
 } from '../members/index.ts';
@@ -40,7 +41,7 @@ import {
   recordReplacedGuardians,
   unreachableGuardians,
 } from './lostGuardians.ts';
-import { isStoppedNewcomer } from './newcomers.ts';
+import { isStandingDown, isStoppedNewcomer } from './newcomers.ts';
 import { hasNonVoter, shouldSkipEpoch } from './nonVoting.ts';
 import { changeGuardians } from './own.ts';
 import { storesRegisterAlone } from './quorum.ts';
@@ -61,6 +62,12 @@ export function onMemberReconnected(turn: Turn): void {
 /** A member has disconnected. If it is a newcomer, it stops being a guardian while the others still have a quorum. */
 export function onMemberDisconnected(turn: Turn, member: MemberId): void {
   if (isStoppedNewcomer(turn, member)) markGuardiansStale(turn);
+}
+
+/** A refused newcomer asks to be replaced as a guardian while it still votes. */
+export function onStandDown(turn: Turn, member: MemberId): void {
+  markStandingDown(turn, member);
+  markGuardiansStale(turn);
 }
 
 /** A program waits for the start of its peer, whose first request to this member found no connection. */
@@ -111,13 +118,15 @@ export function ensureGuardians(turn: Turn): void {
  * of a crowd would move its register to three guardians, then to four, and then to six.
  */
 function mayGetMoreGuardiansSoon(
-  { state }: Turn,
+  turn: Turn,
   current: GuardianSet,
   next: readonly Guardian[],
 ): boolean {
   return (
-    next.length < guardianCountAmong(expectedMemberCount(state)) &&
-    current.members.every(({ member }) => isReachable(state, member))
+    next.length < guardianCountAmong(expectedMemberCount(turn.state)) &&
+    current.members.every(
+      ({ member }) => isReachable(turn.state, member) && !isStandingDown(turn, member),
+    )
   );
 }
 

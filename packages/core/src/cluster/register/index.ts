@@ -38,6 +38,7 @@ export {
   markGuardiansStale,
   onMemberDisconnected,
   onMemberReconnected,
+  onStandDown,
   repeatFirstRead,
 } from './guardians.ts';
 export { onHeartbeatReply, sendHeartbeatIfDue, sendLastHeartbeat } from './heartbeat.ts';
@@ -50,6 +51,7 @@ export {
   recoverFromIsolation,
 } from './isolated.ts';
 export { hasLeavingRangeGuardian } from './lostGuardians.ts';
+export { standDown } from './newcomers.ts';
 export { nonVotersIn } from './nonVoting.ts';
 export {
   closeOwnRegister,

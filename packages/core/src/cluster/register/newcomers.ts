@@ -4,12 +4,24 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { isFirstStatement } from '../../membership/pins.ts';
-import { seemsAlive } from '../members/index.ts';
-import type { Turn } from '../state/index.ts';
+import { connectedPeers, seemsAlive } from '../members/index.ts';
+import { send, type Turn } from '../state/index.ts';
 
-/** True on a peer, for a member that has stopped before its first start succeeded. */
+/** Asks the connected members to replace this node as a guardian. It votes until they have. */
+export function standDown(turn: Turn): void {
+  for (const member of connectedPeers(turn)) send(turn, member, { type: 'standDown' });
+}
+
+/** True for a member that was refused, and runs only until it is replaced as a guardian. */
+export function isStandingDown({ state }: Turn, member: MemberId): boolean {
+  const peer = state.peers.get(member);
+  return peer?.standsDown === true && peer.connected;
+}
+
+/** True for a member that stands down. On a peer, also for one that has stopped before its first start succeeded. */
 export function isStoppedNewcomer(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
+  if (isStandingDown(turn, member)) return true;
   if (state.offline?.chosen === undefined || seemsAlive(turn, member)) return false;
   const statement = env.replica.pins.of(member);
   // A host for containers needs no statement, and owns space once it is ready.

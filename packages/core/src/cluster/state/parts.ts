@@ -283,6 +283,8 @@ export interface Peer {
   isSilent?: boolean;
   /** True while the peer is connected, but does not vote until an operator confirms its state directory. */
   awaitsOperator?: boolean;
+  /** True if the peer has said on this connection that its first start was refused. */
+  standsDown?: boolean;
   /** True if the peer has said that it is leaving the cluster. */
   isLeaving: boolean;
 }

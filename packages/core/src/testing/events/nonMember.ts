@@ -93,11 +93,11 @@ function selfAdmission(network: string): ReturnType<typeof signAdmission> {
   return signAdmission(fakeSigner(nonMemberId), body);
 }
 
-/** One message of each type, as plausible as a non-member can make it. */
+/** One message of each type but `standDown`, as plausible as a non-member can make it. */
 function allMessageTypes(
   cluster: World,
   target: Machine,
-): Readonly<Record<Message['type'], Message>> {
+): Readonly<Record<Exclude<Message['type'], 'standDown'>, Message>> {
   const { member } = target;
   const network = target.state?.network ?? '';
   const pool = cluster.poolNames[0] ?? '';

@@ -20,6 +20,7 @@ import { checkName } from '../handle.ts';
 import { createInvitation } from '../invitation.ts';
 import { withoutUndefined } from '../withoutUndefined.ts';
 import { leaveCluster, removePeers } from './departures.ts';
+import { checkLiftFreesRange } from './liftedExclusions.ts';
 import { describeAllRanges, describeRange } from './list.ts';
 import { checkPeerOpen, closePeer, type Peer, usableRanges } from './peer.ts';
 import { selectPools } from './pools.ts';
@@ -108,13 +109,12 @@ function clusterMethods(peer: Peer, allocations: Allocations): Pick<Ranges, Clus
 
   return {
     setPool: (spec, options = {}) =>
-      callCheckedAsync(peer, options, signalOptionSchema, () =>
-        setRangePool(
-          peer,
-          spec,
-          AbortSignal.any([closing.signal, options.signal ?? closing.signal]),
-        ),
-      ),
+      callCheckedAsync(peer, options, signalOptionSchema, async () => {
+        const liftCheck = checkLiftFreesRange(peer, spec);
+        if (!liftCheck.ok) return liftCheck;
+        const signal = AbortSignal.any([closing.signal, options.signal ?? closing.signal]);
+        return setRangePool(peer, spec, signal);
+      }),
     invite: async (options = {}) =>
       callChecked(peer, options, { ttlMs: optional.number }, () =>
         createInvitation(agent, membership, withoutUndefined(options)),

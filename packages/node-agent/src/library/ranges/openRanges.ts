@@ -6,6 +6,7 @@ import { wantOfPools, wantOfPrefixes } from '@hedgerow/core/internal/ranges';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
+import { isMemberId } from '../../identity/keys/index.ts';
 import { checkStateDirUnused } from '../../store/index.ts';
 import { encodeValue } from '../../support/nameValues.ts';
 import { optional } from '../../support/options.ts';
@@ -15,6 +16,7 @@ import { parseSettings, type Settings } from '../options.ts';
 import { rangesHandle } from './handle.ts';
 import { checkFoundingAvoidsLan } from './lan.ts';
 import { parseRangePools } from './pools.ts';
+import { standDown } from './standDown.ts';
 import { prepareRanges } from './start.ts';
 
 /**
@@ -67,6 +69,7 @@ async function open(allOptions: RangesOptions): Promise<Result<Ranges>> {
     replaces,
   });
   if (!prepared.ok) {
+    if (ranges.isNew) await standDown(peer);
     await agent.stop();
     return prepared;
   }
@@ -105,16 +108,17 @@ function checkFirstRanges(
     : wantOfPrefixes(pools, zone, ranges);
 }
 
-/** Checks the option `replaces` before anything is stored. Only a member knows the ids. */
+/** Checks the option `replaces` before anything is stored. Only a member knows which ids exist. */
 function checkReplaces(
   { replaces, create }: RangesOptions,
-  { invitation }: Omit<Settings, 'role'>,
+  { agent, invitation }: Omit<Settings, 'role'>,
 ): Result<void> {
   if (replaces === undefined) return ok(undefined);
-  if (typeof replaces !== 'string' || replaces === '')
+  const wouldJoin = checkStateDirUnused(agent.stateDir).ok;
+  if (typeof replaces !== 'string' || replaces === '' || (wouldJoin && !isMemberId(replaces)))
     return refuse(
       'bad-option',
-      "`replaces` must be a peer's id. Find it with peers() on a running peer.",
+      "`replaces` must be a peer's id, not its name. Find the id with peers() on a running peer.",
     );
   return create && !invitation
     ? refuse('bad-option', '`replaces` needs an existing cluster. Pass `join` instead of `create`.')
